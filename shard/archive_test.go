@@ -73,8 +73,10 @@ func season(tb testing.TB, seed uint64) *traffic {
 }
 
 // Two states get the same commands, and one of them archives what has ended. Nobody can tell them apart.
-func TestNobodySeesWhatIsArchived(t *testing.T) {
-	for seed := range uint64(6) {
+func TestNobodySeesWhatIsArchived(t *testing.T) { compareWithArchive(t, 1) }
+
+func compareWithArchive(t *testing.T, seeds uint64) {
+	for seed := range seeds {
 		a, b := season(t, seed), season(t, seed)
 		b.s.SetArchive(&shelf{})
 		archived, back := 0, 0

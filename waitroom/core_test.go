@@ -201,8 +201,10 @@ func checkOrder(t testing.TB, rs *Rooms, inv *stock, now int64) {
 	}
 }
 
-func TestRandomWalks(t *testing.T) {
-	for seed := range uint64(30) {
+func TestRandomWalks(t *testing.T) { walkSeeds(t, 6) }
+
+func walkSeeds(t *testing.T, seeds uint64) {
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { walk(t, seed, 250) })
 	}
 }

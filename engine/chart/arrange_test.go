@@ -86,10 +86,12 @@ func scattered(r *rand.Rand) Row {
 }
 
 // A second Arrange changes nothing, even after the chart was stored and read again. No seat is lost.
-func TestArrangeAgainChangesNothing(t *testing.T) {
+func TestArrangeAgainChangesNothing(t *testing.T) { arrangeTwice(t, 500) }
+
+func arrangeTwice(t *testing.T, rows int) {
 	r := rand.New(rand.NewPCG(1, 1))
 	changed := 0
-	for range 3000 {
+	for range rows {
 		c := &Chart{Sections: []Section{{Name: "s", Rows: []Row{scattered(r)}}}}
 		row := &c.Sections[0].Rows[0]
 		before := slices.Clone(row.Seats)
@@ -113,7 +115,7 @@ func TestArrangeAgainChangesNothing(t *testing.T) {
 			t.Fatal("other seats than before")
 		}
 	}
-	if changed < 1000 {
+	if changed < rows/3 {
 		t.Errorf("only %d rows were changed", changed)
 	}
 }

@@ -140,10 +140,11 @@ func TestHoldCodecMatchesFields(t *testing.T) {
 }
 
 func compareHoldDecoders(t *testing.T, data []byte, number uint8) {
+	encoded := func(h *shard.Hold) []byte { return appendHold(make([]byte, 0, 1+len(data)), h) }
 	var got, want shard.Hold
 	if size := readShortHold(data, number, &got); size > 0 {
 		rest, err := new(fields.Fields).Decode(data, &want, number)
-		if err != nil || len(rest) != len(data)-size || !bytes.Equal(appendHold(nil, &got), appendHold(nil, &want)) {
+		if err != nil || len(rest) != len(data)-size || !bytes.Equal(encoded(&got), encoded(&want)) {
 			t.Fatalf("%x is read as %+v; Fields reads %+v, %v", data, got, want, err)
 		}
 	}

@@ -3,11 +3,11 @@ package command
 import (
 	"bytes"
 	"fmt"
-	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/usherhq/usher/shard"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -29,14 +29,15 @@ func TestNextBlockReadsWhatNextReads(t *testing.T) {
 	for i := range cmds {
 		buf = AppendCommand(buf, &cmds[i])
 	}
-	read := func(buf []byte, next func(r *Reader) []Buffer) (got []string) {
+	read := func(buf []byte, next func(r *Reader) []Buffer) (got []byte) {
+		got = make([]byte, 0, 2*len(buf))
 		r := NewReader(buf, uint32(len(cmds)))
 		for block := next(&r); len(block) > 0; block = next(&r) {
 			for i := range block {
-				got = append(got, fmt.Sprintf("%x", AppendCommand(nil, &block[i].Envelope)))
+				got = AppendCommand(got, &block[i].Envelope)
 			}
 		}
-		return append(got, fmt.Sprint(r.Err))
+		return fmt.Append(got, r.Err)
 	}
 	one := func(r *Reader) []Buffer {
 		if c := make([]Buffer, 1); r.Next(&c[0]) {
@@ -45,7 +46,7 @@ func TestNextBlockReadsWhatNextReads(t *testing.T) {
 		return nil
 	}
 	same := func(what string, buf []byte) {
-		if got, want := read(buf, (*Reader).NextBlock), read(buf, one); !reflect.DeepEqual(got, want) {
+		if got, want := read(buf, (*Reader).NextBlock), read(buf, one); !bytes.Equal(got, want) {
 			t.Fatalf("%s: read\n%q, want\n%q", what, got, want)
 		}
 	}

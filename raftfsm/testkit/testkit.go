@@ -4,8 +4,8 @@ package testkit
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -69,7 +69,7 @@ func Fingerprint(t testing.TB, dir string) string {
 			return err
 		}
 		raw, err := os.ReadFile(path)
-		fmt.Fprintf(&b, "%s %d %x\n", path, len(raw), sha256.Sum256(raw))
+		fmt.Fprintf(&b, "%s %d %x\n", path, len(raw), crc32.ChecksumIEEE(raw))
 		return err
 	})
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"

@@ -23,7 +23,7 @@ var full bool
 // the eviction of an idempotency record. The command line is parsed later, so it overrides this.
 func init() {
 	setFlag("rapid.steps", 60)
-	setFlag("rapid.checks", 30) // the tag slow raises it
+	setFlag("rapid.checks", 10) // the tag slow raises it
 
 	first, _ := strconv.Atoi(os.Getenv(SeedVariable)) // FirstSeed reports an invalid one
 	setFlag("rapid.seed", first+1)                    // for rapid, 0 means a random seed

@@ -7,7 +7,7 @@ import (
 )
 
 func TestRoundsFollowTheBuildTag(t *testing.T) {
-	rounds, checks := 2, "30"
+	rounds, checks := 2, "10"
 	if full {
 		rounds, checks = 50, "600"
 	}

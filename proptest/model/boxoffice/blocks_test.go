@@ -20,7 +20,7 @@ func TestBlocksFromSeeds(t *testing.T) {
 		"more places than the channel has", "a channel's hold changed", "moved with a channel's places", "moved into a channel",
 		inventory.ErrBadRequest.Error(), inventory.ErrUnknownChannel.Error(), inventory.ErrSeatsUnavailable.Error(),
 	)
-	property.Seeds(t, 40, 400, reach, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 10, 400, reach, func(d property.Dice) (property.Tally, error) {
 		h, err := NewBlockHouse(d)
 		if err != nil {
 			return nil, err

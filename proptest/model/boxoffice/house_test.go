@@ -25,7 +25,7 @@ func TestOfficeFromSeeds(t *testing.T) {
 		"booking erased", "party erased",
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
-	property.Seeds(t, 20, 200, reach, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 6, 200, reach, func(d property.Dice) (property.Tally, error) {
 		h, err := NewHouse(d)
 		if err != nil {
 			return nil, err

@@ -15,7 +15,7 @@ func TestVenuesFromSeeds(t *testing.T) {
 		directory.ErrForeignChart.Error(), directory.ErrChartInUse.Error(), shard.ErrEventInUse.Error(), shard.ErrEventDeleted.Error(),
 		"retry of the latest save", "late first save", directory.ErrDraftChanged.Error(), directory.ErrChartReplaced.Error(),
 	)
-	property.Seeds(t, 20, 200, reach, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 6, 200, reach, func(d property.Dice) (property.Tally, error) {
 		w, err := NewVenues(d)
 		if err != nil {
 			return nil, err

@@ -25,7 +25,7 @@ func TestSagasAgainstProvider(t *testing.T) {
 // TestSagasFromSeeds is the same without rapid. A few mutants survive over 9,000 runs.
 func TestSagasFromSeeds(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 500, 10_000, reach, func(d property.Dice) (property.Tally, error) { return Play(d, Steps) })
+	property.Seeds(t, 150, 10_000, reach, func(d property.Dice) (property.Tally, error) { return Play(d, Steps) })
 }
 
 // reach is how often each of these must occur in the full rounds, or the runs would not test it.

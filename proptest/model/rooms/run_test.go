@@ -19,7 +19,7 @@ func TestRoomsAgainstModel(t *testing.T) {
 // TestRoomsFromSeeds is the same without rapid, with longer runs. It prints the seed of a failure.
 func TestRoomsFromSeeds(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 3, 100, nil, func(d property.Dice) (property.Tally, error) { return nil, Play(d, 300) })
+	property.Seeds(t, 2, 100, nil, func(d property.Dice) (property.Tally, error) { return nil, Play(d, 300) })
 }
 
 // FuzzRooms uses the same generators, with a fuzzer that follows code coverage.

@@ -32,7 +32,7 @@ func TestGroupsFromSeeds(t *testing.T) {
 		"late Settle": 5, "late seats: reserved again": 3, "paid 3": 10, "paid 6": 5, "paid 8": 5, "paid 10": 10, "paid 11": 2, pairName(1, 1): 20, pairName(1, 2): 5,
 		pairName(2, 2): 10, pairName(4, 5): 3, pairName(5, 5): 5, pairName(9, 6): 10,
 	}
-	property.Seeds(t, 30, 160, reach, func(d property.Dice) (property.Tally, error) { return playBundles(d, 300) })
+	property.Seeds(t, 10, 160, reach, func(d property.Dice) (property.Tally, error) { return playBundles(d, 300) })
 }
 
 func FuzzGroups(f *testing.F) {

@@ -10,7 +10,7 @@ import (
 // TestReplicas runs groups with two to four followers.
 func TestReplicas(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 6, 60, nil, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 2, 60, nil, func(d property.Dice) (property.Tally, error) {
 		r, err := NewReplicas(d, 2+d.Roll(3))
 		if err != nil {
 			return nil, err

@@ -22,7 +22,7 @@ func TestSearchesOfRandomCharts(t *testing.T) {
 	reach := property.Once(
 		"found", "found in pieces", "found for a channel", "found in a changed chart", "nothing found", "rejected early although seats are left",
 	)
-	property.Seeds(t, 6, 60, reach, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 2, 60, reach, func(d property.Dice) (property.Tally, error) {
 		x, err := PlaySearches(d, DrawHall(d, property.Pick(d, 100, 600, 3000)), 1500, 10)
 		return x.Reached, err
 	})

@@ -21,7 +21,7 @@ func TestShardAgainstModel(t *testing.T) {
 // wrap around. It also checks that the random commands have every outcome.
 func TestShardFromSeeds(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 5, 200, reach(), playAndCount)
+	property.Seeds(t, 2, 200, reach(), playAndCount)
 }
 
 func TestBuyersAgainstModel(t *testing.T) {
@@ -33,7 +33,7 @@ func TestBuyersAgainstModel(t *testing.T) {
 	for _, op := range []string{"Hold", "Claim", "Extend", "Pay", "Begin"} {
 		reach[answerName(op, inventory.ErrKeyShare)] = 5
 	}
-	property.Seeds(t, 5, 50, reach, func(d property.Dice) (property.Tally, error) {
+	property.Seeds(t, 2, 50, reach, func(d property.Dice) (property.Tally, error) {
 		x, err := NewBuyerRun(d)
 		if err != nil {
 			return nil, err

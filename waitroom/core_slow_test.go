@@ -1,0 +1,7 @@
+//go:build slow
+
+package waitroom
+
+import "testing"
+
+func TestManyRandomWalks(t *testing.T) { walkSeeds(t, 30) }
