@@ -39,7 +39,8 @@ func (s *reportShop) stadium(seats int) (bookings []string) {
 	return bookings
 }
 
-// during runs work again and again until the returned function is called.
+// during runs work again and again until the returned function is called. That keeps a core busy, so tests that use it are not
+// parallel.
 func during(work func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -56,7 +57,6 @@ func during(work func()) (stop func()) {
 
 // TestAReportIsOfOneMoment cancels old bookings of a sold-out event, and sells their seats again, while reports read all bookings.
 func TestAReportIsOfOneMoment(t *testing.T) {
-	t.Parallel()
 	const seats = 3000
 	s := newReportShop(t)
 	bookings, resold := s.stadium(seats), 0
@@ -82,7 +82,6 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 
 // TestCheckinDuringAReportIsInTheNext: the feed has the check-ins of a multi-event booking under its first event.
 func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
-	t.Parallel()
 	const seats = 60
 	s, ctx := newReportShop(t), t.Context()
 	_, _, err := s.PutChart(ctx, "house", enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: seats}))
