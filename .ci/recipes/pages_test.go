@@ -25,7 +25,7 @@ const (
 
 // elsewhere has the sections whose blocks other tests run.
 var elsewhere = map[string]string{
-	clusterPage + ": Try it on one machine":                   "TestManualCluster in proptest",
+	clusterPage + ": Try it on one machine":                   "TestManualCluster in proptest/product/guides",
 	clusterPage + ": Renew certificates":                      "TestClusterCertificatesRenewed in proptest/cluster",
 	clusterPage + ": Change the CA":                           "TestClusterCertificatesRenewed in proptest/cluster",
 	backupPage + ": Continuous backup":                        "TestRunbook in proptest/cluster/disaster",
