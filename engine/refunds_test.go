@@ -19,15 +19,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-func openMoney(t *testing.T, e *engine.Engine) engine.OpenPaymentPage {
-	t.Helper()
-	page, err := e.OpenPayments(t.Context(), engine.PaymentQuery{})
-	if err != nil || page.FailedRefundsProblem != "" {
-		t.Fatal(err, page.FailedRefundsProblem)
-	}
-	return page
-}
-
 // refundTeller sends notices of failed refunds that do not name the charge.
 type refundTeller struct{ *provider }
 
