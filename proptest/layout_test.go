@@ -48,7 +48,7 @@ var soleImporter = map[string]string{
 }
 
 // websocketClient may import gorilla too: it plays browsers, which are outside of all layers.
-const websocketClient = module + "/cmd/usher/internal/bench/crowd/people"
+const websocketClient = module + "/cmd/usher/internal/tools/crowd"
 
 // TestImportsPointDown checks that all imports follow the layers in docs/internals/architecture.md.
 func TestImportsPointDown(t *testing.T) {

@@ -87,6 +87,6 @@ func TestVersionStaysOutOfModuleCache(t *testing.T) {
 // would win if it were not excluded.
 func TestSourceArchive(t *testing.T) {
 	out := run(t, copyRepository(t), `git tag --force --message client transport/client/v`+version+` >/dev/null
-git archive HEAD cmd/usher/internal/version/archived.txt | tar -xO`)
+git archive HEAD cmd/usher/internal/cli/archived.txt | tar -xO`)
 	contains(t, "archived.txt", out, " v"+version+"\n")
 }

@@ -73,7 +73,7 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false
-      # The context is an archive, because git archive writes the tag into the source: see cmd/usher/internal/version.
+      # The context is an archive, because git archive writes the tag into the source: see cmd/usher/internal/cli.
       - name: Build
         shell: bash
         run: |

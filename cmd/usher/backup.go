@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -31,7 +31,7 @@ type backupReport struct {
 }
 
 // Run writes a backup and verifies it while it arrives. The file gets its name only once it is complete.
-func (c *backupCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func (c *backupCmd) Run(ctx context.Context, t *term.Term) error {
 		if err != nil {
 			return err
 		}
-		return c.report(&term.Term{Out: t.Err, Err: t.Err}, rep) // standard output carries the backup
+		return c.report(&cli.Term{Out: t.Err, Err: t.Err}, rep) // standard output carries the backup
 	}
 	rep, err := c.save(body)
 	if err != nil {
@@ -117,11 +117,11 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 	return rep, disk.SyncDir(dir)
 }
 
-func (c *backupCmd) report(t *term.Term, rep *backupReport) error {
+func (c *backupCmd) report(t *cli.Term, rep *backupReport) error {
 	if c.JSON {
 		return t.JSON(rep)
 	}
-	t.Printf("%s: %d bytes, verified. Made %s.\n", rep.File, rep.Bytes, term.Time(rep.Manifest.MadeAt))
+	t.Printf("%s: %d bytes, verified. Made %s.\n", rep.File, rep.Bytes, cli.Time(rep.Manifest.MadeAt))
 	printTotals(t, rep.Groups)
 	return nil
 }

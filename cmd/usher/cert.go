@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
@@ -32,7 +32,7 @@ type certFlags struct {
 	Dir   string `default:"." placeholder:"DIR" help:"Directory to write to. It is created if it does not exist."`
 	Force bool   `xor:"there" help:"Replace existing files."`
 	Keep  bool   `xor:"there" help:"Keep existing files if they are valid, for scripts that run more than once. A node certificate that expires within 30 days is replaced."`
-	term.JSONFlag
+	cli.JSONFlag
 }
 
 const day = 24 * time.Hour
@@ -55,12 +55,12 @@ type issuedCert struct {
 	Kept        bool      `json:"kept"` // the files existed and were kept
 }
 
-func (m *issuedCert) print(t *term.Term) {
+func (m *issuedCert) print(t *cli.Term) {
 	said := "written"
 	if m.Kept {
 		said = "already exists"
 	}
-	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, term.Time(m.NotAfter))
+	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, cli.Time(m.NotAfter))
 }
 
 // makeDir creates the directory, readable for everybody. The key files have modes of their own.
@@ -91,7 +91,7 @@ type certCACmd struct {
 }
 
 // Run writes ca.pem and ca-key.pem.
-func (c *certCACmd) Run(_ context.Context, t *term.Term) error {
+func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	lasts, err := validity(c.Days)
 	if err != nil {
 		return err

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/system"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
@@ -33,7 +33,7 @@ type certNodes struct {
 }
 
 // Run writes NODE_ID.pem and NODE_ID-key.pem for each node.
-func (c *certNodeCmd) Run(_ context.Context, t *term.Term) error {
+func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 	lasts, err := c.check()
 	if err != nil {
 		return err

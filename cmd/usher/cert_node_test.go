@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
@@ -34,9 +34,9 @@ func TestKeptCertificatesAreRenewed(t *testing.T) {
 		if err := old.Write(filepath.Join(dir, id+".pem"), filepath.Join(dir, id+"-key.pem"), false); err != nil {
 			t.Fatal(err)
 		}
-		cmd := certNodeCmd{NodeID: []string{id}, Days: 365, certFlags: certFlags{Dir: dir, Keep: true, JSONFlag: term.JSONFlag{JSON: true}}}
+		cmd := certNodeCmd{NodeID: []string{id}, Days: 365, certFlags: certFlags{Dir: dir, Keep: true, JSONFlag: cli.JSONFlag{JSON: true}}}
 		var out bytes.Buffer
-		if err := cmd.Run(t.Context(), term.New(nil, &out, io.Discard)); err != nil {
+		if err := cmd.Run(t.Context(), cli.NewTerm(nil, &out, io.Discard)); err != nil {
 			t.Errorf("%s: %v", id, err)
 			continue
 		}

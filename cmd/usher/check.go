@@ -12,8 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
-	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
@@ -22,12 +21,12 @@ import (
 // checkCmd verifies data directories that no node has open.
 type checkCmd struct {
 	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data directory of serve, demo or bench. It is not modified. Repeat the flag to compare the directories of several nodes of one cluster."`
-	term.JSONFlag
+	cli.JSONFlag
 }
 
 // Run prints the report, and fails if it has a problem.
-func (c *checkCmd) Run(ctx context.Context, t *term.Term) error {
-	c.Data = values.PathList(c.Data)
+func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
+	c.Data = cli.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {
 		if err := disk.CheckReadable(data); err != nil {
@@ -52,7 +51,7 @@ func (c *checkCmd) Run(ctx context.Context, t *term.Term) error {
 		printReport(t, rep)
 	}
 	if err == nil && len(rep.Problems) > 0 {
-		err = fmt.Errorf("%s: %s found, first: %s", strings.Join(c.Data, ", "), term.Counted(len(rep.Problems), "problem"), rep.Problems[0])
+		err = fmt.Errorf("%s: %s found, first: %s", strings.Join(c.Data, ", "), cli.Counted(len(rep.Problems), "problem"), rep.Problems[0])
 	}
 	return err
 }
@@ -74,10 +73,10 @@ func replicaDirs(dir string) ([]string, error) {
 	return dirs, nil
 }
 
-func printReport(t *term.Term, rep *inspect.Report) {
+func printReport(t *cli.Term, rep *inspect.Report) {
 	for _, r := range rep.Replicas {
 		t.Printf("%s\n", r.Dir)
-		table := term.Table{Indent: "  ", Header: "group\tlog\tentries\tsnapshot\tat entry\tlog time\tdigest\t" + totalsHeader}
+		table := cli.Table{Indent: "  ", Header: "group\tlog\tentries\tsnapshot\tat entry\tlog time\tdigest\t" + totalsHeader}
 		for i := range r.Groups {
 			table.Add(groupRow(&r.Groups[i])...)
 		}
@@ -88,7 +87,7 @@ func printReport(t *term.Term, rep *inspect.Report) {
 		printTails(t, r.Groups)
 	}
 	if n := len(rep.Compared); n > 0 && len(rep.Problems) == 0 {
-		t.Printf("%s of %d replicas compared, each at an entry that all have: equal.\n", term.Counted(n, "group"), len(rep.Replicas))
+		t.Printf("%s of %d replicas compared, each at an entry that all have: equal.\n", cli.Counted(n, "group"), len(rep.Replicas))
 	}
 	for _, p := range rep.Problems {
 		t.Printf("PROBLEM: %s\n", p)
@@ -103,7 +102,7 @@ func groupRow(g *inspect.GroupReport) []any {
 	if g.Snapshot != nil {
 		snapshot = fmt.Sprintf("at %d", g.Snapshot.Index)
 	}
-	row := []any{term.GroupName(g.Group), g.LogStore, g.Entries, snapshot, g.Applied}
+	row := []any{cli.GroupName(g.Group), g.LogStore, g.Entries, snapshot, g.Applied}
 	if g.Digest == "" {
 		return append(row, "-", "-") // the group could not be replayed; a listed problem has the reason
 	}
@@ -111,7 +110,7 @@ func groupRow(g *inspect.GroupReport) []any {
 }
 
 // printTails prints how many replayed entries may never have been committed.
-func printTails(t *term.Term, groups []inspect.GroupReport) {
+func printTails(t *cli.Term, groups []inspect.GroupReport) {
 	var tails []string
 	for _, g := range groups {
 		if g.Applied > g.Known {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -16,7 +16,7 @@ import (
 // TestRoomsAreReported: each group with waiting rooms has a line for them, other groups have none.
 func TestRoomsAreReported(t *testing.T) {
 	var out bytes.Buffer
-	tm := term.New(nil, &out, io.Discard)
+	tm := cli.NewTerm(nil, &out, io.Discard)
 	groups := []engine.GroupTotals{{Group: 0}, {Group: 1, Totals: engine.Totals{Rooms: 1, Tickets: 1200, Waiting: 900, Admitted: 20}}, {Group: 2}}
 	printTotals(tm, groups)
 	want := "  Group 1 has 1 waiting room: 1200 tickets, 900 waiting, 20 admitted.\n"
@@ -33,7 +33,7 @@ func TestRoomsAreReported(t *testing.T) {
 // TestOpenCheckoutsAreReported: both tables have open checkouts in their last column.
 func TestOpenCheckoutsAreReported(t *testing.T) {
 	var out bytes.Buffer
-	tm := term.New(nil, &out, io.Discard)
+	tm := cli.NewTerm(nil, &out, io.Discard)
 	totals := engine.Totals{Bookings: 5, Checkouts: 3}
 	row := regexp.MustCompile(`bookings +open checkouts\n .* 5 +3\n`)
 	if printTotals(tm, []engine.GroupTotals{{Group: 1, Totals: totals}}); !row.MatchString(out.String()) {

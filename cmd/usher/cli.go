@@ -6,34 +6,24 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
-	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd"
-	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
-	"github.com/usherhq/usher/cmd/usher/internal/bench/onsale"
-	"github.com/usherhq/usher/cmd/usher/internal/bench/patterns"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/admin"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/door"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/events"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/reports"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/sales"
-	"github.com/usherhq/usher/cmd/usher/internal/commands/venues"
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
-	"github.com/usherhq/usher/cmd/usher/internal/demo"
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
-	"github.com/usherhq/usher/cmd/usher/internal/version"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/commands"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/crowd"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo"
 	"github.com/usherhq/usher/engine"
 )
 
 // clusterCmd is usher cluster. Unlike the others, recover calls no server.
 type clusterCmd struct {
-	admin.ClusterCmd
+	commands.ClusterCmd
 	Recover recoverCmd `cmd:"" help:"Create a data directory from one node's data, after the majority is lost permanently."`
 }
 
 // runner is a command whose flags have been parsed.
 type runner interface {
-	Run(ctx context.Context, t *term.Term) error
+	Run(ctx context.Context, t *cli.Term) error
 }
 
 // eventReader is a command that calls the API. It prints times in the time zones of their events.
@@ -41,50 +31,50 @@ type eventReader interface {
 	ReadEvent(ctx context.Context, id string, into *engine.Event) error
 }
 
-// cli defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its
+// rootCmd defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its
 // own, and a line here or in the struct of its group.
-type cli struct {
-	Serve    serveCmd          `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
-	Gateway  gatewayCmd        `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
-	Config   configCmd         `cmd:"" help:"Check and print the configuration of a node or a gateway."`
-	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
-	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
-	Event    events.EventCmd   `cmd:"" help:"Events."`
-	Holds    sales.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
-	Bookings sales.BookingsCmd `cmd:"" help:"Bookings."`
-	Till     sales.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`
-	Resale   sales.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
-	Waitlist sales.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
-	Tickets  door.TicketsCmd   `cmd:"" help:"Signed tickets, and lists of them for the doors."`
-	Checkin  door.CheckinCmd   `cmd:"" help:"Check tickets in at the door."`
-	Report   reports.Cmd       `cmd:"" help:"Add up sales and attendance."`
-	Payments admin.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
-	Hooks    admin.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
-	Venue    venues.Cmd        `cmd:"" help:"Manage what belongs to one venue."`
-	Feed     sales.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
-	Erase    sales.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
+type rootCmd struct {
+	Serve    serveCmd             `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
+	Gateway  gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
+	Config   configCmd            `cmd:"" help:"Check and print the configuration of a node or a gateway."`
+	Demo     demo.Cmd             `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
+	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`
+	Event    commands.EventCmd    `cmd:"" help:"Events."`
+	Holds    commands.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
+	Bookings commands.BookingsCmd `cmd:"" help:"Bookings."`
+	Till     commands.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`
+	Resale   commands.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
+	Waitlist commands.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
+	Tickets  commands.TicketsCmd  `cmd:"" help:"Signed tickets, and lists of them for the doors."`
+	Checkin  commands.CheckinCmd  `cmd:"" help:"Check tickets in at the door."`
+	Report   commands.ReportCmd   `cmd:"" help:"Add up sales and attendance."`
+	Payments commands.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
+	Hooks    commands.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
+	Venue    commands.VenueCmd    `cmd:"" help:"Manage what belongs to one venue."`
+	Feed     commands.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
+	Erase    commands.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
 	Bench    struct {
 		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many seat claims per second this machine handles."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`
 		Checkout bench.CheckoutCmd `cmd:"" help:"Measure bookings through the whole checkout, against an instant payment provider."`
 		Lease    bench.LeaseCmd    `cmd:"" help:"Measure short leases of random seats, with renewals and with holders who come back too late."`
 		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and position queries."`
-		Onsale   onsale.Cmd        `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
-		Patterns patterns.Cmd      `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
+		Onsale   bench.OnsaleCmd   `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
+		Patterns bench.PatternsCmd `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
 		Crowd    crowd.Cmd         `cmd:"" help:"Play an on-sale over real sockets, against nodes and gateways in processes of their own."`
-		Load     people.Cmd        `cmd:"" name:"crowd-load" hidden:"" help:"Run a load process of usher bench crowd."`
+		Load     crowd.PeopleCmd   `cmd:"" name:"crowd-load" hidden:"" help:"Run a load process of usher bench crowd."`
 	} `cmd:"" help:"Run benchmarks on this machine."`
-	Doctor  admin.DoctorCmd      `cmd:"" help:"Check whether a running node is ready for production."`
-	Key     admin.KeyCmd         `cmd:"" help:"Create, list and revoke API keys."`
-	Console admin.ConsoleCmd     `cmd:"" help:"Print a one-time link that signs a person in to the console."`
-	Session admin.SessionCmd     `cmd:"" help:"List and revoke the sessions of people in the console."`
-	Audit   admin.AuditCmd       `cmd:"" help:"Show the audit log: what operators changed, when, with which key, and why."`
-	Cluster clusterCmd           `cmd:"" help:"Operate a cluster."`
-	Check   checkCmd             `cmd:"" help:"Verify the data directory of a stopped node."`
-	Backup  backupCmd            `cmd:"" help:"Save all data of a running server to a file."`
-	Restore restoreCmd           `cmd:"" help:"Create a data directory from a backup, or only verify the backup."`
-	Verify  events.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Replay the draw of a waiting room, and compare it with the published result."`
-	Cert    certCmd              `cmd:"" help:"Create a small certificate authority (CA), and certificates for the nodes of a cluster."`
+	Doctor  commands.DoctorCmd     `cmd:"" help:"Check whether a running node is ready for production."`
+	Key     commands.KeyCmd        `cmd:"" help:"Create, list and revoke API keys."`
+	Console commands.ConsoleCmd    `cmd:"" help:"Print a one-time link that signs a person in to the console."`
+	Session commands.SessionCmd    `cmd:"" help:"List and revoke the sessions of people in the console."`
+	Audit   commands.AuditCmd      `cmd:"" help:"Show the audit log: what operators changed, when, with which key, and why."`
+	Cluster clusterCmd             `cmd:"" help:"Operate a cluster."`
+	Check   checkCmd               `cmd:"" help:"Verify the data directory of a stopped node."`
+	Backup  backupCmd              `cmd:"" help:"Save all data of a running server to a file."`
+	Restore restoreCmd             `cmd:"" help:"Create a data directory from a backup, or only verify the backup."`
+	Verify  commands.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Replay the draw of a waiting room, and compare it with the published result."`
+	Cert    certCmd                `cmd:"" help:"Create a small certificate authority (CA), and certificates for the nodes of a cluster."`
 
 	Completion completionCmd `cmd:"" help:"Print the script that completes commands and flags in a shell."`
 	Complete   completeCmd   `cmd:"" name:"__complete" hidden:"" help:"List what a word could become, for the scripts of usher completion."`
@@ -101,7 +91,7 @@ type exited int
 
 // parse returns the command to run. If done is true there is no command to run, as after --help, and the process exits
 // with code. It fills in config.
-func parse(args []string, t *term.Term, config *configfile.Config) (r runner, code int, done bool) {
+func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, done bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			status, ok := p.(exited)
@@ -111,7 +101,7 @@ func parse(args []string, t *term.Term, config *configfile.Config) (r runner, co
 			r, code, done = nil, int(status), true
 		}
 	}()
-	var flags cli
+	var flags rootCmd
 	parser, err := kong.New(&flags,
 		kong.Name("usher"), kong.Description(about), kong.DefaultEnvars("USHER"),
 		kong.Writers(t.Out, t.Err), kong.Exit(func(status int) { panic(exited(status)) }),
@@ -119,10 +109,10 @@ func parse(args []string, t *term.Term, config *configfile.Config) (r runner, co
 		kong.PostBuild(anyCase), kong.PostBuild(groupTitles), config.Option(), kong.Bind(config),
 	)
 	if err != nil {
-		panic(err) // a bug in the cli struct
+		panic(err) // a bug in rootCmd
 	}
 	ctx, err := parser.Parse(args)
-	t.LogsJSON = settings.LogsJSON(args, config.InFile("log-format"))
+	t.LogsJSON = server.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {
 		t.PrintError(usageError(parser, err))
 		return nil, exitUsage, true
@@ -135,7 +125,7 @@ type versionFlag bool
 
 // BeforeReset is called by kong when the flag is given.
 func (versionFlag) BeforeReset(app *kong.Kong) error {
-	fmt.Fprintln(app.Stdout, version.This())
+	fmt.Fprintln(app.Stdout, cli.ThisBuild())
 	app.Exit(0)
 	return nil
 }

@@ -5,8 +5,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/usherhq/usher/cmd/usher/internal/completion"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
 // completionCmd prints the script that teaches a shell the command line.
@@ -25,8 +24,8 @@ func (c *completionCmd) Help() string {
 }
 
 // Run prints the script.
-func (c *completionCmd) Run(_ context.Context, t *term.Term) error {
-	script, err := completion.Script(c.Shell)
+func (c *completionCmd) Run(_ context.Context, t *cli.Term) error {
+	script, err := cli.CompletionScript(c.Shell)
 	t.Printf("%s", script)
 	return err
 }
@@ -46,7 +45,7 @@ func (c *completeCmd) AfterApply(k *kong.Kong) error {
 }
 
 // Run prints what the word could become.
-func (c *completeCmd) Run(_ context.Context, t *term.Term) error {
-	t.Printf("%s", completion.Complete(c.app, c.Before, c.Word))
+func (c *completeCmd) Run(_ context.Context, t *cli.Term) error {
+	t.Printf("%s", cli.Complete(c.app, c.Before, c.Word))
 	return nil
 }

@@ -7,12 +7,12 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/usherhq/usher/cmd/usher/internal/completion"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
 // The step shells of .ci/run tries the scripts in real shells.
 func TestCompletion(t *testing.T) {
-	app := kong.Must(&cli{}).Model.Node
+	app := kong.Must(&rootCmd{}).Model.Node
 	descriptions := regexp.MustCompile(`\t.*`)
 	for line, want := range map[string]string{
 		"ga":                             "words gateway",
@@ -36,7 +36,7 @@ func TestCompletion(t *testing.T) {
 		"config show-gateway --upstream": "words --upstream --upstream-ca",
 	} {
 		words := strings.Split(line, " ")
-		answer := completion.Complete(app, words[:len(words)-1], words[len(words)-1]).String()
+		answer := cli.Complete(app, words[:len(words)-1], words[len(words)-1]).String()
 		if got := strings.Join(strings.Fields(descriptions.ReplaceAllString(answer, "")), " "); got != want {
 			t.Errorf("usher %q: %s, want %s", line, got, want)
 		}

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
@@ -25,17 +24,17 @@ const aboutShow = `The output is a file for --config, with the source of each va
 The command reads the certificates and secret files that the configuration names. It opens no port, and no data directory.`
 
 // showing is the part that both commands share.
-type showing struct{ config *configfile.Config }
+type showing struct{ config *cli.Config }
 
 // AfterApply is called by kong.
-func (s *showing) AfterApply(config *configfile.Config) error {
+func (s *showing) AfterApply(config *cli.Config) error {
 	s.config = config
 	return nil
 }
 
 // show prints the configuration, after the checks that a server makes only when it opens its ports and files. addresses has
 // flags, each followed by its value.
-func (s *showing) show(t *term.Term, addresses ...string) error {
+func (s *showing) show(t *cli.Term, addresses ...string) error {
 	for i := 0; i < len(addresses); i += 2 {
 		flag, addr := addresses[i], addresses[i+1]
 		if addr == "" || addr == "off" && flag == "--admin-listen" {
@@ -65,20 +64,20 @@ type showNodeCmd struct {
 func (c *showNodeCmd) Help() string { return aboutShow }
 
 // Run checks and prints the configuration.
-func (c *showNodeCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	n, err := c.configure(ctx, c.Logger(t.Err))
 	if err != nil {
 		return err
 	}
 	defer n.stopTraces()
 	if err := n.engine.Validate(); err != nil {
-		return settings.InFlags(err)
+		return server.InFlags(err)
 	}
 	// Validate wants an engine, and for these three an open one.
 	n.server.Engine = transport.View(new(engine.Engine))
 	n.server.People.Join, n.server.People.Hold, n.server.ClosedWithoutKeys = false, false, false
 	if err := n.server.Validate(); err != nil {
-		return settings.InFlags(err)
+		return server.InFlags(err)
 	}
 	return c.show(t, "--listen", c.Listen, "--api-listen", c.APIListen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen, "--raft-listen", c.RaftListen)
 }
@@ -93,14 +92,14 @@ type showGatewayCmd struct {
 func (c *showGatewayCmd) Help() string { return aboutShow }
 
 // Run checks and prints the configuration.
-func (c *showGatewayCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *showGatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	g, err := c.configure(ctx, c.Logger(t.Err))
 	if err != nil {
 		return err
 	}
 	defer g.stopTraces()
 	if err := g.gateway.Validate(); err != nil {
-		return settings.InFlags(err)
+		return server.InFlags(err)
 	}
 	return c.show(t, "--listen", c.Listen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen)
 }

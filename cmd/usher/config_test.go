@@ -14,8 +14,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
 var update = flag.Bool("update", false, "rewrite the keys in docs/reference/configuration.md")
@@ -23,9 +22,9 @@ var update = flag.Bool("update", false, "rewrite the keys in docs/reference/conf
 // keysOfServers returns the keys of usher serve and usher gateway.
 func keysOfServers() map[string][]*kong.Flag {
 	keys := map[string][]*kong.Flag{}
-	for _, command := range kong.Must(&cli{}, kong.DefaultEnvars("USHER")).Model.Children {
+	for _, command := range kong.Must(&rootCmd{}, kong.DefaultEnvars("USHER")).Model.Children {
 		if command.Name == "serve" || command.Name == "gateway" {
-			keys[command.Name] = configfile.Keys(command)
+			keys[command.Name] = cli.ConfigKeys(command)
 		}
 	}
 	return keys
@@ -59,7 +58,7 @@ func sample(t *testing.T, f *kong.Flag, dir string) string {
 	switch {
 	case f.Enum != "":
 		texts = f.EnumSlice()[1:]
-	case configfile.IsPath(f):
+	case cli.IsPath(f):
 		texts = []string{filepath.Join(dir, f.Name)}
 	case f.PlaceHolder == "URL":
 		texts = []string{"https://host.example/" + texts[0]}
@@ -75,9 +74,9 @@ func sample(t *testing.T, f *kong.Flag, dir string) string {
 
 // shownFor parses a command line, and returns the command, and what usher config show prints if the values fit together.
 func shownFor(t *testing.T, args ...string) (runner, string) {
-	var config configfile.Config
+	var config cli.Config
 	var out strings.Builder
-	command, _, done := parse(args, term.New(nil, &out, &out), &config)
+	command, _, done := parse(args, cli.NewTerm(nil, &out, &out), &config)
 	if done || config.Show(&out) != nil {
 		t.Fatalf("usher %s: %s", args[0], &out)
 	}

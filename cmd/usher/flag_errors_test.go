@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
@@ -19,15 +19,15 @@ import (
 // TestErrorsNameFlags: an error names the flag --node-id, because its user does not know the field Cluster.NodeID.
 func TestErrorsNameFlags(t *testing.T) {
 	wrong := &engine.InvalidError{Field: "Cluster.NodeID", Problem: `"a b": 1–64 of A-Z`}
-	err := settings.InFlags(errors.Join(fmt.Errorf("opening: %w", wrong), fs.ErrClosed))
+	err := server.InFlags(errors.Join(fmt.Errorf("opening: %w", wrong), fs.ErrClosed))
 	if want := "opening: --node-id: \"a b\": 1–64 of A-Z\nfile already closed"; err.Error() != want || !errors.Is(err, wrong) || !errors.Is(err, fs.ErrClosed) {
 		t.Errorf("%q, want %q", err, want)
 	}
-	if _, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine)), AllowedOrigins: []string{"shop.example"}}); settings.InFlags(err) == nil || !strings.HasPrefix(settings.InFlags(err).Error(), `--allowed-origin: "shop.example"`) {
-		t.Errorf("%q", settings.InFlags(err))
+	if _, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine)), AllowedOrigins: []string{"shop.example"}}); server.InFlags(err) == nil || !strings.HasPrefix(server.InFlags(err).Error(), `--allowed-origin: "shop.example"`) {
+		t.Errorf("%q", server.InFlags(err))
 	}
 	for _, as := range []error{nil, fs.ErrClosed, &engine.InvalidError{Field: "Router", Problem: "x"}} {
-		if got := settings.InFlags(as); got != as {
+		if got := server.InFlags(as); got != as {
 			t.Errorf("%v became %v", as, got)
 		}
 	}
@@ -50,10 +50,10 @@ func TestEverySettingHasItsFlag(t *testing.T) {
 			if !f.IsExported() || slices.Contains(byProgram, field) {
 				continue
 			}
-			if settings.FlagOf[field] == "" {
+			if server.FlagOf[field] == "" {
 				t.Errorf("%s: add its flag to flagOf, or the field to byProgram above", field)
 			}
-			for flag := range strings.SplitSeq(settings.FlagOf[field], ", ") {
+			for flag := range strings.SplitSeq(server.FlagOf[field], ", ") {
 				if flag != "" && !slices.Contains(flags, flag) {
 					t.Errorf("%s: usher serve has no %s", field, flag)
 				}

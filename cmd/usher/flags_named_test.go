@@ -70,7 +70,7 @@ func TestOnlyTheCLINamesFlags(t *testing.T) {
 func TestCommandsHaveTheFlagsThatTheyName(t *testing.T) {
 	t.Parallel()
 	flags, all := map[string][]string{}, []string{}
-	for _, leaf := range kong.Must(&cli{}).Model.Leaves(false) {
+	for _, leaf := range kong.Must(&rootCmd{}).Model.Leaves(false) {
 		command := leaf.Target.Type().String()
 		for _, flag := range slices.Concat(leaf.AllFlags(false)...) {
 			flags[command], all = append(flags[command], flag.Name), append(all, flag.Name)

@@ -11,27 +11,25 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
 	"github.com/usherhq/usher/cmd/usher/internal/https"
-	"github.com/usherhq/usher/cmd/usher/internal/node"
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/transport/gateway"
 )
 
 // gatewayCmd runs one gateway. Its listeners have no defaults, so that it never takes the ports of a node on the same machine.
 type gatewayCmd struct {
-	configfile.Flag
+	cli.ConfigFlag
 	Upstream     []string `group:"Upstreams" required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
 	UpstreamCA   string   `group:"Upstreams" name:"upstream-ca" placeholder:"FILE" help:"The CA of the upstreams' HTTPS certificates, if the system does not trust it."`
 	KeyFile      string   `group:"Upstreams" placeholder:"FILE" help:"File with the secret of a key with the role gateway. Required once the cluster has keys. It is read only at startup."`
 	Listen       string   `group:"Listeners" required:"" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
 	AdminListen  string   `group:"Listeners" placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for callers on this machine. Default: none."`
 	TrustCallers bool     `group:"Callers" help:"Start without HTTPS or --key-file on a --listen address that other machines can reach. Whether callers need a key is still up to the nodes."`
-	settings.ServerFlags
+	server.SiteFlags
 	ACMECache            string `group:"HTTPS and proxies" name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
-	settings.LogFlags    `group:"Logs and traces"`
+	server.LogFlags      `group:"Logs and traces"`
 	StripePublishableKey string `group:"Payments" placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
 }
 
@@ -68,21 +66,21 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 }
 
 // Run serves until ctx ends.
-func (c *gatewayCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	log := c.Logger(t.Err)
 	cfg, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
 	defer cfg.stopTraces()
-	site, err := node.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
+	site, err := server.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
 	site.Config, site.HTTPS = cfg.gateway.Server, cfg.certificates
-	g := node.Gateway{Site: site}
+	g := server.Gateway{Site: site}
 	if err := g.Open(cfg.gateway); err != nil {
-		return settings.InFlags(err)
+		return server.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var aside sync.WaitGroup
@@ -94,7 +92,7 @@ func (c *gatewayCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 // announceGateway prints the gateway's addresses once whoever reads them can call it.
-func announceGateway(ctx context.Context, t *term.Term, g node.Gateway) {
+func announceGateway(ctx context.Context, t *cli.Term, g server.Gateway) {
 	late := time.AfterFunc(time.Second, func() { g.Log.Info("usher: waiting for an upstream", "listening", g.Addresses()) })
 	err := g.WaitReady(ctx)
 	late.Stop()
@@ -110,7 +108,7 @@ func announceGateway(ctx context.Context, t *term.Term, g node.Gateway) {
 // checkTrust refuses an address that other machines can reach without HTTPS or without a key, unless --trust-callers is set.
 // A node on loopback that has no keys trusts every caller, and a gateway must not open it to the world by accident.
 func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
-	local, err := node.IsLoopback(c.Listen)
+	local, err := server.IsLoopback(c.Listen)
 	switch {
 	case err != nil:
 		return fmt.Errorf("--listen: %w", err)

@@ -33,9 +33,7 @@ import (
 	"syscall"
 	_ "time/tzdata" // time zones for events, also on machines that lack them
 
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
-	"github.com/usherhq/usher/cmd/usher/internal/version"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -43,7 +41,7 @@ import (
 // release is the version that the builder sets: go build -ldflags "-X main.release=v1.2.3".
 var release string
 
-func init() { version.Release = release }
+func init() { cli.Release = release }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -66,8 +64,8 @@ const (
 
 // run is the whole program, for main and for tests. It prints an error in one line and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	t := term.New(stdin, stdout, stderr)
-	var config configfile.Config
+	t := cli.NewTerm(stdin, stdout, stderr)
+	var config cli.Config
 	command, code, done := parse(args, t, &config)
 	if done {
 		return code

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -14,12 +14,12 @@ type recoverCmd struct {
 	Data string `required:"" placeholder:"DIR" help:"Data directory of a stopped node of the old cluster. It is not modified."`
 	Into string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
 	storeFlags
-	term.JSONFlag
+	cli.JSONFlag
 	newNodeFlags
 }
 
 // Run recovers the data, and warns about what may be missing.
-func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	dirs, err := replicaDirs(c.Data)
 	if err != nil {
 		return err
@@ -33,7 +33,7 @@ func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	rep, err := engine.RecoverWith(ctx, dirs[0], c.Into, c.options(), later)
 	if err != nil {
-		return fmt.Errorf("%w%s", settings.InFlags(err), c.remedy(err))
+		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
 	left := aftermath{readStores: later.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace}
 	if c.JSON {

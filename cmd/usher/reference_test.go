@@ -17,7 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/cmd/usher/internal/https"
-	"github.com/usherhq/usher/cmd/usher/internal/node"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore/filestore"
 	"github.com/usherhq/usher/engine/payment/signed"
@@ -53,7 +53,7 @@ func readFile(t *testing.T, path string) string {
 // commandLine returns the flags of each command, and all environment variables.
 func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
 	t.Helper()
-	parser, err := kong.New(&cli{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
+	parser, err := kong.New(&rootCmd{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +178,7 @@ func figures(t *testing.T) map[string][]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &node.Node{Site: &node.Site{Log: log, HTTPS: certificates}}
+	s := &server.Node{Site: &server.Site{Log: log, HTTPS: certificates}}
 	err = s.Open(t.Context(), engine.Config{
 		Dir: t.TempDir(), Groups: 1, Hooks: []engine.Hook{{URL: "http://127.0.0.1:1/", Secrets: []signed.Secret{secret}}},
 		Backup: &engine.ContinuousBackup{Store: filestore.New(t.TempDir())},

@@ -9,10 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/cmd/usher/internal/system"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
-	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -29,13 +28,13 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 
 // restoreCmd makes a data directory from a backup, or verifies one.
 type restoreCmd struct {
-	From   string        `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
-	File   string        `xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
-	Data   string        `placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
-	Verify bool          `help:"Only rehearse the restore: check every checksum and every invariant, and write nothing."`
-	At     values.Moment `placeholder:"TIME" help:"With --from: restore the latest cut at or before this time, e.g. 2027-05-01T18:30:00Z. Default: the latest of all."`
+	From   string     `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
+	File   string     `xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
+	Data   string     `placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
+	Verify bool       `help:"Only rehearse the restore: check every checksum and every invariant, and write nothing."`
+	At     cli.Moment `placeholder:"TIME" help:"With --from: restore the latest cut at or before this time, e.g. 2027-05-01T18:30:00Z. Default: the latest of all."`
 	storeFlags
-	term.JSONFlag
+	cli.JSONFlag
 	newNodeFlags
 }
 
@@ -49,7 +48,7 @@ func (c *restoreCmd) Validate() error {
 }
 
 // Run restores the backup, or only verifies it.
-func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	switch {
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
@@ -77,13 +76,13 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 		rep, err = engine.Restore(ctx, f, c.Data, c.options())
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.File, settings.InFlags(err))
+		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
 	left := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify}
 	if c.JSON {
 		return left.printJSON(t, rep)
 	}
-	made := term.Time(rep.Manifest.MadeAt)
+	made := cli.Time(rep.Manifest.MadeAt)
 	if c.Verify {
 		t.Printf("%s: made %s; every checksum and every invariant holds.\n", c.File, made)
 	} else {

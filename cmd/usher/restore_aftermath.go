@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -29,16 +29,16 @@ func (a *aftermath) unknown() string {
 }
 
 // printJSON prints a report, which has no field for what is unknown.
-func (a *aftermath) printJSON(t *term.Term, report any) error {
+func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	if !a.rehearsal {
 		t.Notef("%s", a.unknown())
 	}
 	return t.JSON(report)
 }
 
-func (a *aftermath) print(t *term.Term) {
+func (a *aftermath) print(t *cli.Term) {
 	if a.erasures > 0 {
-		t.Printf("Personal data is erased again for %s after the cut.\n", term.Counted(a.erasures, "erasure"))
+		t.Printf("Personal data is erased again for %s after the cut.\n", cli.Counted(a.erasures, "erasure"))
 	}
 	if len(a.revokedKeys) > 0 {
 		t.Line("These API keys were revoked after the cut, and are revoked again: %s.", strings.Join(a.revokedKeys, ", "))
@@ -49,7 +49,7 @@ func (a *aftermath) print(t *term.Term) {
 	t.Line("%s", a.unknown())
 	if len(a.unfinished) > 0 {
 		t.Printf("These sales were in flight. The server completes them under other IDs, or refunds them. Send their buyers new tickets:\n")
-		table := term.Table{Indent: "  ", Header: "hold or booking\tevent\tholder\te-mail\treference"}
+		table := cli.Table{Indent: "  ", Header: "hold or booking\tevent\tholder\te-mail\treference"}
 		for _, s := range a.unfinished {
 			table.Add(cmp.Or(s.HoldID, s.BookingID), s.EventID, s.HolderID, s.Email, s.OrderReference)
 		}

@@ -10,8 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/agecrypt"
@@ -26,7 +27,7 @@ type storeFlags struct {
 }
 
 // fromStore restores a continuous backup, or rehearses that. If file is not nil, it restores that with the store's erasures.
-func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term, file io.Reader) error {
+func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader) error {
 	source, err := c.source(ctx, c.From, t.In)
 	if err != nil {
 		return err
@@ -42,7 +43,7 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term, file io.Reader
 	}
 	bar.End()
 	if err != nil {
-		return fmt.Errorf("%s: %w%s", c.sourceName(), settings.InFlags(err), c.remedy(err))
+		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
 	left := aftermath{
 		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify,
@@ -94,12 +95,12 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 	switch c.IdentityFile {
 	case "":
 	case "-":
-		source.Decrypt, err = agecrypt.Decrypter(term.Decoded(stdin))
+		source.Decrypt, err = agecrypt.Decrypter(system.Decoded(stdin))
 	default:
 		var f *os.File
 		if f, err = os.Open(c.IdentityFile); err == nil {
 			defer f.Close()
-			source.Decrypt, err = agecrypt.Decrypter(term.Decoded(f))
+			source.Decrypt, err = agecrypt.Decrypter(system.Decoded(f))
 		}
 	}
 	if err != nil {
@@ -129,7 +130,7 @@ func (c *storeFlags) remedy(err error) string {
 	return ""
 }
 
-func (c *restoreCmd) printCut(t *term.Term, rep *engine.RestoreReport) {
+func (c *restoreCmd) printCut(t *cli.Term, rep *engine.RestoreReport) {
 	if c.Verify {
 		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.sourceName(), exact(rep.Cut))
 	} else {

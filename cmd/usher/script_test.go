@@ -22,7 +22,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/usherhq/usher/cmd/usher/internal/version"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 // Only help.txtar and monitor.txtar look at the result.
 func scriptMain() {
 	if !slices.Contains(os.Args, "--version") && !slices.Contains(os.Args, "--monitor-listen") {
-		version.This = func() version.Build { return version.Build{} }
+		cli.ThisBuild = func() cli.Build { return cli.Build{} }
 	}
 	main()
 }

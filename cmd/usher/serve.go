@@ -8,35 +8,33 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/https"
-	"github.com/usherhq/usher/cmd/usher/internal/node"
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
 
 // serveCmd runs one durable node.
 type serveCmd struct {
-	configfile.Flag
-	Data               string `group:"Data" required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
-	Groups             int    `group:"Data" placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
-	LogStore           string `group:"Data" enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
-	settings.DiskFlags `group:"Data"`
-	Listen             string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	APIListen          string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of an API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
-	ReadURL            string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
-	AdminListen        string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
-	TrustCallers       bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
-	TokenAudience      string `group:"Callers" placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
-	settings.ServerFlags
-	settings.LogFlags     `group:"Logs and traces"`
-	settings.ClusterFlags `group:"Cluster"`
-	settings.BackupFlags  `group:"Continuous backup"`
-	settings.PaymentFlags `group:"Payments"`
-	settings.PeopleFlags  `group:"Bot protection"`
-	settings.SignInFlags  `group:"Signing in to the console"`
+	cli.ConfigFlag
+	Data             string `group:"Data" required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
+	Groups           int    `group:"Data" placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
+	LogStore         string `group:"Data" enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
+	server.DiskFlags `group:"Data"`
+	Listen           string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
+	APIListen        string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of an API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
+	ReadURL          string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
+	AdminListen      string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
+	TrustCallers     bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
+	TokenAudience    string `group:"Callers" placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
+	server.SiteFlags
+	server.LogFlags     `group:"Logs and traces"`
+	server.ClusterFlags `group:"Cluster"`
+	server.BackupFlags  `group:"Continuous backup"`
+	server.PaymentFlags `group:"Payments"`
+	server.PeopleFlags  `group:"Bot protection"`
+	server.SignInFlags  `group:"Signing in to the console"`
 
 	public bool // other machines can reach the API, and are not trusted; set by checkTrust
 }
@@ -46,7 +44,7 @@ type nodeConfig struct {
 	engine       engine.Config
 	server       transport.Config
 	certificates https.Certificates // nil for plain HTTP
-	secrets      *settings.Secrets
+	secrets      *server.Secrets
 	stopTraces   func()
 }
 
@@ -62,7 +60,7 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if n.engine.Cluster, err = c.ClusterFlags.Config(); err != nil {
 		return n, err
 	}
-	n.secrets = settings.NewSecrets(log)
+	n.secrets = server.NewSecrets(log)
 	if err := c.PaymentFlags.Fill(&n.engine, n.secrets); err != nil {
 		return n, err
 	}
@@ -81,7 +79,7 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain); err != nil {
 		return n, err
 	}
-	n.server.ReadURL = settings.OriginOf(c.ReadURL)
+	n.server.ReadURL = server.OriginOf(c.ReadURL)
 	n.server.TrustCallers, n.server.ClosedWithoutKeys = c.TrustCallers, c.public
 	n.engine.TracerProvider, n.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)
 	n.server.TracerProvider = n.engine.TracerProvider
@@ -89,26 +87,26 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 }
 
 // Run serves until ctx ends or the engine has to stop.
-func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
+func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	log := c.Logger(t.Err)
 	n, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
 	defer n.stopTraces()
-	site, err := node.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
+	site, err := server.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
 	site.Config, site.HTTPS = n.server, n.certificates
-	s := &node.Node{Site: site, NoConsole: c.NoConsole}
+	s := &server.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := n.engine.Cluster
 	if cluster != nil {
 		cluster.API = s.URL()
 	}
 	s.Config.Checkup = c.checkup(s, &n.engine)
 	if err := s.Open(ctx, n.engine); err != nil {
-		return settings.InFlags(err)
+		return server.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var aside sync.WaitGroup
@@ -137,7 +135,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 // explainFirstKey says how to make the first key, if there is none. It waits until the node has read its log, which may have keys.
-func explainFirstKey(ctx context.Context, t *term.Term, s *node.Node) {
+func explainFirstKey(ctx context.Context, t *cli.Term, s *server.Node) {
 	if s.Engine.WaitReady(ctx) != nil {
 		return
 	}
@@ -148,7 +146,7 @@ func explainFirstKey(ctx context.Context, t *term.Term, s *node.Node) {
 		t.Printf("usher: closed until there is a key: start the node without --admin-listen off, and run usher key create on this machine\n")
 		return
 	}
-	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", node.URLOf(s.Operators))
+	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(s.Operators))
 }
 
 // checkTrust refuses addresses that other machines can reach if what callers send could be read in transit, unless
@@ -158,7 +156,7 @@ func (c *serveCmd) checkTrust(log *slog.Logger) error {
 		if api.addr == "" && api.flag != "--listen" {
 			continue
 		}
-		local, err := node.IsLoopback(api.addr)
+		local, err := server.IsLoopback(api.addr)
 		switch {
 		case err != nil:
 			return fmt.Errorf("%s: %w", api.flag, err)
@@ -175,7 +173,7 @@ func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	if c.AdminListen == "" || c.AdminListen == "off" {
 		return nil
 	}
-	local, err := node.IsLoopback(c.AdminListen)
+	local, err := server.IsLoopback(c.AdminListen)
 	if err != nil {
 		return fmt.Errorf("--admin-listen: %w", err)
 	}

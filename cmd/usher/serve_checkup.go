@@ -7,16 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/doctor"
-	"github.com/usherhq/usher/cmd/usher/internal/node"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/transport"
 )
 
 // checkup returns what usher doctor asks the node s.
-func (c *serveCmd) checkup(s *node.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
-	n := doctor.Node{Started: time.Now(), Settings: doctor.Settings{
+func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
+	n := server.Doctor{Started: time.Now(), DoctorSettings: server.DoctorSettings{
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
 		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.Config.TrustedProxies),
 		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,
@@ -54,6 +53,6 @@ func isHTTPS(url string) bool { return strings.HasPrefix(strings.ToLower(url), "
 
 // isLocal reports whether only this machine reaches an address that has been checked before.
 func isLocal(addr string) bool {
-	local, err := node.IsLoopback(addr)
+	local, err := server.IsLoopback(addr)
 	return addr == "" || addr == "off" || err == nil && local
 }

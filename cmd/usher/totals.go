@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -12,10 +12,10 @@ func totalsRow(n *engine.Totals) []any {
 }
 
 // printTotals prints how much each group of a backup or a data directory contains.
-func printTotals(t *term.Term, groups []engine.GroupTotals) {
-	table := term.Table{Indent: "  ", Header: "group\tat entry\t" + totalsHeader}
+func printTotals(t *cli.Term, groups []engine.GroupTotals) {
+	table := cli.Table{Indent: "  ", Header: "group\tat entry\t" + totalsHeader}
 	for _, g := range groups {
-		table.Add(append([]any{term.GroupName(g.Group), g.Index}, totalsRow(&g.Totals)...)...)
+		table.Add(append([]any{cli.GroupName(g.Group), g.Index}, totalsRow(&g.Totals)...)...)
 	}
 	table.Print(t)
 	for _, g := range groups {
@@ -24,8 +24,8 @@ func printTotals(t *term.Term, groups []engine.GroupTotals) {
 }
 
 // printRooms prints how many people wait and are admitted, if the group has waiting rooms.
-func printRooms(t *term.Term, group int, n *engine.Totals) {
+func printRooms(t *cli.Term, group int, n *engine.Totals) {
 	if n.Rooms > 0 {
-		t.Printf("  Group %d has %s: %s, %d waiting, %d admitted.\n", group, term.Counted(n.Rooms, "waiting room"), term.Counted(int(n.Tickets), "ticket"), n.Waiting, n.Admitted)
+		t.Printf("  Group %d has %s: %s, %d waiting, %d admitted.\n", group, cli.Counted(n.Rooms, "waiting room"), cli.Counted(int(n.Tickets), "ticket"), n.Waiting, n.Admitted)
 	}
 }

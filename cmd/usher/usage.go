@@ -10,8 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/usherhq/usher/cmd/usher/internal/configfile"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
 // anyCase accepts the values of enum flags in any letter case.
@@ -62,7 +61,7 @@ var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean
 
 // usageError rewrites kong's error for people, and adds the command that shows the help.
 func usageError(k *kong.Kong, err error) error {
-	if inFile, ok := errors.AsType[*configfile.Error](err); ok {
+	if inFile, ok := errors.AsType[*cli.ConfigError](err); ok {
 		return inFile
 	}
 	command := "usher"
@@ -94,7 +93,7 @@ func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 		if len(needed) != 1 || len(command.Positional) > 0 {
 			return ""
 		}
-		return "--" + needed[0].Name + " " + term.ShellQuoted(word)
+		return "--" + needed[0].Name + " " + cli.ShellQuoted(word)
 	}
 	var all []string
 	for _, leaf := range k.Model.Leaves(true) {

@@ -14,7 +14,7 @@ import (
 // TestEveryCommandExplainsItself: each command can be run, and has a sentence of help for itself and for each flag. A new
 // command needs no line here.
 func TestEveryCommandExplainsItself(t *testing.T) {
-	parser, err := kong.New(&cli{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
+	parser, err := kong.New(&rootCmd{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func TestWhatWasMeant(t *testing.T) {
 // TestVariablesOfServeSuitAllCommands: a container's environment has the settings of serve, and other commands run in it
 // too. A flag that shares a variable with one of serve must take the same kind of value.
 func TestVariablesOfServeSuitAllCommands(t *testing.T) {
-	parser, err := kong.New(&cli{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
+	parser, err := kong.New(&rootCmd{}, kong.Name("usher"), kong.DefaultEnvars("USHER"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/cmd/usher/internal/drawlist"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/waitroom"
@@ -42,7 +42,7 @@ func madeDraw(t *testing.T, n int) (engine.Draw, string) {
 
 func verified(t *testing.T, draw engine.Draw, text string) error {
 	t.Helper()
-	list, err := drawlist.Read(strings.NewReader(text), draw.Entrants)
+	list, err := client.ReadDrawList(strings.NewReader(text), draw.Entrants)
 	if err != nil {
 		return err
 	}

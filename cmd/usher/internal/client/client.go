@@ -1,5 +1,5 @@
 // Package client calls a running server for a command. A command embeds a set of flags from flags.go, builds a [Request], and
-// passes it to [Show]. An error response is returned as a [Problem].
+// passes it to [Show]. An error response is returned as a [Problem]. drawlist.go verifies a draw that a server has published.
 package client
 
 import (
@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/transport/unclear"
@@ -151,7 +151,7 @@ func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error)
 			return 0, nil, err
 		}
 		status, raw, err := a.roundTrip(req)
-		if time.Since(start) > a.retryFor(err) || !term.Sleep(ctx, retryInterval) {
+		if time.Since(start) > a.retryFor(err) || !cli.Sleep(ctx, retryInterval) {
 			return status, raw, err
 		}
 	}

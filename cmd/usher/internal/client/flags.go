@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
@@ -22,7 +22,7 @@ const (
 
 // ReadFlags are the flags of a command that shows one resource of the API.
 type ReadFlags struct {
-	term.JSONFlag
+	cli.JSONFlag
 	ServerFlag
 }
 
@@ -36,7 +36,7 @@ type ListFlags struct {
 type WriteFlags struct {
 	// It has no variable, because one key for all commands of a shell would make the second one fail.
 	IdempotencyKey string `env:"-" placeholder:"KEY" help:"Any text that makes the command safe to retry: with the same key, it takes effect only once."`
-	term.JSONFlag
+	cli.JSONFlag
 	ServerChange
 }
 
@@ -51,7 +51,7 @@ func (f WriteFlags) API() (*API, error) {
 
 // AdminRead is ReadFlags for the operations listener.
 type AdminRead struct {
-	term.JSONFlag
+	cli.JSONFlag
 	AdminFlag
 }
 
@@ -63,7 +63,7 @@ type AdminList struct {
 
 // AdminWrite is WriteFlags for the operations listener, which takes no idempotency keys.
 type AdminWrite struct {
-	term.JSONFlag
+	cli.JSONFlag
 	AdminChange
 }
 
@@ -94,7 +94,7 @@ func (f ServerFlag) Arg() string {
 	if f.Server == DefaultServer {
 		return ""
 	}
-	return " --server " + term.ShellQuoted(f.Server)
+	return " --server " + cli.ShellQuoted(f.Server)
 }
 
 // AdminFlag has the address of the operations listener, and the credentials for it.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -52,7 +52,7 @@ func ReadKey(path string) (string, error) {
 	if info, err := file.Stat(); err == nil && info.IsDir() {
 		return "", fmt.Errorf("%s is a directory", path)
 	}
-	raw, err := io.ReadAll(io.LimitReader(term.Decoded(file), maxKeyFile))
+	raw, err := io.ReadAll(io.LimitReader(system.Decoded(file), maxKeyFile))
 	if err != nil {
 		return "", err
 	}

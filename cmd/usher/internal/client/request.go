@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"sync"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
 )
 
 // Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, without a media type.
@@ -65,13 +67,13 @@ type Command interface {
 }
 
 // Show sends a request and prints the response: unchanged with --json, otherwise with print.
-func Show[T any](ctx context.Context, t *term.Term, c Command, r Request, print func(*term.Term, *T)) error {
+func Show[T any](ctx context.Context, t *cli.Term, c Command, r Request, print func(*cli.Term, *T)) error {
 	_, err := ShowAndReturn(ctx, t, c, r, print)
 	return err
 }
 
 // ShowAndReturn is Show for a command whose exit code depends on the response.
-func ShowAndReturn[T any](ctx context.Context, t *term.Term, c Command, r Request, print func(*term.Term, *T)) (*T, error) {
+func ShowAndReturn[T any](ctx context.Context, t *cli.Term, c Command, r Request, print func(*cli.Term, *T)) (*T, error) {
 	response := new(T)
 	raw, err := Send(ctx, c, r, response)
 	if err != nil {
@@ -94,7 +96,7 @@ func Send(ctx context.Context, to Target, r Request, response any) (json.RawMess
 }
 
 // Download copies a list of any length to the output. It fails if the list is cut off, even when most of it was written.
-func Download(ctx context.Context, t *term.Term, from Target, path, format string) error {
+func Download(ctx context.Context, t *cli.Term, from Target, path, format string) error {
 	a, err := from.API()
 	if err != nil {
 		return err
@@ -129,4 +131,20 @@ func Decode(raw []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
 	return d.Decode(into)
+}
+
+// InCurrencyOf uses the currency of the event or booking at a path. It asks the server only if an amount needs that. If that
+// fails, the amount stays as it is.
+func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrency {
+	return sync.OnceValue(func() string {
+		var of struct {
+			Amount engine.Money
+			Prices map[string]engine.Money
+			engine.PriceSettings
+		}
+		if _, err := Send(ctx, server, Get(path), &of); err != nil || of.Amount.Currency != "" {
+			return of.Amount.Currency
+		}
+		return (&engine.Event{Prices: of.Prices, PriceSettings: of.PriceSettings}).Currency()
+	})
 }

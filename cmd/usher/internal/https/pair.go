@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
 const maxFile = 1 << 20 // bytes
@@ -26,7 +26,7 @@ func readFile(flag, path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(term.Decoded(f), maxFile+1))
+	text, err := io.ReadAll(io.LimitReader(system.Decoded(f), maxFile+1))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}

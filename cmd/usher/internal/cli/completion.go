@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"embed"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+// This file completes command lines in shells. A shell's [CompletionScript] only passes the words to usher __complete, which
+// calls [Complete]. So all shells behave alike, and a script that was saved once also fits later releases.
+//
+// The libraries for kong have no script for PowerShell.
+
+//go:embed scripts
+var completionScripts embed.FS
+
+// CompletionScript returns the script for bash, zsh, fish or powershell.
+func CompletionScript(shell string) (string, error) {
+	if shell == "powershell" {
+		shell = "ps1"
+	}
+	text, err := completionScripts.ReadFile("scripts/usher." + shell)
+	return strings.ReplaceAll(string(text), "\r\n", "\n"), err // git may have converted the checkout
+}
+
+// The kinds of what a word can become. Shells list files themselves, since they know how to quote them.
+const (
+	completeWords = "words"
+	completeFiles = "files"
+	completeDirs  = "dirs"
+)
+
+// Candidates are what a word can become. For --flag=value, they replace only the value.
+type Candidates struct {
+	kind  string
+	lines []string // a word, and perhaps a tab and its description
+}
+
+// String returns what the scripts read: the kind in the first line, and then a line for each word.
+func (c Candidates) String() string {
+	return strings.Join(append([]string{c.kind}, c.lines...), "\n") + "\n"
+}
+
+// firstClause matches the beginning of a help text, which is all that fits into a shell's menu.
+var firstClause = regexp.MustCompile(`^(.*?)(, e\.g\. |, such as |[.;:] |\.$|$)`)
+
+func (c *Candidates) offer(typed, word, help string) {
+	if word == "" || !strings.HasPrefix(word, typed) {
+		return
+	}
+	if help != "" {
+		word += "\t" + firstClause.FindStringSubmatch(strings.Join(strings.Fields(help), " "))[1]
+	}
+	c.lines = append(c.lines, word)
+}
+
+// Complete returns the candidates for the beginning of a word. before has the earlier arguments, which need not be valid.
+func Complete(app *kong.Node, before []string, typed string) Candidates {
+	at := completionPosition{command: app}
+	for _, word := range before {
+		at.pass(word)
+	}
+	c := Candidates{kind: completeWords}
+	switch name, value, joined := strings.Cut(typed, "="); {
+	case at.open != nil:
+		return valuesOf(at.open.Value, typed)
+	case at.isFlag(typed) && joined:
+		if flag := at.flag(name); flag != nil {
+			return valuesOf(flag.Value, value)
+		}
+	case at.isFlag(typed):
+		at.offerFlags(&c, typed)
+	case len(at.command.Children) > 0:
+		for _, child := range at.command.Children {
+			if !child.Hidden && at.arguments == 0 {
+				c.offer(typed, child.Name, child.Help)
+			}
+		}
+	case at.argument() != nil:
+		return valuesOf(at.argument(), typed)
+	default:
+		at.offerFlags(&c, typed)
+	}
+	return c
+}
+
+// completionPosition is a place in a command line.
+type completionPosition struct {
+	command   *kong.Node
+	open      *kong.Flag // its value comes next
+	arguments int        // how many words were neither commands nor flags
+	flagsEnd  bool       // after --
+}
+
+func (p *completionPosition) pass(word string) {
+	child := slices.IndexFunc(p.command.Children, func(n *kong.Node) bool { return n.Name == word })
+	switch {
+	case p.open != nil:
+		p.open = nil
+	case word == "--":
+		p.flagsEnd = true
+	case p.isFlag(word) && word != "-":
+		if flag := p.flag(word); flag != nil && !flag.IsBool() {
+			p.open = flag
+		}
+	case child >= 0 && p.arguments == 0:
+		p.command = p.command.Children[child]
+	default:
+		p.arguments++
+	}
+}
+
+func (p *completionPosition) isFlag(word string) bool {
+	return !p.flagsEnd && strings.HasPrefix(word, "-")
+}
+
+func (p *completionPosition) flag(word string) *kong.Flag {
+	for _, flag := range slices.Concat(p.command.AllFlags(false)...) {
+		if word == "--"+flag.Name {
+			return flag
+		}
+	}
+	return nil
+}
+
+func (p *completionPosition) offerFlags(c *Candidates, typed string) {
+	for _, flag := range slices.Concat(p.command.AllFlags(true)...) {
+		if !p.flagsEnd {
+			c.offer(typed, "--"+flag.Name, flag.Help)
+		}
+	}
+}
+
+// argument returns the positional argument that comes next, or nil.
+func (p *completionPosition) argument() *kong.Value {
+	all := p.command.Positional
+	switch {
+	case p.arguments < len(all):
+		return all[p.arguments]
+	case len(all) > 0 && all[len(all)-1].IsCumulative():
+		return all[len(all)-1]
+	}
+	return nil
+}
+
+// choices matches a placeholder that lists all values, such as wal|bolt.
+var choices = regexp.MustCompile(`^[a-z]+(\|[a-z]+)+$`)
+
+// valuesOf returns the candidates for a flag's value or an argument, which its type, enum or placeholder tells.
+func valuesOf(v *kong.Value, typed string) Candidates {
+	var all []string
+	switch holder := v.Tag.PlaceHolder; {
+	case v.Enum != "":
+		all = v.EnumSlice()
+	case choices.MatchString(holder):
+		all = strings.Split(holder, "|")
+	case v.IsBool():
+		all = []string{"true", "false"}
+	case holder == "DIR":
+		return Candidates{kind: completeDirs}
+	case strings.HasPrefix(holder, "FILE"), v.Target.Type() == reflect.TypeFor[ChartFile]():
+		return Candidates{kind: completeFiles}
+	}
+	c := Candidates{kind: completeWords}
+	for _, word := range all {
+		c.offer(typed, word, "")
+	}
+	return c
+}

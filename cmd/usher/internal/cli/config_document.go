@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+	encodings "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// maxConfigFile is the size of the largest file, in bytes.
+const maxConfigFile = 1 << 20
+
+// yamlDocument is a file that is valid YAML, and a mapping.
+type yamlDocument struct {
+	dir   string // absolute; where relative paths start
+	pairs []yamlPair
+}
+
+type yamlPair struct{ key, value *yaml.Node }
+
+func readDocument(file string) (doc yamlDocument, err error) {
+	raw, dir, err := readConfigFile(file)
+	if err != nil {
+		return doc, fmt.Errorf("--config: %w", err)
+	}
+	pairs, line, err := parseYAML(raw)
+	switch {
+	case err != nil && line > 0:
+		return doc, fmt.Errorf("%s:%d: %w", file, line, err)
+	case err != nil:
+		return doc, fmt.Errorf("%s: %w", file, err)
+	}
+	return yamlDocument{dir, pairs}, nil
+}
+
+// readConfigFile returns a file's content and its directory. That of a pipe is the working directory. Symbolic links are not followed,
+// because in a Kubernetes volume they lead to a directory that the next update deletes.
+func readConfigFile(file string) (raw []byte, dir string, err error) {
+	f, err := os.Open(file)
+	if err != nil {
+		if strings.Contains(file, ": ") || strings.ContainsAny(file, "{\n") {
+			return nil, "", errors.New("it takes the name of a file, not its content")
+		}
+		return nil, "", err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, "", err
+	}
+	if info.IsDir() {
+		return nil, "", fmt.Errorf("%s is a directory", file)
+	}
+	if raw, err = io.ReadAll(io.LimitReader(f, maxConfigFile+1)); err != nil {
+		return nil, "", err
+	}
+	if len(raw) > maxConfigFile {
+		return nil, "", fmt.Errorf("%s has more than %d MiB, so it is not a configuration file", file, maxConfigFile>>20)
+	}
+	if dir = filepath.Dir(file); !info.Mode().IsRegular() || dir == "/dev" || dir == "/dev/fd" {
+		dir = "."
+	}
+	dir, err = filepath.Abs(dir)
+	return raw, dir, err
+}
+
+// parseYAML returns the keys of a file with their values, or an error with its line, 0 if that is unknown.
+func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
+	// Editors and shells on Windows write a byte order mark, and some write UTF-16.
+	text, _, err := transform.Bytes(encodings.BOMOverride(transform.Nop), raw)
+	if err != nil || bytes.IndexByte(text, 0) >= 0 {
+		return nil, 0, errors.New("the file is not text, or is UTF-16 without a byte order mark: save it as UTF-8")
+	}
+	lines := strings.Split(string(text), "\n")
+	for i, l := range lines {
+		switch {
+		case !utf8.ValidString(l):
+			return nil, i + 1, errors.New("the line is not UTF-8: save the file with that encoding")
+		case strings.ContainsFunc(l, func(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\r' }):
+			return nil, i + 1, errors.New("the line has a control character")
+		}
+	}
+	if json.Valid(text) {
+		text = jsonString.ReplaceAllFunc(text, requote)
+	}
+	var top *yaml.Node
+	for in := yaml.NewDecoder(bytes.NewReader(text)); ; {
+		var doc yaml.Node
+		switch err := in.Decode(&doc); {
+		case err == io.EOF:
+			return pairsOf(top)
+		case err != nil:
+			line, err = explainSyntax(err, lines)
+			return nil, line, err
+		case isNull(doc.Content[0]): // only comments, or a --- at the end
+		case top != nil:
+			return nil, doc.Line, errors.New("a second document begins here: want only one, so remove the ---")
+		default:
+			top = doc.Content[0]
+		}
+	}
+}
+
+var jsonString = regexp.MustCompile(`"([^"\\]|\\.)*"`)
+
+// requote rewrites a JSON string without the escapes that the YAML library refuses: \/ and surrogate pairs.
+func requote(quoted []byte) []byte {
+	var text string
+	_ = json.Unmarshal(quoted, &text) // the whole file is valid
+	return strconv.AppendQuote(nil, text)
+}
+
+const wantPairs = "want lines such as log-level: info, with a colon and a space after the key"
+
+func pairsOf(top *yaml.Node) (pairs []yamlPair, line int, err error) {
+	if top == nil {
+		return nil, 0, nil
+	}
+	if top.Kind != yaml.MappingNode {
+		return nil, top.Line, errors.New(wantPairs)
+	}
+	for i := 0; i < len(top.Content); i += 2 {
+		pairs = append(pairs, yamlPair{top.Content[i], top.Content[i+1]})
+	}
+	return pairs, 0, nil
+}
+
+func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
+
+// syntaxError matches an error of the YAML library. It leaves out the line if that is the first one.
+var syntaxError = regexp.MustCompile(`^(?:yaml: )?(?:line (\d+): )?((?s).*)$`)
+
+// syntaxSuspects are what people write, and YAML does not take. The library's messages name neither the cause nor, often, the right line.
+var syntaxSuspects = []struct {
+	line   *regexp.Regexp
+	advice string
+}{
+	{regexp.MustCompile(`^ *\t\s*[^\s#]`), "the line is indented with a tab: YAML allows only spaces"},
+	{regexp.MustCompile(`^[^#']*"([^"\\]|\\["\\])*\\[^"\\]`), `in double quotes a backslash begins an escape: use single quotes, or write \\`},
+	{regexp.MustCompile("^\\s*([\\w-]+:|-)\\s+([*@%`]|\\[[^\\]]*\\]:)"), "the value begins with a character that has a meaning in YAML: put it in quotes"},
+	{regexp.MustCompile(`^\s*[\w-]+:\s+\[[^'"]*\[`), "a value in the list has brackets: put it in quotes"},
+	{regexp.MustCompile(`^\s*//`), "a comment begins with #"},
+	{regexp.MustCompile(`^(export )?[\w-]+(\s*=|:\S|\s+[^\s:])`), wantPairs},
+}
+
+// explainSyntax returns the line and the cause of an error of the YAML library.
+func explainSyntax(err error, lines []string) (line int, _ error) {
+	m := syntaxError.FindStringSubmatch(err.Error())
+	line, _ = strconv.Atoi(m[1])
+	isJSON := strings.HasPrefix(strings.TrimSpace(lines[0]), "{")
+	for i, l := range lines {
+		if isJSON {
+			l = strings.TrimSpace(l) // there, tabs are allowed
+		}
+		for _, s := range syntaxSuspects {
+			if s.line.MatchString(l) {
+				return i + 1, errors.New(s.advice)
+			}
+		}
+	}
+	switch cause := m[2]; {
+	case strings.HasPrefix(cause, "unknown anchor"): // the message quotes the value
+		return line, errors.New("a value begins with *, which has a meaning in YAML: put it in quotes")
+	case strings.HasPrefix(cause, "mapping values are not allowed"):
+		return max(line, 1), errors.New("unexpected colon: indent all keys equally, and put a value in quotes if it has a colon and a space")
+	default:
+		return max(line, 1), fmt.Errorf("invalid YAML in or after this line: %s", cause)
+	}
+}

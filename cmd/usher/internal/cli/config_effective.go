@@ -1,0 +1,194 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/alecthomas/kong"
+	"go.yaml.in/yaml/v3"
+)
+
+// setting is a flag that has a value.
+type setting struct {
+	flag   *kong.Flag
+	source string   // the flag, the variable, FILE:LINE, or "default"
+	texts  []string // its value, or the items of its list
+}
+
+const byDefault = "default"
+
+// settings returns the flags that have a value, in the order of the help.
+func (c *Config) settings() (all []setting) {
+	for _, flag := range ConfigKeys(c.ctx.Selected()) {
+		s := setting{flag: flag}
+		switch given, variable, e := c.onCommandLine(flag), variableOf(flag), c.inFile(flag); {
+		case given != nil:
+			s.source, s.texts = "--"+flag.Name, given[len(given)-1:]
+		case variable != "":
+			s.source, s.texts = variable, []string{os.Getenv(variable)}
+		case e.value != nil:
+			s.source, s.texts = fmt.Sprintf("%s:%d", c.file, e.line), e.texts
+		case flag.Default != "":
+			s.source, s.texts = byDefault, []string{flag.Default}
+		default:
+			continue
+		}
+		s.texts = parsed(flag, s.texts)
+		all = append(all, s)
+	}
+	first := func(s setting) int {
+		return slices.IndexFunc(c.ctx.Selected().Flags, func(f *kong.Flag) bool { return f.Tag.Group == s.flag.Tag.Group })
+	}
+	slices.SortStableFunc(all, func(a, b setting) int { return first(a) - first(b) })
+	return all
+}
+
+// onCommandLine returns the text of each use of a flag. kong keeps only what was left of the arguments after each step.
+func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
+	for i, step := range c.ctx.Path {
+		if step.Flag != flag || step.Resolved {
+			continue
+		}
+		before := c.ctx.Path[i-1].Remainder()
+		used := before[:max(1, len(before)-len(step.Remainder()))]
+		text := used[len(used)-1]
+		if len(used) == 1 {
+			_, text, _ = strings.Cut(text, "=")
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+// parsed returns what the command has made of a flag's texts. Sizes and times stay as they were written: 30d, not 720h0m0s.
+func parsed(flag *kong.Flag, texts []string) []string {
+	value := reflect.Indirect(flag.Target)
+	if list, ok := value.Interface().([]string); ok {
+		switch {
+		case IsPath(flag):
+			return PathList(list)
+		case flag.PlaceHolder == "URL" && flag.Tag.Sep == -1:
+			return URLList(list)
+		}
+		return list
+	}
+	switch plain := value.Interface().(type) {
+	case string, bool, int, float64:
+		return []string{fmt.Sprint(plain)}
+	}
+	return texts
+}
+
+// Show writes the configuration as a file that --config takes, with the source of each value, and without secrets. Paths are
+// absolute, so that the file means the same in any directory.
+func (c *Config) Show(w io.Writer) error {
+	top := &yaml.Node{Kind: yaml.MappingNode}
+	group := ""
+	for _, s := range c.settings() {
+		key := &yaml.Node{Kind: yaml.ScalarNode, Value: s.flag.Name}
+		if s.flag.Tag.Group != group {
+			if key.HeadComment = "# " + s.flag.Tag.Group; group != "" {
+				key.HeadComment = "\n" + key.HeadComment
+			}
+			group = s.flag.Tag.Group
+		}
+		value, err := s.node()
+		if err != nil {
+			return err
+		}
+		// The comment of a list goes behind its key, unless the list is written as [].
+		if comment := OnScreen(s.source); len(value.Content) > 0 {
+			key.LineComment = comment
+		} else {
+			value.LineComment = comment
+		}
+		top.Content = append(top.Content, key, value)
+	}
+	out := yaml.NewEncoder(w)
+	out.SetIndent(2)
+	if err := out.Encode(top); err != nil {
+		return err
+	}
+	return out.Close()
+}
+
+func (s setting) node() (*yaml.Node, error) {
+	shown := []string{}
+	for _, text := range s.texts {
+		text = redact(s.flag, text)
+		if IsPath(s.flag) && text != "" && !isRedacted(text) {
+			var err error
+			if text, err = filepath.Abs(text); err != nil {
+				return nil, err
+			}
+		}
+		if s.flag.IsSlice() && s.flag.Tag.Sep != -1 {
+			text = kong.JoinEscaped([]string{text}, s.flag.Tag.Sep)
+		}
+		shown = append(shown, text)
+	}
+	n := new(yaml.Node)
+	switch kind := plainType(s.flag); {
+	case s.flag.IsSlice():
+		return n, n.Encode(shown)
+	case slices.Contains([]reflect.Type{reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[float64]()}, kind):
+		return &yaml.Node{Kind: yaml.ScalarNode, Value: shown[0]}, nil
+	}
+	return n, n.Encode(shown[0]) // in quotes if another reader of YAML would take it for a number or a boolean
+}
+
+// Files returns an error if a file that the configuration names does not exist.
+func (c *Config) Files() error {
+	for _, s := range c.settings() {
+		for _, name := range s.texts {
+			if s.flag.PlaceHolder != "FILE" || name == "" {
+				continue
+			}
+			if _, err := os.Stat(name); err != nil {
+				return fmt.Errorf("--%s: %w", s.flag.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+var flagInText = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
+
+// Explain completes the error of a command that takes a file: it removes the secrets of values that the error quotes, and adds
+// where the flags that it names were set, since the user may have typed none of them.
+func (c *Config) Explain(err error) error {
+	if c.ctx == nil {
+		return err
+	}
+	text, named := err.Error(), flagInText.FindAllString(err.Error(), -1)
+	var sources []string
+	for _, s := range c.settings() {
+		for _, value := range s.texts {
+			if shown := redact(s.flag, value); shown != value {
+				text = strings.NewReplacer(value, shown, strconv.Quote(value), strconv.Quote(shown)).Replace(text)
+			}
+		}
+		if flag := "--" + s.flag.Name; c.file != "" && slices.Contains(named, flag) && s.source != flag && s.source != byDefault {
+			sources = append(sources, s.flag.Name+" is set in "+s.source)
+		}
+	}
+	if sources != nil {
+		text += " (" + strings.Join(sources, ", ") + ")"
+	}
+	return explainedError{text, err}
+}
+
+type explainedError struct {
+	text string
+	err  error
+}
+
+func (e explainedError) Error() string { return e.text }
+func (e explainedError) Unwrap() error { return e.err }

@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/alecthomas/kong"
+	"go.yaml.in/yaml/v3"
+)
+
+// flagOf returns the flag that a key names. A key has one spelling, so that a search for it finds every file that sets it.
+func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
+	key, flags := p.key.Value, ConfigKeys(command)
+	if f := flagNamed(flags, key); f != nil && p.key.Kind == yaml.ScalarNode {
+		return f, nil
+	}
+	switch {
+	case !keyForm.MatchString(key) || looksSecret(key):
+		return nil, errors.New("unknown key: " + wantPairs)
+	case key == configFlag(command.Flags).Name:
+		return nil, errors.New("a configuration file cannot include another one")
+	}
+	for _, other := range app.Leaves(true) {
+		if flagNamed(ConfigKeys(other), key) != nil {
+			return nil, fmt.Errorf("%s is a key of %s, not of this command", key, other.FullPath())
+		}
+	}
+	flags = slices.DeleteFunc(flags, func(f *kong.Flag) bool { return f.Hidden })
+	if flagNamed(flags, key+"-file") != nil {
+		return nil, fmt.Errorf("unknown key %q: a secret goes into a file of its own, which %s-file names", key, key)
+	}
+	if p.value.Kind == yaml.MappingNode && len(p.value.Content) > 0 {
+		inner := p.value.Content[0].Value
+		if meant := append(spelledLike(flags, key+inner), spelledLike(flags, inner)...); len(meant) > 0 {
+			return nil, fmt.Errorf("unknown key %q: keys are not nested, did you mean %s?", key, meant[0])
+		}
+	}
+	if meant := suggestKeys(flags, key); len(meant) > 0 {
+		return nil, fmt.Errorf("unknown key %q, did you mean %s?", key, strings.Join(meant, " or "))
+	}
+	return nil, fmt.Errorf("unknown key %q: the keys are the flags in %s --help", key, command.FullPath())
+}
+
+// keyForm matches a key that a message may quote. Anything else may be a value that has slipped into the place of a key.
+var keyForm = regexp.MustCompile(`^[\pL\pN\p{Pd}\p{Zs}\p{Cf}_.]{1,50}$`)
+
+func flagNamed(flags []*kong.Flag, name string) *kong.Flag {
+	if i := slices.IndexFunc(flags, func(f *kong.Flag) bool { return f.Name == name }); i >= 0 {
+		return flags[i]
+	}
+	return nil
+}
+
+// letters returns a name in lower case, without separators: log_level, logLevel and --log-level are the same.
+func letters(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, name)
+}
+
+// spelledLike returns the name of the flag that differs from a key only in case and separators, or whose variable does.
+func spelledLike(flags []*kong.Flag, key string) []string {
+	for _, f := range flags {
+		if slices.ContainsFunc(append([]string{f.Name}, f.Envs...), func(name string) bool { return letters(name) == letters(key) }) {
+			return []string{f.Name}
+		}
+	}
+	return nil
+}
+
+const maxSuggestions = 4
+
+// suggestKeys returns the names that a key was probably meant to be: another spelling, the nearest ones after a typo, or else those
+// that contain it or that it begins with.
+func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
+	if meant = spelledLike(flags, key); meant != nil {
+		return meant
+	}
+	key = letters(key)
+	least := min(2, len(key)/2)
+	var related []string
+	for _, f := range flags {
+		name := letters(f.Name)
+		switch d := editDistance(name, key); {
+		case d < least:
+			meant, least = []string{f.Name}, d
+		case d == least:
+			meant = append(meant, f.Name)
+		case len(key) >= 3 && strings.Contains(name, key), strings.HasPrefix(key, name):
+			related = append(related, f.Name)
+		}
+	}
+	if meant == nil {
+		meant = related
+	}
+	return meant[:min(len(meant), maxSuggestions)]
+}
+
+// editDistance returns the Levenshtein distance of two texts, in bytes.
+func editDistance(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			if a[i] != b[j] {
+				diagonal++
+			}
+			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
+		}
+	}
+	return row[len(b)]
+}

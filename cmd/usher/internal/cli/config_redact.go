@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+// redacted stands for a secret. A file that has it is refused, so that no node starts with it in place of the secret.
+const redacted = "<redacted>"
+
+func isRedacted(text string) bool { return strings.Contains(text, redacted) }
+
+func isSecret(flag *kong.Flag) bool { return flag.Tag.Has("secret") }
+
+// secretForm matches the secrets that say what they are: those of Stripe, Standard Webhooks, Usher, age, and PEM files.
+var secretForm = regexp.MustCompile(`\b((sk|rk)_(test|live)_\S|whsec_\S|(usk|usig)_\w{16})|AGE-SECRET-KEY-|-----BEGIN `)
+
+// tokenForm matches what the secrets of identity providers and CAPTCHA services look like, and names of files rarely do: a long
+// word with digits and without an extension.
+var tokenForm = regexp.MustCompile(`^[\w+=~.-]{20,}$`)
+
+func looksSecret(text string) bool {
+	dot := strings.LastIndexByte(text, '.')
+	hasExtension := dot >= 0 && len(text)-dot <= len(".secret")
+	return secretForm.MatchString(text) || tokenForm.MatchString(text) && strings.ContainsAny(text, "0123456789") && !hasExtension
+}
+
+// isSecretAsPath reports whether a path that does not exist is more likely the content that the file should have.
+func isSecretAsPath(flag *kong.Flag, name string) bool {
+	if at := secretForm.FindStringIndex(name); at != nil {
+		return strings.TrimSpace(name[:at[0]]) == ""
+	}
+	return flag.PlaceHolder == "FILE" && looksSecret(name)
+}
+
+var (
+	// urlParts matches a URL's scheme, user, host, path, query and fragment, also where url.Parse would fail. The user ends
+	// at the last @, since people do not escape a / or a # in a password.
+	urlParts = regexp.MustCompile(`(?s)^(\s*[a-zA-Z][\w+.-]*://)?(.*@)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$`)
+
+	// harmlessPaths are the same for everybody, so they are shown even in a URL that is a secret.
+	harmlessPaths = []string{"", "/", "/v1/traces", "/directory"}
+
+	// harmlessParameters are those of --backup-to, as [letters] returns them. Any other one may be a token.
+	harmlessParameters = []string{"endpoint", "region", "pathstyle", "forcepathstyle", "usepathstyle"}
+)
+
+// redact returns one value of a flag without secrets.
+func redact(flag *kong.Flag, text string) string {
+	switch {
+	case text == "":
+		return ""
+	case IsPath(flag):
+		if isSecretAsPath(flag, text) && !exists(text) {
+			return redacted
+		}
+		return text
+	case flag.PlaceHolder == "URL" || strings.Contains(text, "://"):
+		text = redactURL(text, isSecret(flag))
+	case isSecret(flag):
+		return redacted
+	}
+	if secretForm.MatchString(text) {
+		return redacted
+	}
+	return text
+}
+
+// redactURL removes a URL's user, password, parameters and fragment, and its path if that is a secret, as a webhook's often is.
+func redactURL(text string, secretPath bool) string {
+	m := urlParts.FindStringSubmatch(text)
+	scheme, user, host, path, query, fragment := m[1], m[2], m[3], m[4], m[5], m[6]
+	switch {
+	case strings.EqualFold(scheme, "file://") || filepath.IsAbs(text):
+		return text
+	case strings.ContainsAny(user, "/?#"): // the @ may as well be in the path or the query, and then so is the host
+		return scheme + redacted
+	case user != "":
+		user = redacted + "@"
+	}
+	if secretPath && !slices.Contains(harmlessPaths, path) {
+		path = "/" + redacted
+	}
+	if query != "" && secretPath {
+		query = "?" + redacted
+	} else if query != "" {
+		query = "?" + redactQuery(query)
+	}
+	if fragment != "" {
+		fragment = "#" + redacted
+	}
+	return scheme + user + host + path + query + fragment
+}
+
+func redactQuery(query string) string {
+	parameters := strings.Split(query, "&")
+	for i, p := range parameters {
+		name, escaped, _ := strings.Cut(p, "=")
+		value, err := url.QueryUnescape(escaped)
+		if err != nil || !slices.Contains(harmlessParameters, letters(name)) || redactURL(value, false) != value {
+			parameters[i] = redacted
+		}
+	}
+	return strings.Join(slices.Compact(parameters), "&")
+}

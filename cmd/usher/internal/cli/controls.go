@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/runes"
+	"golang.org/x/text/transform"
+)
+
+// isControl reports whether a character can command a terminal, or change the direction of text.
+func isControl(r rune) bool {
+	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r)
+}
+
+// harmless replaces a control character, except for those that lay out lines.
+func harmless(r rune) rune {
+	if isControl(r) && r != '\n' && r != '\t' {
+		return unicode.ReplacementChar
+	}
+	return r
+}
+
+// Copy writes a file of some media type as the report. JSON keeps its value, with control characters escaped. Other formats have
+// no escapes, so they lose these characters on a terminal, and are copied exactly to files and pipes.
+func (t *Term) Copy(from io.Reader, mediaType string) error {
+	if strings.HasSuffix(mediaType, "json") {
+		return t.copyJSON(bufio.NewReader(from))
+	}
+	if t.Out.terminal {
+		withoutCR := runes.Remove(runes.Predicate(func(r rune) bool { return r == '\r' }))
+		from = transform.NewReader(from, transform.Chain(withoutCR, runes.Map(harmless)))
+	}
+	_, err := io.Copy(t.Out, from)
+	return err
+}
+
+// copyJSON needs no parser: outside of strings, JSON has no control characters but white space.
+func (t *Term) copyJSON(from io.RuneReader) error {
+	to := bufio.NewWriter(t.Out)
+	for {
+		r, _, err := from.ReadRune()
+		switch {
+		case err == io.EOF:
+			return to.Flush()
+		case err != nil:
+			_ = to.Flush() // t.Out remembers its error
+		case r == '\r':
+		case harmless(r) != r:
+			_, err = fmt.Fprintf(to, `\u%04x`, r)
+		default:
+			_, err = to.WriteRune(r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

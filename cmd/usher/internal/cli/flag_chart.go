@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/mozillazg/go-unidecode"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/unclear"
+)
+
+// ChartFile is the path of an input file, such as a seat map, or - for standard input.
+type ChartFile string
+
+// ChartID returns a chart id made from the file's name.
+func (f ChartFile) ChartID() string {
+	name := filepath.Base(string(f))
+	name = strings.ToLower(unidecode.Unidecode(strings.TrimSuffix(name, filepath.Ext(name))))
+	id := strings.Trim(notInID.ReplaceAllString(name, "-"), "-.")
+	if id = id[:min(len(id), chart.MaxID)]; id == "" {
+		return "hall"
+	}
+	return id
+}
+
+var notInID = regexp.MustCompile(`[^a-z0-9._]+`)
+
+// Name returns the file's name for messages.
+func (f ChartFile) Name() string {
+	if f == "-" {
+		return "standard input"
+	}
+	return string(f)
+}
+
+// Problem formats a problem or a warning with its place, for messages.
+func (f ChartFile) Problem(p chart.Problem) string {
+	where := ": " + OnScreen(p.Where)
+	if p.Where == "chart" { // the whole file
+		where = ""
+	}
+	return f.Name() + where + ": " + OnScreen(p.Problem)
+}
+
+// Question is Problem with the flag that answers it.
+func (f ChartFile) Question(q unclear.Question) string {
+	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + sheetHint(q)})
+}
+
+// Explain returns an error about the file. It first prints what is unclear in the file, if that is more than the error says.
+func (f ChartFile) Explain(t *Term, questions []unclear.Question, err error) error {
+	switch len(questions) {
+	case 0:
+		return fmt.Errorf("%s: %w", f.Name(), err)
+	case 1:
+		return fmt.Errorf("%s: %w%s", f.Name(), err, sheetHint(questions[0]))
+	}
+	for _, q := range questions {
+		fmt.Fprintln(t.Err, f.Question(q))
+	}
+	return fmt.Errorf("%s: %s, nothing was stored", f.Name(), Counted(len(questions), "problem"))
+}
+
+// maxChartFile is the size of the largest upload that servers accept.
+const maxChartFile = 32 << 20
+
+// Read returns the whole file, so that it can be sent again while a server is starting.
+func (f ChartFile) Read(t *Term) ([]byte, error) {
+	in := t.In
+	if f != "-" {
+		file, err := os.Open(string(f))
+		if err != nil {
+			return nil, err
+		}
+		defer file.Close()
+		if info, err := file.Stat(); err == nil && info.IsDir() {
+			return nil, fmt.Errorf("%s is a directory", string(f))
+		}
+		in = file
+	}
+	data, err := io.ReadAll(io.LimitReader(in, maxChartFile+1))
+	if err == nil && len(data) > maxChartFile {
+		err = fmt.Errorf("%s is larger than %d MiB, the limit for an upload", f.Name(), maxChartFile>>20)
+	}
+	return data, err
+}
+
+// Chart reads the file as a chart, in any format. Of several problems the error names the first.
+func (f ChartFile) Chart(t *Term) (*chart.Chart, error) {
+	data, err := f.Read(t)
+	if err != nil {
+		return nil, err
+	}
+	c, err := charts.Import(data, "", "")
+	var bad *chart.BadChart
+	if errors.As(err, &bad) {
+		first := f.Problem(bad.Problems[0])
+		if more := len(bad.Problems) - 1; more > 0 {
+			first += fmt.Sprintf(" (and %d more: usher chart import %s --dry-run)", more, ShellQuoted(string(f)))
+		}
+		return nil, errors.New(first)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	return c, nil
+}

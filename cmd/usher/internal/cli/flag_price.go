@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/transport/bookinglist"
+)
+
+// ParsePrice reads CATEGORY=AMOUNT, e.g. "Stalls=25.00 EUR", or premium=12000EUR in minor units. The last = separates,
+// because a category's name may contain one.
+func ParsePrice(text string) (string, engine.Money, error) {
+	i := strings.LastIndexByte(text, '=')
+	if i < 1 {
+		return "", engine.Money{}, fmt.Errorf(`--price %q: want CATEGORY=AMOUNT, e.g. "Stalls=25.00 EUR"`, text)
+	}
+	price, problem := ParseAmount(text[i+1:])
+	if problem != "" {
+		return "", engine.Money{}, fmt.Errorf("--price %q: %s", text, problem)
+	}
+	return text[:i], price, nil
+}
+
+var (
+	numberForm   = regexp.MustCompile(`^([0-9]+)(?:([.,])([0-9]+))?$`)
+	currencyForm = regexp.MustCompile(`^[A-Za-z]{3}$`)
+	// restOfNumber matches what follows the first comma in "₩55,000,Pit=…".
+	restOfNumber = regexp.MustCompile(`^[0-9][0-9.]*,`)
+	// currencySigns has the signs that count as codes, also for minor units.
+	currencySigns = strings.NewReplacer("€", "EUR", "£", "GBP")
+)
+
+// ParseAmount reads an amount with its currency before or behind it. A whole number directly followed by its currency is in
+// minor units, as in all earlier versions. An ambiguous amount is a problem.
+func ParseAmount(text string) (m engine.Money, problem string) {
+	typed := text
+	text = strings.Join(strings.Fields(currencySigns.Replace(text)), " ")
+	digits := strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
+	before, behind, _ := strings.Cut(text, digits)
+	code := strings.TrimSpace(before + behind)
+	parts := numberForm.FindStringSubmatch(digits)
+	if parts == nil || !payment.IsCurrency(strings.ToUpper(code)) {
+		// Not ¥, which a file takes for yen with a note. Nor a whole number directly before letters, which may be meant as minor units.
+		local, err := bookinglist.ParseAmount(typed, "")
+		if err == nil && !strings.ContainsAny(typed, "¥￥") && (!strings.HasSuffix(text, digits+code) || code == "" || strings.ContainsAny(digits, ".,")) {
+			return local, ""
+		}
+	}
+	if parts == nil || !currencyForm.MatchString(code) {
+		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
+	}
+	m.Currency = strings.ToUpper(code)
+	decimals := payment.Decimals(m.Currency)
+	switch minor := before == "" && behind == code; {
+	case parts[2] == "" && decimals > 0 && !minor:
+		whole := digits + "." + strings.Repeat("0", decimals)
+		return m, fmt.Sprintf("write %s%s, or %s%s for minor units", whole, m.Currency, digits, m.Currency)
+	case len(parts[3]) > decimals:
+		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a thousands separator", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
+	case parts[2] == "," && len(parts[3]) == 3:
+		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", parts[1], parts[3], m.Currency, parts[1], parts[3], strings.Repeat("0", decimals), m.Currency)
+	case parts[2] != "":
+		digits = parts[1] + parts[3] + strings.Repeat("0", decimals-len(parts[3]))
+	}
+	amount, err := strconv.ParseInt(digits, 10, 64)
+	if err != nil {
+		return m, "that is more than a seat can cost"
+	}
+	m.Amount = amount
+	return m, ""
+}
+
+// DoubtfulPrice returns a warning if a whole number comes to less than one euro, yen or dinar: whoever types 45EUR probably
+// means 45.00 EUR, and would sell for 0.45. It returns "" if there is no doubt.
+func DoubtfulPrice(text string) string {
+	category, price, err := ParsePrice(text)
+	digits := strings.TrimRight(text[strings.LastIndexByte(text, '=')+1:], "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
+	if err != nil || price.Amount == 0 || strings.ContainsAny(digits, ".,") || price.Amount >= int64(math.Pow10(payment.Decimals(price.Currency))) {
+		return ""
+	}
+	whole := engine.Money{Amount: price.Amount * int64(math.Pow10(payment.Decimals(price.Currency))), Currency: price.Currency}
+	return fmt.Sprintf("%s costs %v, as whole numbers are minor units; %v would be --price %q", category, price, whole, category+"="+whole.String())
+}
+
+// SplitPrices splits values that contain several prices, separated by commas. Categories and amounts may contain commas
+// too, so a comma separates only behind a whole price.
+func SplitPrices(values []string) []string {
+	return splitPrices(values, func(price string) string { return price })
+}
+
+func splitPrices(values []string, rewrite func(string) string) (all []string) {
+	for _, v := range values {
+		from := 0
+		for i := range len(v) {
+			if v[i] != ',' || !strings.Contains(v[i:], "=") || i > 0 && numberForm.MatchString(v[i-1:i]) && restOfNumber.MatchString(v[i+1:]) {
+				continue
+			}
+			if _, _, err := ParsePrice(rewrite(v[from:i])); err == nil {
+				all = append(all, rewrite(v[from:i]))
+				from = i + 1
+			}
+		}
+		all = append(all, rewrite(v[from:]))
+	}
+	return all
+}
+
+// MoneyText formats an amount. It returns "" for no money.
+func MoneyText(m *engine.Money) string {
+	if m == nil || m.Currency == "" {
+		return ""
+	}
+	return m.String()
+}

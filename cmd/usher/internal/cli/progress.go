@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Progress is a progress bar on the error output. A terminal has it redrawn in place. A log gets a line every few seconds.
+type Progress struct {
+	out   *Output
+	units string
+	every time.Duration
+	live  bool
+
+	mu          sync.Mutex
+	done, total int
+	drawnAt     time.Time
+	drawn       string
+}
+
+// Progress returns a bar that counts units, such as "objects". It appears at the first Set. Call End before any other output.
+func (t *Term) Progress(units string) *Progress {
+	if t.Err.terminal {
+		return &Progress{out: t.Err, units: units, every: 100 * time.Millisecond, live: true}
+	}
+	return &Progress{out: t.Err, units: units, every: 5 * time.Second}
+}
+
+// Set moves the bar. It is safe for concurrent use.
+func (p *Progress) Set(done, total int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.done, p.total = done, max(total, done, 1); time.Since(p.drawnAt) >= p.every {
+		p.draw()
+	}
+}
+
+// End shows how far the bar has come, and ends its line.
+func (p *Progress) End() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.drawn == "" {
+		return
+	}
+	if p.draw(); p.live {
+		fmt.Fprintln(p.out)
+	}
+}
+
+func (p *Progress) draw() {
+	const width = 30
+	bar := fmt.Sprintf("[%-*s] %3d %%  %d of %d %s", width, strings.Repeat("#", width*p.done/p.total), 100*p.done/p.total, p.done, p.total, p.units)
+	switch {
+	case bar == p.drawn:
+	case p.live:
+		fmt.Fprintf(p.out, "\r%-*s", len(p.drawn), bar)
+	default:
+		fmt.Fprintln(p.out, bar)
+	}
+	p.drawn, p.drawnAt = bar, time.Now()
+}

@@ -1,0 +1,125 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Term is the input and output of a command. Reports go to Out, everything else to Err.
+type Term struct {
+	In  io.Reader
+	Out *Output
+	Err *Output
+
+	LogsJSON bool // a program reads Err, one JSON object a line
+
+	// ReadEvent gets an event from the command's server, for its time zone, name and date; nil: the command has no server.
+	ReadEvent func(id string, into *engine.Event) error
+	events    map[string]*engine.Event // by id
+}
+
+// NewTerm returns a Term that uses these streams.
+func NewTerm(in io.Reader, out, err io.Writer) *Term {
+	return &Term{In: in, Out: newOutput(out), Err: newOutput(err), events: map[string]*engine.Event{}}
+}
+
+// Output remembers its first write error, so that callers need not check each write. main's run checks it at the end.
+type Output struct {
+	mu       sync.Mutex
+	w        io.Writer
+	terminal bool
+	Err      error
+}
+
+func newOutput(w io.Writer) *Output {
+	s := &Output{w: w}
+	if f, ok := w.(*os.File); ok {
+		info, err := f.Stat()
+		s.terminal = err == nil && info.Mode()&os.ModeCharDevice != 0
+	}
+	return s
+}
+
+func (s *Output) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.Err != nil {
+		return 0, s.Err
+	}
+	n, err := s.w.Write(b)
+	s.Err = err
+	return n, err
+}
+
+// Failed reports whether a write has failed. All later output is lost then.
+func (s *Output) Failed() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.Err != nil
+}
+
+// Printf writes to the report. It replaces control characters other than newlines and tabs.
+func (t *Term) Printf(format string, args ...any) {
+	fmt.Fprint(t.Out, strings.Map(harmless, fmt.Sprintf(format, args...)))
+}
+
+// Line writes a line to the report. Its arguments may have untrusted text.
+func (t *Term) Line(format string, args ...any) {
+	t.Printf("%s\n", OnScreen(fmt.Sprintf(format, args...)))
+}
+
+// Notef writes a line to the error output. Its arguments may have untrusted text.
+func (t *Term) Notef(format string, args ...any) {
+	fmt.Fprintf(t.Err, "usher: %s\n", OnScreen(fmt.Sprintf(format, args...)))
+}
+
+// JSONFlag is the flag --json.
+type JSONFlag struct {
+	JSON bool `name:"json" help:"Print the result as one line of JSON."`
+}
+
+// WantsJSON reports whether the flag is set.
+func (f JSONFlag) WantsJSON() bool { return f.JSON }
+
+// RawJSON writes a server's JSON as the report, on one line.
+func (t *Term) RawJSON(raw json.RawMessage) error {
+	var line bytes.Buffer
+	if err := json.Compact(&line, raw); err != nil {
+		return err
+	}
+	line.WriteByte('\n')
+	return t.copyJSON(&line)
+}
+
+// JSON writes v as the report, on one line.
+func (t *Term) JSON(v any) error {
+	raw, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return t.RawJSON(raw)
+}
+
+// PrintError writes an error on one line, as text or as JSON like the log.
+func (t *Term) PrintError(err error) {
+	var parts []string
+	for line := range strings.Lines(err.Error()) { // joined errors have a line each
+		line = strings.TrimPrefix(strings.TrimSpace(line), "usher: ")
+		parts = append(parts, strings.ReplaceAll(line, ": usher: ", ": "))
+	}
+	line := strings.Join(slices.Compact(parts), "; ")
+	if t.LogsJSON {
+		slog.New(slog.NewJSONHandler(t.Err, nil)).Error("usher: exiting", "err", line)
+		return
+	}
+	t.Notef("%s", line)
+}

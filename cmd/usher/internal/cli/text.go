@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Counted returns "1 problem" or "2 problems".
+func Counted(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}
+
+// OnScreen replaces the control characters in text from outside, and the characters that change the direction of text.
+func OnScreen(s string) string {
+	return strings.Map(func(r rune) rune {
+		if isControl(r) {
+			return '\ufffd'
+		}
+		return r
+	}, s)
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
+
+// ShellQuoted returns a word in the form in which it can be pasted into a shell.
+func ShellQuoted(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// Joined joins the texts that are not empty with commas.
+func Joined(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), ", ")
+}
+
+// GroupName returns a group's number, with a note for the directory.
+func GroupName(no int) string {
+	if no == 0 {
+		return "0 (directory)"
+	}
+	return fmt.Sprint(no)
+}

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Time formats a time as the clocks of its location show it, which for a time from JSON is UTC. It returns "" for the zero time.
+// Use [Term.Time] for what happens at a venue.
+func Time(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return engine.FormatTime(at)
+}
+
+// Time formats a time in the time zone of an event, or in UTC if the event cannot be read. It returns "" for the zero time.
+func (t *Term) Time(eventID string, at time.Time) string {
+	if at.IsZero() {
+		return "" // without a request
+	}
+	return Time(t.event(eventID).Local(at))
+}
+
+// Event returns an event's id, with its name and its date if the id does not tell them.
+func (t *Term) Event(eventID string) string {
+	e := t.event(eventID)
+	when := ""
+	if e.EventDate != "" && eventID != e.VenueID+":"+strings.Replace(When(e), " ", ":", 1) {
+		when = "moved to " + When(e)
+	}
+	return Joined(eventID, e.Name, when)
+}
+
+// When returns an event's date, with its show time if it has one. Its id has the first date, also after it was postponed.
+func When(e *engine.Event) string { return strings.TrimSpace(e.EventDate + " " + e.ShowTime) }
+
+// event reads each event once. One that cannot be read is empty.
+func (t *Term) event(id string) *engine.Event {
+	if t.events[id] == nil {
+		t.events[id] = new(engine.Event)
+		if t.ReadEvent != nil && id != "" {
+			_ = t.ReadEvent(id, t.events[id]) // the command has done its work, and times name their zone
+		}
+	}
+	return t.events[id]
+}

@@ -1,0 +1,135 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/csv"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// DrawList is the published list of a draw. Its CSV has a line of column names, then a line for
+// each entrant with tier and place.
+type DrawList struct {
+	Entrants []waitroom.DrawEntry // their places as published; Verify replaces them by the drawn ones
+	Tiers    []string             // by lane, in order of appearance
+	places   []uint32             // as published
+}
+
+var drawColumns = []string{"entrant", "tier", "place"}
+
+// ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants, which has about that many entrants.
+func ReadDrawList(r io.Reader, about int) (*DrawList, error) {
+	in := csv.NewReader(r)
+	in.ReuseRecord, in.FieldsPerRecord = true, len(drawColumns)
+	head, err := in.Read()
+	if err != nil || !slices.Equal(head, drawColumns) {
+		return nil, fmt.Errorf("line 1 is not %q: this is not the list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
+	}
+	about = min(max(about, 0), 1<<24) // the number may come from a server: limit the memory for it
+	d := &DrawList{Entrants: make([]waitroom.DrawEntry, 0, about), places: make([]uint32, 0, about)}
+	for {
+		fields, err := in.Read()
+		if errors.Is(err, io.EOF) {
+			return d, nil
+		}
+		if err == nil {
+			err = d.add(fields)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d of the list: %w", len(d.Entrants)+2, err)
+		}
+	}
+}
+
+var errNoDrawList = errors.New("other columns")
+
+func (d *DrawList) add(fields []string) error {
+	e := waitroom.DrawEntry{}
+	if len(fields[0]) != 2*len(e.ID) {
+		return fmt.Errorf("entrant %q is not %d hex digits", fields[0], 2*len(e.ID))
+	}
+	if _, err := hex.Decode(e.ID[:], []byte(fields[0])); err != nil {
+		return fmt.Errorf("entrant %q: %w", fields[0], err)
+	}
+	lane := slices.Index(d.Tiers, fields[1])
+	if lane < 0 {
+		if lane = len(d.Tiers); lane > waitroom.MaxTiers {
+			return fmt.Errorf("tier %q is one too many: at most %d are allowed", fields[1], waitroom.MaxTiers)
+		}
+		d.Tiers = append(d.Tiers, strings.Clone(fields[1])) // the field would keep its whole line in memory
+	}
+	place, err := strconv.ParseUint(fields[2], 10, 32)
+	if err != nil {
+		return fmt.Errorf("place %q is not a number", fields[2])
+	}
+	e.Lane, e.Place = uint8(lane), uint32(place)
+	d.Entrants = append(d.Entrants, e)
+	d.places = append(d.places, e.Place)
+	return nil
+}
+
+// Verify replays the draw. It returns nil if the results are the published ones.
+func (d *DrawList) Verify(draw *engine.Draw) error {
+	if !draw.Done {
+		return errors.New("the draw has not taken place yet")
+	}
+	var seed, commitment, digest [32]byte
+	for _, f := range []struct {
+		name, text string
+		to         *[32]byte
+	}{{"seed", draw.Seed, &seed}, {"commitment", draw.Commitment, &commitment}, {"digest", draw.Digest, &digest}} {
+		raw, err := hex.DecodeString(f.text)
+		if err != nil || len(raw) != len(f.to) {
+			return fmt.Errorf("%s %q is not %d hex digits", f.name, f.text, 2*len(f.to))
+		}
+		copy(f.to[:], raw)
+	}
+	switch {
+	case sha256.Sum256(seed[:]) != commitment:
+		return fmt.Errorf("the seed does not match the commitment: its SHA-256 is %x, the commitment is %x", sha256.Sum256(seed[:]), commitment)
+	case len(d.Entrants) != draw.Entrants:
+		return fmt.Errorf("the list has %d entrants, the draw had %d", len(d.Entrants), draw.Entrants)
+	}
+	if err := d.distinct(); err != nil {
+		return err
+	}
+	if got := waitroom.Redraw(seed, d.Entrants); got != digest {
+		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
+	}
+	for i := range d.Entrants {
+		if got := d.Entrants[i].Place; got != d.places[i] {
+			return fmt.Errorf("line %d, entrant %x: the list says place %d, the draw gives %d", i+2, d.Entrants[i].ID, d.places[i], got)
+		}
+	}
+	return nil
+}
+
+// distinct checks that everybody is listed only once, because two lines are two chances.
+func (d *DrawList) distinct() error {
+	ids := make([][16]byte, len(d.Entrants))
+	for i := range d.Entrants {
+		ids[i] = d.Entrants[i].ID
+	}
+	slices.SortFunc(ids, func(a, b [16]byte) int { return bytes.Compare(a[:], b[:]) })
+	for i := 1; i < len(ids); i++ {
+		if ids[i] == ids[i-1] {
+			return fmt.Errorf("entrant %x is in the list twice", ids[i])
+		}
+	}
+	return nil
+}
+
+// Find returns the index of an entrant, or -1 if there is none.
+func (d *DrawList) Find(id [16]byte) int {
+	return slices.IndexFunc(d.Entrants, func(e waitroom.DrawEntry) bool { return e.ID == id })
+}

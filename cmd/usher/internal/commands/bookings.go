@@ -1,0 +1,293 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// BookingsCmd groups the commands for what was sold.
+type BookingsCmd struct {
+	Create         bookingsCreateCmd         `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	List           bookingsListCmd           `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
+	Show           bookingsShowCmd           `cmd:"" help:"Show a booking: order, payment and tickets."`
+	Change         bookingsChangeCmd         `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
+	History        bookingsHistoryCmd        `cmd:"" help:"Show what has happened to a booking, by whom and why."`
+	Move           bookingsMoveCmd           `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
+	Reissue        bookingsReissueCmd        `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
+	Cancel         bookingsCancelCmd         `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Ledger         bookingsLedgerCmd         `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
+	PayOut         bookingsPayOutCmd         `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
+	RefundKept     bookingsRefundKeptCmd     `cmd:"" help:"Refund money that a cancellation has kept, such as its fee."`
+	CorrectPayment bookingsCorrectPaymentCmd `cmd:"" help:"Change a payment at the counter from cash to card, or back."`
+	Export         bookingsExportCmd         `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
+	Import         bookingsImportCmd         `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
+	Dispute        bookingsDisputeCmd        `cmd:"" help:"Record a chargeback that no provider reports, or its outcome."`
+	Disputes       bookingsDisputesCmd       `cmd:"" help:"List chargebacks, oldest first."`
+}
+
+// paymentFlags say how something is paid.
+type paymentFlags struct {
+	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"Your reference for a payment that you collected yourself, e.g. 'invoice 4711'. The server needs --payments external."`
+	Cash    bool   `xor:"payment" env:"-" help:"The buyer has paid in cash at the counter. The server needs --payments cash."`
+	Card    bool   `xor:"payment" env:"-" help:"The buyer has paid at the counter's card terminal. The server needs --payments card."`
+	Seller  string `placeholder:"NAME" help:"Who takes the payment, e.g. 'till 2'. Default: the name of your key."`
+	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
+}
+
+// addPayment adds the payment to the body of a request, if there is one.
+func (f *paymentFlags) addPayment(body map[string]any) error {
+	if f.Seller != "" {
+		body["seller"] = f.Seller
+	}
+	switch {
+	case f.Cash:
+		body["payment"] = map[string]string{"method": "cash"}
+	case f.Card:
+		body["payment"] = map[string]string{"method": "card"}
+	case f.Paid != "":
+		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
+	case f.Payment == "":
+	case !json.Valid([]byte(f.Payment)):
+		return errors.New(`--payment: want a JSON object such as {"method":"sandbox"}`)
+	default:
+		body["payment"] = json.RawMessage(f.Payment)
+	}
+	return nil
+}
+
+// orderFlags have what a shop stores with a booking. They have no variables, which would put one buyer on all bookings.
+type orderFlags struct {
+	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
+	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
+	Buyer *string  `env:"-" placeholder:"NAME" help:"The buyer's name."`
+	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace', or a standing place, e.g. 'pit#2=Bo'. Repeatable."`
+	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
+}
+
+// order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
+func (f *orderFlags) order() (map[string]any, error) {
+	orNull := func(text string) any {
+		if text == "" {
+			return nil
+		}
+		return text
+	}
+	body := map[string]any{}
+	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email, "buyer_name": f.Buyer} {
+		if text != nil {
+			body[field] = orNull(*text)
+		}
+	}
+	for _, of := range []struct {
+		field, want string
+		texts       []string
+	}{{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name}, {"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field}} {
+		given, err := cli.Pairs(of.texts, of.want)
+		if err != nil {
+			return nil, err
+		}
+		object := map[string]any{}
+		for key, text := range given {
+			object[key], body[of.field] = orNull(text), object
+		}
+	}
+	return body, nil
+}
+
+type bookingsCreateCmd struct {
+	Hold string `arg:"" placeholder:"HOLD" help:"The hold (hold_…). See usher holds create."`
+	paymentFlags
+	orderFlags
+	AcceptedTerms []string `env:"-" sep:"none" placeholder:"URL" help:"Record that the buyer has accepted the terms at this address. Repeatable."`
+	client.WriteFlags
+}
+
+// Run pays for the hold.
+func (c *bookingsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if err := c.addPayment(body); err != nil {
+		return err
+	}
+	if body["payment"] == nil {
+		return errors.New("--paid or --payment is required, or at a counter --cash or --card")
+	}
+	if body["hold_id"] = c.Hold; len(c.AcceptedTerms) > 0 {
+		body["accepted_terms"] = c.AcceptedTerms
+	}
+	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *cli.Term, b *engine.Booking) {
+		if b.BookingID == "" { // the response is the hold
+			t.Line("%s is not booked yet: its payment is pending", c.Hold)
+			return
+		}
+		printBooking(t, b)
+	})
+}
+
+type bookingsListCmd struct {
+	Search string `env:"-" placeholder:"TEXT" help:"Search by a part of a name, an e-mail address or an order number, by a code or a ticket, or with --event by a seat."`
+	Newest bool   `env:"-" help:"List the newest bookings first."`
+	Code   string `env:"-" placeholder:"CODE" help:"The booking with this code, e.g. 7K3QM-X9TD4. Case, spaces and dashes do not matter."`
+	Event  string `placeholder:"ID" help:"Bookings of this event."`
+	Seat   string `env:"-" placeholder:"ID" help:"With --event: the booking that has this seat now."`
+	Holder string `placeholder:"ID" help:"Bookings of this holder."`
+	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
+	Email  string `placeholder:"ADDRESS" help:"Bookings with this e-mail address."`
+	Name   string `placeholder:"WORDS" help:"Bookings with a name that contains these words."`
+	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this metadata entry."`
+	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
+	Owed   bool   `help:"Only bookings with refunds that you have yet to pay out."`
+	client.ListFlags
+}
+
+// Run prints a page of the bookings that match all flags.
+func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
+	if c.Code+c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field+c.Search == "" && !c.Newest {
+		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field, or else --search or --newest")
+	}
+	field := c.Field
+	if field != "" {
+		key, value, ok := strings.Cut(field, "=")
+		if !ok {
+			return fmt.Errorf("%q: want --field KEY=VALUE, e.g. school=Northside", field)
+		}
+		field = key + ":" + value
+	}
+	filters := client.Query{
+		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
+		"owed": client.Flag(c.Owed), "code": c.Code, "seat_id": c.Seat, "q": c.Search,
+	}
+	if c.Newest {
+		filters["sort"] = "newest"
+	}
+	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
+}
+
+func printBookings(t *cli.Term, page *engine.BookingPage) {
+	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS\tCODE"}
+	for _, b := range page.Items {
+		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, cli.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas), b.Code)
+	}
+	table.Print(t)
+}
+
+type bookingsShowCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…), or its code."`
+	client.ReadFlags
+}
+
+// Run prints the booking as it stands.
+func (c *bookingsShowCmd) Run(ctx context.Context, t *cli.Term) error {
+	id, err := bookingID(ctx, c, c.Booking)
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)), printBooking)
+}
+
+// bookingID returns the id of the booking that an id or a code names. Only ids have an underscore.
+func bookingID(ctx context.Context, at client.Target, text string) (string, error) {
+	if text == "" || strings.Contains(text, "_") {
+		return text, nil
+	}
+	var page engine.BookingPage
+	switch _, err := client.Send(ctx, at, client.Get(client.Query{"code": text}.On("/v1/bookings")), &page); {
+	case err != nil:
+		return "", err
+	case len(page.Items) == 1:
+		return page.Items[0].BookingID, nil
+	case len(page.Items) == 0 && !page.Incomplete:
+		return "", fmt.Errorf("no booking has the code %q", text)
+	}
+	return "", fmt.Errorf("the code %q does not identify one booking: see usher bookings list --code", text)
+}
+
+type bookingsChangeCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Fields without a flag are unchanged. An empty value clears the field: --email '', --name A-1=."`
+	orderFlags
+	client.WriteFlags
+}
+
+// Run corrects the order.
+func (c *bookingsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if len(body) == 0 {
+		return errors.New("nothing to change: give --order, --email, --buyer, --name or --field")
+	}
+	return client.Show(ctx, t, c, client.Patch(client.BookingPath(c.Booking), body), printBooking)
+}
+
+type bookingsCancelCmd struct {
+	someSeats
+	Keep     string `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
+	NoRefund bool   `xor:"keep" env:"-" help:"Keep all of the money."`
+	dryRunFlag
+	client.WriteFlags
+}
+
+// Run cancels the seats, and prints what is left of the booking.
+func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	if err := addAmount(body, "keep", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Keep)); err != nil {
+		return err
+	}
+	if c.NoRefund {
+		body["refund"] = false
+	}
+	if c.DryRun {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel/preview", body), printPreview)
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
+}
+
+// printBooking prints a line for each thing that is known of a booking, and one for each ticket.
+func printBooking(t *cli.Term, b *engine.Booking) {
+	t.Warn(b.Warnings)
+	t.Line("%s is %s", b.BookingID, b.Status)
+	t.Field("code", b.Code)
+	t.Field("event", t.Event(b.EventID))
+	t.Field("holder", b.HolderID)
+	t.Field("booked", t.Time(b.EventID, b.BookedAt))
+	t.Field("order", b.OrderReference)
+	t.Field("buyer", b.BuyerName)
+	t.Field("email", b.Email)
+	if b.TermsAcceptedAt != nil {
+		t.Field("terms", strings.Join(b.AcceptedTerms, ", ")+", accepted "+t.Time(b.EventID, *b.TermsAcceptedAt))
+	}
+	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
+		t.Field("field", fmt.Sprintf("%s=%v", key, b.Metadata[key]))
+	}
+	printMoney(t, b)
+	for _, d := range b.Disputes {
+		t.Field("dispute", cli.Joined(d.DisputeID, string(d.Status), cli.MoneyText(&d.Amount), d.Reason))
+	}
+	for _, ticket := range b.Tickets {
+		event, in := "", ""
+		if len(b.Items) > 1 {
+			event = t.Event(ticket.EventID)
+		}
+		if ticket.CheckedInAt != nil {
+			in = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
+		}
+		place := cmp.Or(ticket.SeatID, ticket.AreaID)
+		t.Field("ticket", cli.Joined(event, place, ticket.TicketType, cli.MoneyText(ticket.Price), ticket.Name, in))
+	}
+}

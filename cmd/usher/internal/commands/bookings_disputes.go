@@ -1,0 +1,57 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+type bookingsDisputeCmd struct {
+	Booking   string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Dispute   string `arg:"" placeholder:"DISPUTE" help:"The dispute's ID at the payment provider."`
+	Status    string `env:"-" enum:"open,won,lost" default:"open" placeholder:"open|won|lost" help:"The dispute's status."`
+	Amount    string `env:"-" placeholder:"AMOUNT" help:"The disputed amount, e.g. 30.00EUR, if it is not the whole payment."`
+	PaymentID string `env:"-" placeholder:"ID" help:"The disputed payment, if it is that of a move."`
+	Cause     string `env:"-" placeholder:"TEXT" help:"Why the buyer disputes the payment."`
+	client.WriteFlags
+}
+
+// Run records the dispute, and prints the booking.
+func (c *bookingsDisputeCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{"dispute_id": c.Dispute, "status": c.Status}
+	for field, text := range map[string]string{"payment_id": c.PaymentID, "reason": c.Cause} {
+		if text != "" {
+			body[field] = text
+		}
+	}
+	if c.Amount != "" {
+		amount, problem := cli.ParseAmount(client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount))
+		if problem != "" {
+			return fmt.Errorf("--amount %q: %s", c.Amount, problem)
+		}
+		body["amount"] = amount
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/disputes", body), printBooking)
+}
+
+type bookingsDisputesCmd struct {
+	Event  string `placeholder:"ID" help:"Only disputes of this event."`
+	Status string `env:"-" enum:",open,won,lost" default:"" placeholder:"open|won|lost" help:"Only disputes with this status."`
+	client.ListFlags
+}
+
+// Run prints a page of disputes.
+func (c *bookingsDisputesCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, c.Page("/v1/disputes", client.Query{"event_id": c.Event, "status": c.Status}), printDisputes)
+}
+
+func printDisputes(t *cli.Term, page *ledger.DisputePage) {
+	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No disputes found.", Header: "OPENED\tDISPUTE\tSTATUS\tAMOUNT\tBOOKING\tEVENT\tPAYMENT\tREASON"}
+	for _, d := range page.Items {
+		table.Add(t.Time(d.EventID, d.OpenedAt), d.DisputeID, d.Status, cli.MoneyText(&d.Amount), d.BookingID, d.EventID, d.PaymentID, d.Reason)
+	}
+	table.Print(t)
+}

@@ -1,0 +1,219 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"io"
+	"net/url"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/bookinglist"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/unclear"
+)
+
+// bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
+type bookingsImportCmd struct {
+	File     cli.ChartFile `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
+	Event    string        `placeholder:"ID" help:"The event for lines that do not name one."`
+	Timezone string        `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
+	Dates    string        `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
+	DryRun   bool          `help:"Only check the bookings against the server, and store nothing."`
+	JSON     bool          `name:"json" help:"Report each booking as a line of JSON."`
+
+	cli.AmountFlags
+	cli.SheetFlags
+	Status      []string `env:"-" sep:"none" placeholder:"STATUS=import|skip" help:"Say whether lines with a status are valid. Repeat it for each status."`
+	Product     []string `env:"-" sep:"none" placeholder:"NAME=AREA|extra|skip" help:"Say what lines without a seat sell: places in a standing area, or an extra that admits nobody. Repeat it for each ticket type."`
+	Performance []string `env:"-" sep:"none" placeholder:"NAME=ID|skip" help:"Say which event a name or date in the file stands for. Repeat it for each."`
+	Area        string   `env:"-" placeholder:"ID" help:"The standing area for lines that have no seat and name no area."`
+	client.ServerChange
+}
+
+// importAtOnce is how many bookings are sent in one call. A call takes a few seconds at most.
+const importAtOnce = 250
+
+// ticketsAtOnce keeps a call with large orders below the size that servers accept.
+const ticketsAtOnce = 10_000
+
+// importItem is an item of the request.
+type importItem struct {
+	EventID   string               `json:"event_id"`
+	SeatIDs   []string             `json:"seat_ids,omitempty"`
+	Areas     []engine.AreaRequest `json:"areas,omitempty"`
+	HolderID  string               `json:"holder_id,omitempty"`
+	BookedAt  *time.Time           `json:"booked_at,omitempty"`
+	Amount    *engine.Money        `json:"amount,omitempty"`
+	PaymentID string               `json:"payment_id,omitempty"`
+	Tickets   []importTicket       `json:"tickets,omitempty"`
+	engine.OrderDetails
+}
+
+// importTicket is engine.ImportTicket as the request has it.
+type importTicket struct {
+	SeatID     string        `json:"seat_id,omitempty"`
+	AreaID     string        `json:"area_id,omitempty"`
+	TicketType string        `json:"ticket_type,omitempty"`
+	Name       string        `json:"name,omitempty"`
+	Amount     *engine.Money `json:"amount,omitempty"`
+}
+
+// importedItem is an item of the response, with its place in the file.
+type importedItem struct {
+	Where          string              `json:"where"`
+	OrderReference string              `json:"order_reference"`
+	Status         engine.ImportStatus `json:"status"`
+	BookingID      string              `json:"booking_id,omitempty"`
+	Error          *struct {
+		Code   string `json:"code"`
+		Detail string `json:"detail"`
+	} `json:"error,omitempty"`
+}
+
+// Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
+func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
+	o, err := c.options()
+	if err != nil {
+		return err
+	}
+	data, err := c.File.Read(t)
+	if err != nil {
+		return err
+	}
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	o.Event = eventsOf(ctx, server)
+	list, err := bookinglist.ReadContext(ctx, data, o)
+	if err != nil {
+		var questions []unclear.Question
+		if e, ok := errors.AsType[*unclear.Error](err); ok {
+			questions = e.Questions
+		}
+		return c.File.Explain(t, questions, err)
+	}
+	cli.Reading{Columns: list.Columns, Guessed: list.Guessed}.Print(t)
+	for _, w := range list.Warnings {
+		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
+	}
+	var rejected unclear.Groups
+	counts := make(map[engine.ImportStatus]int)
+	for rest := list.Bookings; len(rest) > 0 && err == nil; {
+		n := 1
+		for tickets := 0; n < min(importAtOnce, len(rest)) && tickets < ticketsAtOnce; n++ {
+			tickets += len(rest[n].Tickets)
+		}
+		err = c.send(ctx, t, server, rest[:n], counts, &rejected)
+		rest = rest[n:]
+	}
+	for _, q := range append(list.Grouped, rejected.List()...) {
+		fmt.Fprintln(t.Err, c.File.Question(q))
+	}
+	if err != nil {
+		return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
+	}
+	if !c.JSON {
+		t.Printf("%s\n", c.summary(counts))
+	}
+	if failed := counts[engine.ImportFailed]; failed > 0 || len(list.Problems) > 0 {
+		return fmt.Errorf("%s: %s refused, %s not read", c.File.Name(), cli.Counted(failed, "booking"), cli.Counted(len(list.Problems), "line"))
+	}
+	return nil
+}
+
+func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
+	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
+	if c.Timezone != "" {
+		if o.Zone, err = time.LoadLocation(c.Timezone); err != nil {
+			return o, fmt.Errorf("--timezone: %w", err)
+		}
+	}
+	var errs [4]error
+	o.Columns, errs[0] = cli.Mapping("column", c.Column)
+	o.Statuses, errs[1] = cli.Mapping("status", c.Status)
+	o.Products, errs[2] = cli.Mapping("product", c.Product)
+	o.Performances, errs[3] = cli.Mapping("performance", c.Performance)
+	return o, cmp.Or(errs[:]...)
+}
+
+// eventsOf returns a function that gets an event and its chart from a server. Events with the same chart share it.
+func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Event, *chart.Chart, error) {
+	bySum := map[string]*chart.Chart{}
+	return func(id string) (e engine.Event, _ *chart.Chart, err error) {
+		_, err = server.Do(ctx, client.Get(client.EventPath(id)), &e)
+		if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "unknown_event" {
+			err = fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
+		}
+		if err == nil && bySum[e.ChartSHA256] == nil {
+			bySum[e.ChartSHA256], err = chartOf(ctx, server, &e)
+		}
+		return e, bySum[e.ChartSHA256], err
+	}
+}
+
+func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
+	path := client.Query{"sha256": e.ChartSHA256}.On("/v1/charts/" + url.PathEscape(e.ChartID))
+	body, err := server.Open(ctx, path, "application/json") // a stadium's is longer than Call takes
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	data, err := io.ReadAll(body)
+	if err != nil {
+		return nil, fmt.Errorf("the chart of %s: %w", e.EventID, err)
+	}
+	return charts.Import(data, "usher", "")
+}
+
+// send imports some of the bookings, and collects those that were refused.
+func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, some []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
+	items := make([]importItem, len(some))
+	for i, b := range some {
+		items[i] = importItem{
+			EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, HolderID: b.HolderID, Amount: b.Amount, PaymentID: b.PaymentID, OrderDetails: b.OrderDetails,
+		}
+		for _, ticket := range b.Tickets {
+			items[i].Tickets = append(items[i].Tickets, importTicket(ticket))
+		}
+		if !b.BookedAt.IsZero() {
+			items[i].BookedAt = &b.BookedAt
+		}
+	}
+	var response struct{ Items []importedItem }
+	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", map[string]any{"items": items, "dry_run": c.DryRun}), &response); err != nil {
+		return err
+	}
+	if len(response.Items) != len(some) {
+		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(response.Items), len(some)))
+	}
+	for i := range response.Items {
+		it := &response.Items[i]
+		it.Where = some[i].Where
+		counts[it.Status]++
+		switch {
+		case c.JSON:
+			if err := t.JSON(it); err != nil {
+				return err
+			}
+		case it.Error != nil:
+			rejected.Add(unclear.Question{Where: it.Where, Problem: "order " + it.OrderReference + ": " + it.Error.Detail})
+		}
+	}
+	return nil
+}
+
+// summary says what was done.
+func (c *bookingsImportCmd) summary(counts map[engine.ImportStatus]int) string {
+	if c.DryRun {
+		return fmt.Sprintf("%s can be imported, %d were imported before", cli.Counted(counts[engine.ImportValid], "booking"), counts[engine.ImportKnown])
+	}
+	return fmt.Sprintf("%s imported, %d already existed", cli.Counted(counts[engine.ImportDone], "booking"), counts[engine.ImportKnown])
+}

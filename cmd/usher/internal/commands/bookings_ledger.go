@@ -1,0 +1,137 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+type bookingsLedgerCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	client.ReadFlags
+}
+
+// Run prints the booking's ledger.
+func (c *bookingsLedgerCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)), printLedger)
+}
+
+type bookingsPayOutCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Amount  string `env:"-" placeholder:"AMOUNT" help:"What you pay, e.g. 20.00EUR. Nothing is recorded if another amount is owed."`
+	Method  string `env:"-" placeholder:"NAME" help:"Only the refunds of payments by this method, e.g. cash or imported."`
+	By      string `placeholder:"NAME" help:"Who pays, e.g. 'till 2'. Default: the name of your key."`
+	With    string `env:"-" placeholder:"cash|card" help:"How you pay. Default: as the buyer has paid."`
+	client.WriteFlags
+}
+
+// Run records the payout, and prints the ledger.
+func (c *bookingsPayOutCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{}
+	for field, text := range map[string]string{"method": c.Method, "by": c.By, "with": c.With} {
+		if text != "" {
+			body[field] = text
+		}
+	}
+	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/payout", body), printLedger)
+}
+
+type bookingsRefundKeptCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Amount  string `env:"-" placeholder:"AMOUNT" help:"How much, e.g. 5.00EUR. Default: all that is kept."`
+	client.WriteFlags
+}
+
+// Run refunds the money, and prints the ledger.
+func (c *bookingsRefundKeptCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{}
+	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/refund", body), printLedger)
+}
+
+type bookingsCorrectPaymentCmd struct {
+	Booking   string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Method    string `arg:"" placeholder:"cash|card" help:"How the buyer has really paid."`
+	PaymentID string `env:"-" placeholder:"ID" help:"The payment of a move. Default: that of the sale."`
+	client.WriteFlags
+}
+
+// Run corrects the payment, and prints the ledger.
+func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{"method": c.Method}
+	if c.PaymentID != "" {
+		body["payment_id"] = c.PaymentID
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/tender", body), printLedger)
+}
+
+// addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
+func addAmount(body map[string]any, flag, text string) error {
+	if text == "" {
+		return nil
+	}
+	amount, problem := cli.ParseAmount(text)
+	if problem != "" {
+		return fmt.Errorf("--%s %q: %s", flag, text, problem)
+	}
+	body[flag] = amount
+	return nil
+}
+
+// printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
+func printMoney(t *cli.Term, b *engine.Booking) {
+	l, status, refunded := cmp.Or(b.Ledger, &ledger.Ledger{}), b.PaymentStatus, int64(0)
+	if l.Owed > 0 && status == engine.PaymentRefunded {
+		status = engine.PaymentRefunding
+	}
+	for _, e := range l.Entries {
+		if e.Type == ledger.Refund && e.State == ledger.Succeeded {
+			refunded += e.Amount
+		}
+	}
+	unlessZero := func(name string, amount int64) {
+		if amount > 0 {
+			t.Field(name, engine.Money{Amount: amount, Currency: l.Currency}.String())
+		}
+	}
+	t.Field("payment", cli.Joined(b.PaymentMethod, b.PaymentID, string(status)))
+	t.Field("amount", cli.MoneyText(b.Amount))
+	unlessZero("refunded", refunded)
+	unlessZero("to return", l.Owed)
+	unlessZero("kept", l.Kept)
+}
+
+func printLedger(t *cli.Term, b *engine.Booking) {
+	l := b.Ledger
+	if l == nil {
+		t.Line("%s has no prices", b.BookingID)
+		return
+	}
+	text := func(amount int64) string { return engine.Money{Amount: amount, Currency: l.Currency}.String() }
+	table := cli.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
+	for _, e := range l.Entries {
+		if e.PaidOutWith != "" {
+			e.PaidOutBy = strings.TrimSpace(e.PaidOutBy + " (" + e.PaidOutWith + ")")
+		}
+		table.Add(t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy)
+	}
+	table.Print(t)
+	t.Field("paid", text(l.Paid))
+	t.Field("refunded", text(l.Refunded-l.Owed))
+	if l.ChargedBack > 0 {
+		t.Field("chargeback", text(l.ChargedBack))
+	}
+	t.Field("net", text(l.Net))
+	t.Field("owed", text(l.Owed))
+}

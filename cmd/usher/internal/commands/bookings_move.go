@@ -1,0 +1,101 @@
+package commands
+
+import (
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// bookingsMoveCmd gives tickets other seats or types with POST /v1/bookings/{booking_id}/move.
+type bookingsMoveCmd struct {
+	Booking    string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seats      []string `arg:"" optional:"" sep:"none" placeholder:"FROM=TO" help:"A seat or ticket of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
+	TicketType []string `env:"-" sep:"none" placeholder:"SEAT=TYPE" help:"The new type of a seat's ticket, or of a ticket (tkt_…), e.g. A-1=child. A-1= removes it. Repeatable."`
+	BestFor    []string `env:"-" sep:"none" placeholder:"SEAT" help:"A seat, area or ticket of the booking that gets one of the best available seats. Repeatable: they are side by side."`
+	Category   string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
+	Channel    string   `env:"-" placeholder:"NAME" help:"A channel whose seats the tickets may take, at its prices. Default: the one that they are in."`
+	overrideFlag
+	paymentFlags
+	dryRunFlag
+	client.WriteFlags
+}
+
+// Run moves the booking.
+func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
+	seats, err := cli.Pairs(c.Seats, "FROM=TO, e.g. A-1=C-7")
+	if err != nil {
+		return err
+	}
+	types, err := cli.Pairs(c.TicketType, "--ticket-type SEAT=TYPE, e.g. A-1=child")
+	if err != nil {
+		return err
+	}
+	if len(seats)+len(types)+len(c.BestFor) == 0 {
+		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type")
+	}
+	body := map[string]any{"seats": seats}
+	if c.addOverride(body); len(types) > 0 {
+		body["ticket_types"] = types
+	}
+	if len(c.BestFor) > 0 {
+		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
+	} else if c.Category != "" {
+		return errors.New("--category needs --best-for")
+	}
+	if c.Channel != "" {
+		body["channel"] = c.Channel
+	}
+	if err := c.addPayment(body); err != nil {
+		return err
+	}
+	if c.DryRun {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move/preview", body), printPreview)
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+}
+
+type dryRunFlag struct {
+	DryRun bool `env:"-" help:"Only show what would be charged, refunded and kept."`
+}
+
+func printPreview(t *cli.Term, p *ledger.Preview) {
+	t.Line("nothing was changed")
+	for _, sum := range []struct {
+		name   string
+		amount int64
+	}{{"due", p.Due}, {"refund", p.Refund}, {"charged back instead", p.Covered}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
+		if sum.amount > 0 {
+			t.Field(sum.name, engine.Money{Amount: sum.amount, Currency: p.Currency}.String())
+		}
+	}
+}
+
+type bookingsReissueCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Without --ticket, all of its tickets are reissued."`
+	ticketFlag
+	client.WriteFlags
+}
+
+// Run gives the tickets new ids.
+func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{}
+	c.addTickets(body)
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
+}
+
+type movedBooking struct {
+	engine.Booking
+	Payment *engine.HoldPayment // of the difference, while it is pending
+}
+
+func printMove(t *cli.Term, b *movedBooking) {
+	if b.Payment != nil {
+		t.Line("%s keeps its seats until the payment has succeeded: %s", b.BookingID, placesText(b.SeatIDs, b.Areas))
+		return
+	}
+	printBooking(t, &b.Booking)
+}

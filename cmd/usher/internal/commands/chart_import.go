@@ -1,0 +1,126 @@
+package commands
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/charts"
+)
+
+// chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
+type chartImportCmd struct {
+	File     cli.ChartFile `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
+	ChartID  string        `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
+	DryRun   bool          `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
+	Format   string        `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
+	Drawings *bool         `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
+	IfSHA256 string        `name:"if-sha256" env:"-" placeholder:"SHA256" help:"Store nothing unless this is the chart's current version. With none, the id must have no chart."`
+	Ranges   *bool         `env:"-" help:"Read 1-12 and 1,3,5 as several seats. With --ranges=false, each names one seat. Default: detected."`
+	Split    *bool         `env:"-" help:"Without a row column, read A12 as seat 12 in row A. With --split=false, the seats have no rows. Default: detected."`
+	Headings *bool         `env:"-" help:"Without a section column, read lines of text between the seats as sections. --headings=false ignores them."`
+	cli.SheetFlags
+	cli.JSONFlag
+	client.ServerChange
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *chartImportCmd) Validate() error {
+	if c.ChartID == "" && !c.DryRun {
+		return fmt.Errorf("missing flags: --chart-id=ID, e.g. --chart-id=%s, or --dry-run", c.File.ChartID())
+	}
+	return nil
+}
+
+// Run stores the chart, or lists what is wrong with it.
+func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
+	at := c.ServerChange
+	if c.DryRun && at.Server == client.DefaultServer {
+		addr, end, err := dryServer()
+		if err != nil {
+			return err
+		}
+		defer end()
+		at.Server = addr
+	}
+	server, err := at.API()
+	if err != nil {
+		return err
+	}
+	data, err := c.File.Read(t)
+	if err != nil {
+		return err
+	}
+	if c.ChartID == "" {
+		c.ChartID = c.File.ChartID()
+	}
+	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
+	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
+	maps.Copy(query, c.switches())
+	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
+	var bad *client.Problem
+	if errors.As(err, &bad) && len(bad.Problems) > 0 {
+		return c.refused(t, raw, bad)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File.Name(), err)
+	}
+	return c.report(t, status, raw)
+}
+
+// switches returns the values of the optional booleans that were given. Flags and query parameters have the same names.
+func (c *chartImportCmd) switches() map[string]string {
+	given := map[string]string{}
+	for name, value := range map[string]*bool{"drawings": c.Drawings, "ranges": c.Ranges, "split": c.Split, "headings": c.Headings} {
+		if value != nil {
+			given[name] = strconv.FormatBool(*value)
+		}
+	}
+	return given
+}
+
+// refused prints how the file was read and every problem with its place, and returns the command's error.
+func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, bad *client.Problem) error {
+	var more struct {
+		Total  int           `json:"problems_total"`
+		ReadAs charts.ReadAs `json:"read_as"`
+	}
+	if err := json.Unmarshal(raw, &more); err != nil {
+		return fmt.Errorf("the server's response: %w", err)
+	}
+	if c.JSON {
+		if err := t.RawJSON(raw); err != nil {
+			return err
+		}
+	} else {
+		printReadAs(t, more.ReadAs)
+		c.printProblems(t, bad.Problems)
+	}
+	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), cli.Counted(max(more.Total, len(bad.Problems)), "problem"), bad.Status, bad.Code)
+}
+
+// dryServer starts a server without data in this process. It serves dry runs only, and treats them as any other server
+// would. end stops it.
+func dryServer() (addr string, end func() error, err error) {
+	s, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine))})
+	if err != nil {
+		return "", nil, err
+	}
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", nil, err
+	}
+	server := &http.Server{Handler: s.Handler(), ReadHeaderTimeout: time.Minute}
+	go func() { _ = server.Serve(ln) }() // ends with server.Close; a failure shows in the caller's request
+	return "http://" + ln.Addr().String(), server.Close, nil
+}

@@ -1,0 +1,205 @@
+package commands
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+)
+
+// CheckinCmd groups the commands for the doors of a venue.
+type CheckinCmd struct {
+	Scan  checkinScanCmd  `cmd:"" help:"Check tickets in, reading them line by line, as scanners type them."`
+	Send  checkinSendCmd  `cmd:"" help:"Upload the check-ins that were scanned offline."`
+	Undo  checkinUndoCmd  `cmd:"" help:"Undo a check-in, so that the ticket is valid again, or an exit."`
+	Count checkinCountCmd `cmd:"" help:"Show how many people have checked in, by door."`
+}
+
+type checkinScanCmd struct {
+	Event   string `placeholder:"ID" help:"The event at this door. Tickets for other events are refused."`
+	Door    string `placeholder:"NAME" help:"The name of this door."`
+	Exit    bool   `help:"Scan the people who leave, so that their tickets admit once more."`
+	Offline string `placeholder:"DIR" help:"Work without a server, from the directory that usher tickets download created."`
+	client.ServerFlag
+}
+
+// Run reads tickets until the input ends. A ticket that is refused is not an error of the command.
+func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
+	checkIn, err := c.online()
+	if c.Offline != "" {
+		var s *offlineScanner
+		if s, err = openScanner(c.Offline); err != nil {
+			return fmt.Errorf("--offline: %w", err)
+		}
+		defer s.Close()
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) { return s.CheckIn(text, c.Door, c.Exit) }
+	}
+	if err != nil {
+		return err
+	}
+	lines := bufio.NewScanner(system.Decoded(t.In))
+	for lines.Scan() && ctx.Err() == nil {
+		text := strings.TrimSpace(lines.Text())
+		if text == "" {
+			continue
+		}
+		in, err := checkIn(ctx, text)
+		var refused *refusedScanError
+		var problem *client.Problem
+		switch {
+		case err == nil:
+			way := "IN "
+			if in.Exit {
+				way = "OUT"
+			}
+			t.Line("%s %s", way, withCheckin(placeOf(&in.Ticket), in.CheckinID))
+			if in.ScannerFault != "" {
+				t.Notef("warning: %s", in.ScannerFault)
+			}
+		case errors.As(err, &refused):
+			t.Line("NO  %s", refused.Why)
+		case errors.As(err, &problem) && problem.Status != http.StatusUnauthorized && problem.Status != http.StatusForbidden && problem.Status < 500:
+			t.Line("NO  %s", withCheckin(problem.Detail, problem.CheckinID))
+		default:
+			return err
+		}
+	}
+	return lines.Err()
+}
+
+// withCheckin adds the id that usher checkin undo needs to a line, if there is one.
+func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
+
+// online returns a function that checks a ticket in at the server. A request whose response is lost is retried with its idempotency key.
+func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checkin, error), error) {
+	server, err := c.API()
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, text string) (*engine.Checkin, error) {
+		return postCheckin(ctx, server.Keyed(rand.Text()), checkinBody{Ticket: text, Door: c.Door, Event: c.Event, Exit: c.Exit})
+	}, nil
+}
+
+type checkinBody struct {
+	Ticket  string    `json:"ticket"`
+	Door    string    `json:"door,omitempty"`
+	Event   string    `json:"event_id,omitempty"`
+	Scanned time.Time `json:"scanned_at,omitzero"`
+	Exit    bool      `json:"exit,omitempty"`
+}
+
+func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engine.Checkin, error) {
+	var in engine.Checkin
+	_, err := server.Do(ctx, client.Post("/v1/checkins", b), &in)
+	if err == nil && in.CheckinID == "" {
+		err = server.Unexpected("not a check-in")
+	}
+	return &in, err
+}
+
+// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, which the door may want to verify.
+func placeOf(t *engine.Ticket) string {
+	var parts []string
+	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
+		if p[1] != "" {
+			parts = append(parts, p[0]+p[1])
+		}
+	}
+	place := strings.Join(parts, ", ")
+	if t.SeatID != "" {
+		place += "  (" + t.SeatID + ")"
+	}
+	return cli.OnScreen(place)
+}
+
+type checkinSendCmd struct {
+	Folder string `arg:"" placeholder:"DIR" help:"The directory of usher checkin scan --offline."`
+	client.ServerFlag
+}
+
+// Run sends all scans of the directory. It is safe to retry: each scan has the same key every time.
+func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	scans, err := readScans(c.Folder)
+	if err != nil {
+		return err
+	}
+	refused, local := 0, venueTime(c.Folder)
+	for _, s := range scans {
+		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
+		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At, Exit: s.Exit})
+		var problem *client.Problem
+		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
+			refused++
+			t.Line("%s  %s  %s", cli.Time(local(s.At)), cmp.Or(placeOf(&s.Listed), s.Ticket), problem.Detail)
+		} else if err != nil {
+			return err
+		} else if s.Listed.TicketID != "" && s.Listed.TicketID != in.TicketID {
+			t.Line("%s  %s  was replaced, and the scan counts for %s", cli.Time(local(s.At)), placeOf(&s.Listed), placeOf(&in.Ticket))
+		}
+	}
+	t.Printf("%s sent, %d of them refused\n", cli.Counted(len(scans), "scan"), refused)
+	return nil
+}
+
+type checkinUndoCmd struct {
+	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id, as printed by usher checkin scan."`
+	client.ServerFlag
+}
+
+// Run undoes the check-in. Undoing it again changes nothing.
+func (c *checkinUndoCmd) Run(ctx context.Context, t *cli.Term) error {
+	var undone engine.Checkin
+	if _, err := client.Send(ctx, c, client.Delete("/v1/checkins/"+url.PathEscape(c.Checkin)), &undone); err != nil {
+		return err
+	}
+	if undone.Exit {
+		t.Printf("%s undone: the exit no longer counts\n", c.Checkin)
+		return nil
+	}
+	t.Printf("%s undone: the ticket is valid again\n", c.Checkin)
+	return nil
+}
+
+type checkinCountCmd struct {
+	Event string `arg:"" name:"event-id" help:"The event's id."`
+	client.ReadFlags
+}
+
+// Run prints the numbers.
+func (c *checkinCountCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCounts)
+}
+
+// checkinCounts tells a server that does not count who is inside from one that counts nobody.
+type checkinCounts struct {
+	engine.CheckinCounts
+	Inside *int `json:"inside,omitempty"`
+}
+
+func printCounts(t *cli.Term, counts *checkinCounts) {
+	t.Printf("%d checked in, %d tickets are valid\n", counts.CheckedIn, counts.Tickets)
+	for _, d := range counts.Doors {
+		t.Line("%7d  %s", d.CheckedIn, cmp.Or(d.Door, "(no door named)"))
+	}
+	if inside := counts.Inside; inside != nil && *inside < counts.CheckedIn {
+		t.Printf("%d inside, %d have left\n", *inside, counts.CheckedIn-*inside)
+	}
+}

@@ -1,0 +1,219 @@
+package commands
+
+import (
+	"bufio"
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/keyboard"
+)
+
+// This file checks tickets without a network, with an event's public keys and its list of valid tickets. It remembers who
+// came in, in a file, until the server can be told.
+
+// The files in a scanner's directory.
+const (
+	keysFile  = "keys.json"      // the response of GET /v1/events/{event_id}/ticket-keys
+	listFile  = "tickets.ndjson" // the response of GET /v1/events/{event_id}/tickets
+	eventFile = "event.json"     // the response of GET /v1/events/{event_id}
+	lostFile  = "lost.json"      // the first page of GET /v1/events/{event_id}/door-list, for its field lost; optional
+	scansFile = "scans.ndjson"
+)
+
+// offlineScan is a ticket with which somebody came in or left.
+type offlineScan struct {
+	Ticket string    `json:"ticket"`
+	Door   string    `json:"door,omitempty"`
+	At     time.Time `json:"scanned_at"`
+	Exit   bool      `json:"exit,omitempty"`
+	// Listed is the ticket as the list had it. Scans of older releases lack it.
+	Listed engine.Ticket `json:"listed,omitzero"`
+}
+
+// offlineScanner checks the tickets of one event.
+type offlineScanner struct {
+	keys    map[string]ed25519.PublicKey
+	tickets map[string]*engine.Guest
+	lost    []engine.TicketRange
+	scans   *os.File
+	local   func(time.Time) time.Time
+	now     func() time.Time
+}
+
+// openScanner reads a directory. It must have been downloaded.
+func openScanner(folder string) (*offlineScanner, error) {
+	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now, local: venueTime(folder)}
+	if err := errors.Join(s.readKeys(filepath.Join(folder, keysFile)), s.readList(filepath.Join(folder, listFile))); err != nil {
+		return nil, err
+	}
+	var list engine.DoorList
+	if data, err := os.ReadFile(filepath.Join(folder, lostFile)); err == nil && json.Unmarshal(data, &list) == nil {
+		s.lost = list.Lost // without it, lost tickets are rejected as unlisted
+	}
+	scans, err := readScans(folder)
+	if err != nil {
+		return nil, err
+	}
+	for _, scan := range scans {
+		if id, err := s.idIn(scan.Ticket); err == nil && s.tickets[id] != nil {
+			s.enter(s.tickets[id], scan)
+		}
+	}
+	s.scans, err = os.OpenFile(filepath.Join(folder, scansFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	return s, err
+}
+
+// venueTime returns a function that converts to the time zone of a directory's event. Earlier releases did not download the event, so
+// without it that is the zone of this machine, which stands at the door.
+func venueTime(folder string) func(time.Time) time.Time {
+	var event engine.Event
+	data, err := os.ReadFile(filepath.Join(folder, eventFile))
+	if err != nil || json.Unmarshal(data, &event) != nil {
+		return time.Time.Local
+	}
+	return event.Local
+}
+
+// Close closes the file of the scans.
+func (s *offlineScanner) Close() error { return s.scans.Close() }
+
+func (s *offlineScanner) readKeys(path string) error {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var set struct{ Keys []engine.TicketKey }
+	if err := json.Unmarshal(data, &set); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	for _, k := range set.Keys {
+		x, err := base64.RawURLEncoding.DecodeString(k.X)
+		if err != nil || len(x) != ed25519.PublicKeySize {
+			return fmt.Errorf("%s: the key %s is not an Ed25519 key", path, k.KeyID)
+		}
+		s.keys[k.KeyID] = x
+	}
+	if len(s.keys) == 0 {
+		return fmt.Errorf("%s has no keys", path)
+	}
+	return nil
+}
+
+func (s *offlineScanner) readList(path string) error {
+	return eachLine(path, func(g *engine.Guest) { s.tickets[g.TicketID] = g })
+}
+
+// readScans returns the scans that a directory has, in order.
+func readScans(folder string) (all []offlineScan, err error) {
+	err = eachLine(filepath.Join(folder, scansFile), func(scan *offlineScan) { all = append(all, *scan) })
+	if errors.Is(err, os.ErrNotExist) {
+		err = nil
+	}
+	return all, err
+}
+
+func eachLine[T any](path string, do func(*T)) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	lines := bufio.NewScanner(f)
+	for n := 1; lines.Scan(); n++ {
+		v := new(T)
+		if err := json.Unmarshal(lines.Bytes(), v); err != nil {
+			return fmt.Errorf("%s, line %d: %w", path, n, err)
+		}
+		do(v)
+	}
+	return lines.Err()
+}
+
+// refusedScanError says why somebody may not come in.
+type refusedScanError struct{ Why string }
+
+func (e *refusedScanError) Error() string { return e.Why }
+
+// idIn returns the id in a ticket that one of the event's keys has signed, or that somebody has typed.
+func (s *offlineScanner) idIn(text string) (string, error) {
+	if !strings.Contains(text, ".") {
+		return strings.ToLower(text), nil
+	}
+	var said jwt.RegisteredClaims
+	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &said, func(t *jwt.Token) (any, error) {
+		id, _ := t.Header["kid"].(string)
+		if key := s.keys[id]; key != nil {
+			return key, nil
+		}
+		return nil, errors.New("unknown key")
+	})
+	switch {
+	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(said.Audience) == 1:
+		return "", &refusedScanError{"the ticket is for another event: " + said.Audience[0]}
+	case err != nil:
+		return "", &refusedScanError{"this is not a ticket for the event"}
+	}
+	return said.ID, nil
+}
+
+// CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.
+func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
+	text, fault := keyboard.Recover(strings.TrimSpace(text))
+	g, err := s.admit(text, door, exit)
+	switch refused, ok := errors.AsType[*refusedScanError](err); {
+	case ok && fault != "":
+		return nil, &refusedScanError{fmt.Sprintf("%s; %s", refused.Why, fault)}
+	case err != nil:
+		return nil, err
+	}
+	return &engine.Checkin{Ticket: g.Ticket, Exit: exit, ScannerFault: fault}, nil
+}
+
+func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
+	id, err := s.idIn(text)
+	if err != nil {
+		return nil, err
+	}
+	g := s.tickets[id]
+	switch {
+	case strings.Contains(text, ".") && slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To }):
+		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
+	case g == nil:
+		return nil, &refusedScanError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
+	case !exit && g.CheckedInAt != nil && g.LeftAt == nil:
+		where := ""
+		if g.Door != "" {
+			where = " at " + g.Door
+		}
+		return nil, &refusedScanError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
+	}
+	scan := offlineScan{Ticket: text, Door: door, At: s.now().UTC(), Exit: exit, Listed: g.Ticket}
+	line, err := json.Marshal(scan)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.scans.Write(append(line, '\n')); err != nil {
+		return nil, err
+	}
+	s.enter(g, scan)
+	return g, nil
+}
+
+func (s *offlineScanner) enter(g *engine.Guest, scan offlineScan) {
+	if scan.Exit {
+		g.LeftAt = &scan.At
+	} else {
+		g.CheckedInAt, g.Door, g.LeftAt = &scan.At, scan.Door, nil
+	}
+}

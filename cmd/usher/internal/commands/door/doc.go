@@ -1,2 +1,0 @@
-// Package door has the commands for the doors of a venue: usher tickets and usher checkin.
-package door

@@ -1,0 +1,85 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// EraseCmd is usher erase. Its subjects have no variables, because one that is left in a shell would erase the wrong data.
+type EraseCmd struct {
+	Holder string `env:"-" xor:"subject" required:"" placeholder:"ID" help:"Erase everything of this holder."`
+	Email  string `env:"-" xor:"subject" required:"" placeholder:"ADDRESS" help:"Erase the bookings with this e-mail address, and everything of a holder whose id it is."`
+	Event  string `env:"-" xor:"subject" required:"" placeholder:"ID" help:"Erase everybody's personal data in this event."`
+	Status string `env:"-" xor:"subject" required:"" placeholder:"ERASURE" help:"Erase nothing, and show the progress of this erasure."`
+	Wait   bool   `env:"-" help:"Wait until the data is gone from the data directories of all nodes. That takes half of the server's --erase-within."`
+	client.WriteFlags
+}
+
+// erasureProgressEvery is how often --wait asks how far the erasure is.
+const erasureProgressEvery = time.Second
+
+func erasurePath(id string) string { return "/v1/erasures/" + url.PathEscape(id) }
+
+// Run begins an erasure, or reads one.
+func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]string{}
+	for field, value := range map[string]string{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event} {
+		if value != "" {
+			body[field] = value
+		}
+	}
+	var to client.Target = c
+	request := client.Post("/v1/erasures", body)
+	if c.Status != "" {
+		to, request = c.ServerFlag, client.Get(erasurePath(c.Status))
+	}
+	var e engine.Erasure
+	raw, err := client.Send(ctx, to, request, &e)
+	if err == nil && c.Wait && e.Status != engine.ErasureDone {
+		t.Notef("waiting for erasure %s, which continues if you stop this command", e.ErasureID)
+	}
+	for err == nil && c.Wait && e.Status != engine.ErasureDone {
+		if !cli.Sleep(ctx, erasureProgressEvery) {
+			return ctx.Err()
+		}
+		request, e = client.Get(erasurePath(e.ErasureID)), engine.Erasure{}
+		raw, err = client.Send(ctx, c.ServerFlag, request, &e)
+	}
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return t.RawJSON(raw)
+	}
+	printErasure(t, &e)
+	return nil
+}
+
+var erasureStates = map[engine.ErasureStatus]string{
+	engine.ErasureErasing: "responses may still have the data",
+	engine.ErasurePurging: "gone from responses, not yet from the data directories",
+	engine.ErasureDone:    "gone from the data directories of all nodes",
+}
+
+func printErasure(t *cli.Term, e *engine.Erasure) {
+	n := e.Erased
+	t.Field("erasure", e.ErasureID)
+	t.Field("status", fmt.Sprintf("%s: %s", e.Status, erasureStates[e.Status]))
+	if len(e.Venues) > 0 {
+		t.Field("venues", strings.Join(e.Venues, ", "))
+	}
+	t.Field("erased", fmt.Sprintf("%s, %s, %s, %s on waiting lists, %d in the audit log",
+		cli.Counted(n.Bookings, "booking"), cli.Counted(n.Holds, "hold"), cli.Counted(n.Invitations, "invitation"),
+		cli.Counted(n.WaitlistEntries, "place"), n.AuditEntries))
+	t.Field("deadline", cli.Time(e.Deadline))
+	if len(e.PendingNodes) > 0 {
+		t.Field("pending", strings.Join(e.PendingNodes, ", "))
+	}
+}

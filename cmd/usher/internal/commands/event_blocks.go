@@ -1,0 +1,113 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// seatsAndPlaces names what to block or unblock.
+type seatsAndPlaces struct {
+	Event string   `arg:"" placeholder:"ID" help:"The event."`
+	Seats []string `arg:"" optional:"" placeholder:"SEAT" help:"Seats, by their ids."`
+	Area  []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=20. Repeatable."`
+	client.WriteFlags
+}
+
+// request returns the request for an action. Empty fields are left out.
+func (s *seatsAndPlaces) request(fields map[string]string) (client.Request, error) {
+	if len(s.Seats)+len(s.Area) == 0 {
+		return client.Request{}, errors.New("name some seats, or places with --area")
+	}
+	body := map[string]any{}
+	for name, value := range fields {
+		if value != "" {
+			body[name] = value
+		}
+	}
+	if len(s.Seats) > 0 {
+		body["seat_ids"] = s.Seats
+	}
+	places, err := cli.Counts(s.Area, "--area AREA=N, e.g. pit=20")
+	var areas []engine.AreaRequest
+	for _, id := range slices.Sorted(maps.Keys(places)) {
+		areas = append(areas, engine.AreaRequest{AreaID: id, Quantity: places[id]})
+		body["areas"] = areas
+	}
+	return client.Post(client.EventPath(s.Event)+"/seats", body), err
+}
+
+// eventBlockCmd calls POST /v1/events/{event_id}/seats to block or allot.
+type eventBlockCmd struct {
+	seatsAndPlaces
+	Channel    string `env:"-" placeholder:"NAME" help:"Keep them for the buyers of this channel, in place of blocking them for everybody."`
+	ChannelKey string `env:"-" placeholder:"KEY" help:"The key that the channel's buyers must send. Required for a new channel."`
+	Until      string `env:"-" placeholder:"TIME" help:"When they go on general sale by themselves, at the venue, e.g. '2030-04-24 12:00'. Default: never."`
+}
+
+// Run prints how many seats and places have left general sale.
+func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
+	action := "block"
+	if c.Channel+c.ChannelKey != "" {
+		action = "allot"
+	}
+	r, err := c.request(map[string]string{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "reason": c.Reason})
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d taken off general sale", res.Changed) })
+}
+
+// eventUnblockCmd calls POST /v1/events/{event_id}/seats to unblock.
+type eventUnblockCmd struct {
+	seatsAndPlaces
+	Channel string `env:"-" placeholder:"NAME" help:"With --area: places of this channel. Default: blocked places."`
+}
+
+// Run prints how many seats and places have returned to general sale.
+func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
+	r, err := c.request(map[string]string{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
+}
+
+// eventBlocksCmd prints GET /v1/events/{event_id}/blocks.
+type eventBlocksCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	client.ReadFlags
+}
+
+// listedSeats is the most seats that a line names.
+const listedSeats = 8
+
+// Run prints a line for each reason, channel and end.
+func (c *eventBlocksCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/blocks"), func(t *cli.Term, list *engine.BlockList) {
+		table := cli.Table{Empty: "Everything is on general sale.", Header: "CHANNEL\tREASON\tUNTIL\tSEATS AND PLACES"}
+		for _, g := range list.Items {
+			what := g.SeatIDs
+			if len(what) > listedSeats {
+				what = append(what[:listedSeats], fmt.Sprintf("%d more", len(what)-listedSeats))
+			}
+			for _, a := range g.Areas {
+				what = append(what, fmt.Sprintf("%d × %s", a.Quantity, a.AreaID))
+			}
+			var until time.Time
+			if g.Until != nil {
+				until = *g.Until
+			}
+			table.Add(g.Channel, g.Reason, t.Time(c.Event, until), strings.Join(what, ", "))
+		}
+		table.Print(t)
+	})
+}

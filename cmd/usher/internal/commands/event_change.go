@@ -1,0 +1,68 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// eventChangeCmd changes an event's settings with PATCH /v1/events/{event_id}.
+type eventChangeCmd struct {
+	Event     string `arg:"" placeholder:"ID" help:"The event. Settings without a flag are unchanged."`
+	EventDate string `placeholder:"YYYY-MM-DD" help:"Postpone it to this date. Its id stays."`
+	Timezone  string `env:"-" placeholder:"ZONE" help:"Correct its time zone, e.g. Europe/Berlin. Its date and show time stay."`
+	settingFlags
+	Publish   bool     `env:"-" xor:"published" help:"Show an unpublished event to everybody."`
+	Unpublish bool     `env:"-" xor:"published" help:"Hide the event from everybody without a key for it. Buyers keep their holds and bookings."`
+	Remove    []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
+	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	client.WriteFlags
+}
+
+// Run changes the event.
+func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
+	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
+	change, err := c.change()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
+		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
+		if c.EventDate+c.ShowTime+c.Timezone != "" {
+			t.Printf("starts %s\n", cli.Time(e.Local(e.StartsAt)))
+		}
+		printSettings(t, e, c.Price)
+	})
+}
+
+// change returns the body of the request. It checks only what the server cannot check.
+func (c *eventChangeCmd) change() (map[string]any, error) {
+	change, err := parseSettings(c.Settings)
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range c.Remove {
+		name, entry, nested := strings.Cut(text, ".")
+		if name = strings.ReplaceAll(name, "-", "_"); nested {
+			within(change, name)[entry] = nil
+		} else {
+			change[name] = nil
+		}
+	}
+	if c.Publish || c.Unpublish {
+		change["unpublished"] = c.Unpublish
+	}
+	addGiven(change, map[string]string{"timezone": c.Timezone})
+	addGiven(change, map[string]uint32{"if_version": c.IfVersion})
+	if err := c.addSettings(change, c.EventDate); err != nil {
+		return nil, err
+	}
+	if len(change) == 0 {
+		return nil, errors.New("nothing to change: give at least one setting, e.g. --name")
+	}
+	return change, nil
+}

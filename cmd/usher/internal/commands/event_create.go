@@ -1,0 +1,76 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// eventCreateCmd creates an event with POST /v1/events.
+type eventCreateCmd struct {
+	VenueID     string `required:"" placeholder:"ID" help:"The venue, e.g. wembley."`
+	EventDate   string `required:"" placeholder:"YYYY-MM-DD" help:"The date at the venue."`
+	Timezone    string `placeholder:"ZONE" help:"IANA name of the venue's time zone (UTC)."`
+	ChartID     string `required:"" placeholder:"ID" help:"Id of the seat map. See usher chart import."`
+	Series      string `placeholder:"ID" help:"Id that joins events to a series, e.g. the nights of a tour."`
+	Strategy    string `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
+	IDSuffix    int    `env:"-" placeholder:"N" help:"Append _N to the event's id, 2 to 99. Needed at the old date and time of a postponed or cancelled event."`
+	Unpublished bool   `env:"-" help:"Hide the event from everybody without a key for it, until usher event change --publish."`
+	settingFlags
+	WaitingRoom string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room in front of the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
+	roomFlags   `embed:"" prefix:"room-"`
+	cli.JSONFlag
+	client.ServerChange
+}
+
+// Run creates the event.
+func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post("/v1/events", body), func(t *cli.Term, e *engine.Event) {
+		// The event is shown as the server understood it, so that an error is noticed before anybody buys.
+		t.Printf("event %s created: %d seats, starts %s, %s\n", e.EventID, e.Seats.Total, cli.Time(e.Local(e.StartsAt)), saleWords(e, time.Now()))
+		printSettings(t, e, c.Price)
+		t.Printf("seat map %s/?event=%s\n", server.Name(), e.EventID)
+		t.Printf("%s/v1/events/%s\n", server.Name(), e.EventID)
+	})
+}
+
+// body returns the body of the request: the settings, and what flags say over them.
+func (c *eventCreateCmd) body() (map[string]any, error) {
+	body, err := parseSettings(c.Settings)
+	if err != nil {
+		return nil, err
+	}
+	addGiven(body, map[string]string{"venue_id": c.VenueID, "timezone": c.Timezone, "chart_id": c.ChartID, "series": c.Series, "strategy": c.Strategy})
+	addGiven(body, map[string]int{"id_suffix": c.IDSuffix})
+	addGiven(body, map[string]bool{"unpublished": c.Unpublished})
+	return body, cmp.Or(c.addSettings(body, c.EventDate), c.addRoom(body))
+}
+
+// addRoom adds the waiting room to the body of the request, if the flags ask for one.
+func (c *eventCreateCmd) addRoom(body map[string]any) error {
+	if c.WaitingRoom == "" {
+		return c.roomFlags.fill(nil)
+	}
+	room, err := parseRoom(c.WaitingRoom)
+	if err != nil {
+		return err
+	}
+	if err := c.roomFlags.fill(room); err != nil {
+		return err
+	}
+	flags, err := json.Marshal(room)
+	return cmp.Or(err, client.Decode(flags, new(within(body, "waiting_room"))))
+}

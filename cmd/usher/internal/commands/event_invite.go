@@ -1,0 +1,147 @@
+package commands
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// eventInviteCmd adds invitations with POST /v1/events/{event_id}/room/invitations.
+type eventInviteCmd struct {
+	Event string        `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
+	File  cli.ChartFile `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
+	Count int           `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
+	Seats int           `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
+	Out   string        `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
+	cli.SheetFlags
+	client.ServerFlag
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *eventInviteCmd) Validate() error {
+	switch {
+	case (c.File == "") == (c.Count == 0):
+		return errors.New("give either a file with codes, or --count for new ones")
+	case c.Out != "" && c.Count == 0:
+		return errors.New("--out is for new codes, and needs --count")
+	case c.Count < 0 || c.Count > engine.MaxInvitations:
+		return fmt.Errorf("--count %d: want 1 to %d", c.Count, engine.MaxInvitations)
+	}
+	return nil
+}
+
+// codesAtOnce keeps a response shorter than client.MaxResponse.
+const codesAtOnce = 100_000
+
+// Run sends the file, or has codes made.
+func (c *eventInviteCmd) Run(ctx context.Context, t *cli.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	if c.Count > 0 {
+		return c.makeCodes(ctx, t, server)
+	}
+	data, err := c.File.Read(t)
+	if err != nil {
+		return err
+	}
+	got, err := c.send(ctx, server, data)
+	if err != nil {
+		return c.File.Explain(t, client.Questions(err), err)
+	}
+	got.Print(t)
+	printFileWarnings(t, got.Warnings)
+	t.Printf("%s added, %d already existed\n", cli.Counted(got.Added, "invitation"), got.Changed)
+	return nil
+}
+
+func printFileWarnings(t *cli.Term, warnings []chart.Problem) {
+	for _, w := range warnings {
+		t.Notef("warning: %s: %s", w.Where, w.Problem)
+	}
+}
+
+type invited struct {
+	engine.Invited
+	cli.Reading
+	Warnings []chart.Problem
+}
+
+func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got invited, err error) {
+	path := client.EventPath(c.Event) + "/room/invitations"
+	if c.Seats != 0 {
+		path += "?seats=" + strconv.Itoa(c.Seats)
+	}
+	// No media type is sent: the server recognizes the format.
+	_, err = server.Do(ctx, client.Post(c.On(path), body), &got)
+	return got, err
+}
+
+// makeCodes writes each part of the codes as soon as the server has it, so that the codes made so far are not lost after an error.
+func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *client.API) error {
+	if err := c.checkRoomFor(ctx, server); err != nil {
+		return err
+	}
+	to, discard := io.Writer(t.Out), func() error { return nil }
+	if c.Out != "" {
+		file, err := os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // whoever has a code can use it
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		to, discard = file, func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
+	}
+	out, made := csv.NewWriter(to), 0
+	for made < c.Count {
+		got, err := c.send(ctx, server, fmt.Appendf(nil, `{"count":%d}`, min(c.Count-made, codesAtOnce)))
+		if err != nil {
+			if made == 0 {
+				err = errors.Join(err, discard())
+			}
+			return err
+		}
+		if made == 0 {
+			_ = out.Write([]string{"code", "seats"}) // Error has it
+		}
+		for _, v := range got.Made {
+			seats := ""
+			if v.Seats > 0 {
+				seats = strconv.Itoa(v.Seats)
+			}
+			_ = out.Write([]string{v.Code, seats})
+		}
+		made += len(got.Made)
+		if out.Flush(); out.Error() != nil {
+			return out.Error()
+		}
+		if len(got.Made) == 0 {
+			return server.Unexpected("no codes")
+		}
+	}
+	if c.Out != "" {
+		t.Printf("%s added, and written to %s\n", cli.Counted(made, "invitation"), c.Out)
+	}
+	return nil
+}
+
+// checkRoomFor refuses too many codes before the first part of them is made.
+func (c *eventInviteCmd) checkRoomFor(ctx context.Context, server *client.API) error {
+	var room engine.Room
+	if _, err := server.Do(ctx, client.Get(client.EventPath(c.Event)+"/room"), &room); err != nil {
+		return err
+	}
+	if has := room.Invitations; has != nil && has.Total+c.Count > engine.MaxInvitations {
+		return fmt.Errorf("--count %d: the waiting room has %s, and can have %d", c.Count, cli.Counted(has.Total, "invitation"), engine.MaxInvitations)
+	}
+	return nil
+}

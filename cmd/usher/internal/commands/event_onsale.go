@@ -1,0 +1,145 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/onsale"
+)
+
+// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale, and its summary.
+type eventOnsaleCmd struct {
+	Event   string `arg:"" placeholder:"ID" help:"The event."`
+	History bool   `env:"-" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
+	client.ReadFlags
+}
+
+// Run prints the figures once.
+func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
+	path := client.EventPath(c.Event) + "/onsale"
+	if c.History {
+		return client.Show(ctx, t, c, client.Get(path+"/summary"), c.printHistory)
+	}
+	if err := client.Show(ctx, t, c, client.Get(path), printOnSale); err != nil || c.WantsJSON() {
+		return err
+	}
+	// A busy server may refuse this costly read, and an earlier release lacks it.
+	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSummary); err != nil {
+		t.Notef("warning: revenue and demand could not be read: %v", err)
+	}
+	return nil
+}
+
+func printSummary(t *cli.Term, s *onsale.Summary) {
+	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
+	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
+	for _, net := range s.Revenue {
+		t.Field("revenue", net.String())
+	}
+	if d := s.Demand; d != nil {
+		t.Field("demand", fmt.Sprintf("about %s for %s left", cli.Counted(d.Tickets, "ticket"), cli.Counted(d.PlacesLeft, "place")))
+		if d.Wait != nil {
+			t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(d.Wait.Low), seconds(d.Wait.High)))
+		}
+	}
+	if s.SellOutSeconds > 0 {
+		t.Field("sell-out", fmt.Sprintf("in %v at this pace", seconds(s.SellOutSeconds)))
+	}
+}
+
+func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
+	table := cli.Table{Empty: "Nothing is sold yet.", Header: "UNTIL\tTICKETS\tBOOKINGS\tREVENUE\tWAITING\tINSIDE"}
+	for _, p := range s.History {
+		var revenue, waiting, inside any = "", "", ""
+		if len(s.Revenue) > 0 {
+			revenue = engine.Money{Amount: p.Revenue, Currency: s.Revenue[0].Currency}.String()
+		}
+		if p.Line != nil {
+			waiting, inside = p.Line.Waiting, p.Line.Inside
+		}
+		table.Add(t.Time(c.Event, p.At), p.Tickets, p.Bookings, revenue, waiting, inside)
+	}
+	table.Print(t)
+}
+
+type onSale struct {
+	engine.OnSale
+	StaleSeconds int `json:"stale_seconds"`
+}
+
+func printOnSale(t *cli.Term, s *onSale) {
+	if s.StaleSeconds > 0 {
+		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
+	}
+	if s.Room != nil {
+		printRoom(t, s.Room)
+	}
+	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
+	t.Field("places", placesWords(s.Places))
+	for _, c := range s.Categories {
+		t.Field("category", cmp.Or(c.Name, "none")+": "+placesWords(c.Places))
+	}
+	t.Field("payments", fmt.Sprintf("%d declined and %d failed in the last 5 minutes, %d and %d in 24 hours",
+		s.Recent.Declined, s.Recent.Failed, s.LastDay.Declined, s.LastDay.Failed))
+	if l := s.Latency; l != nil {
+		t.Field("latency", fmt.Sprintf("%.1f ms (p99 of the group's claims in the last %d s)", l.P99MS, l.WindowSeconds))
+	}
+}
+
+func placesWords(p onsale.Places) string {
+	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
+}
+
+func printRoom(t *cli.Term, r *engine.Room) {
+	t.Field("room", strings.TrimSuffix(r.State+": "+r.Reason, ": "))
+	if len(r.Events) > 1 {
+		t.Field("shared", "by "+cli.Counted(len(r.Events), "event"))
+	}
+	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", r.InLobby, r.Waiting, r.Admitted+r.InShop))
+	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
+	if r.Message != "" {
+		t.Field("message", r.Message)
+	}
+}
+
+// eventRoomCmd sends PATCH /v1/events/{event_id}/room.
+type eventRoomCmd struct {
+	Event           string  `arg:"" placeholder:"ID" help:"The event. A change applies to all events that share its waiting room."`
+	PerMinute       *int    `placeholder:"N" help:"Admit at most N people a minute."`
+	MaxActive       *int    `placeholder:"N" help:"Let at most N people be inside at once."`
+	State           *string `enum:"open,paused,draining,closed" placeholder:"STATE" help:"open; paused: nobody is admitted; draining: nobody can join; closed: both."`
+	Notice          string  `placeholder:"TEXT" help:"With paused or closed: what buyers are told, at most 200 bytes."`
+	Message         *string `xor:"message" placeholder:"TEXT" help:"Show this to everybody who waits, also to those who join later. At most 500 bytes."`
+	WithdrawMessage bool    `xor:"message" help:"Stop showing the message."`
+	client.WriteFlags
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *eventRoomCmd) Validate() error {
+	if c.PerMinute == nil && c.MaxActive == nil && c.State == nil && c.Message == nil && !c.WithdrawMessage {
+		return errors.New("give --per-minute, --max-active, --state, --message or --withdraw-message; usher event onsale shows the waiting room")
+	}
+	return nil
+}
+
+// Run changes the waiting room, and prints it.
+func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
+	if c.WithdrawMessage {
+		c.Message = new("")
+	}
+	body := struct {
+		PerMinute *int    `json:"new_per_minute,omitempty"`
+		MaxActive *int    `json:"max_active,omitempty"`
+		State     *string `json:"state,omitempty"`
+		Reason    string  `json:"reason,omitempty"`
+		Message   *string `json:"message,omitempty"`
+	}{c.PerMinute, c.MaxActive, c.State, c.Notice, c.Message}
+	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event)+"/room", body), printRoom)
+}

@@ -1,0 +1,72 @@
+package commands
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+// printSettings prints an event that was created or changed. prices has the values of --price.
+func printSettings(t *cli.Term, e *engine.Event, prices []string) {
+	printPrices(t, e.Prices)
+	printChannels(t, e)
+	printSale(t, e)
+	if e.Checkout != nil {
+		t.Line("checkout: %s", checkoutWords(e.Checkout))
+	}
+	printWarnings(t, e, prices)
+}
+
+// printWarnings prints the probable errors in an event's settings, and in the values of --price.
+func printWarnings(t *cli.Term, e *engine.Event, prices []string) {
+	t.Warn(e.Warnings)
+	for _, text := range cli.SplitPrices(prices) {
+		if doubt := cli.DoubtfulPrice(text); doubt != "" {
+			t.Notef("warning: %s", doubt)
+		}
+	}
+}
+
+// saleWords describes when an event is on sale.
+func saleWords(e *engine.Event, now time.Time) string {
+	if e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
+		return "not on sale: sales ended " + cli.Time(e.Local(*e.OffsaleAt))
+	}
+	words := "on sale now"
+	if e.OnsaleAt != nil && e.OnsaleAt.After(now) {
+		words = "on sale from " + cli.Time(e.Local(*e.OnsaleAt))
+	}
+	if e.Unpublished {
+		return "unpublished, for staff " + words
+	}
+	return words
+}
+
+// printSale prints in the venue's time zone when sales begin and end. The weekday shows a mistyped date.
+func printSale(t *cli.Term, e *engine.Event) {
+	for _, of := range []struct {
+		what string
+		at   *time.Time
+	}{{"begin", e.OnsaleAt}, {"end", e.OffsaleAt}} {
+		if of.at != nil {
+			at := e.Local(*of.at)
+			t.Printf("sales %s %s, %s\n", of.what, at.Weekday(), cli.Time(at))
+		}
+	}
+}
+
+func printPrices(t *cli.Term, prices map[string]engine.Money) {
+	if len(prices) == 0 {
+		return
+	}
+	rows := make([][]string, 0, len(prices))
+	for _, category := range slices.Sorted(maps.Keys(prices)) {
+		rows = append(rows, []string{cli.OnScreen(category), prices[category].String()})
+	}
+	for _, line := range cli.Align(rows) {
+		t.Printf("  %s\n", line)
+	}
+}

@@ -1,0 +1,188 @@
+package commands
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// settingFlags are the settings that both a new event and a change can have.
+type settingFlags struct {
+	Name           string   `help:"Name of the event, as buyers see it."`
+	ShowTime       string   `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
+	OnsaleAt       string   `placeholder:"TIME" help:"When sales begin, e.g. '2026-12-01 10:00' in the event's time zone, or 2026-12-01T09:00:00Z. A new event without it is on sale at once."`
+	OffsaleAt      string   `placeholder:"TIME" help:"When sales end, in the same form. Seats held at that time can still be paid. Without it, sales end with the event's day."`
+	HoldSeconds    int      `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
+	Price          []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category that never got a price is free."`
+	Orphans        string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
+	PerHolder      int      `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
+	MaxHoldSeconds int      `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
+	MinPerClaim    int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
+	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
+	Channel        []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
+	ChannelKey     []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+	AskEmail       string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's e-mail address."`
+	AskName        string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's name."`
+	AskTicketNames string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for a name for each ticket."`
+	TermsURL       string   `placeholder:"URL" help:"The terms that buyers must accept. Each booking records this address."`
+	TypeName       []string `sep:"none" env:"-" placeholder:"TYPE=NAME" help:"What buyers see for a ticket type, e.g. 'child=Child under 14'. Repeatable."`
+	FeeName        []string `sep:"none" env:"-" placeholder:"FEE=NAME" help:"What buyers see for a fee, e.g. 'service=Service fee'. Repeatable."`
+	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees or vouchers. Flags take precedence."`
+}
+
+// addSettings adds the flags and a date, which may be empty, to the body of a request. It checks only what the server cannot check.
+func (f *settingFlags) addSettings(body map[string]any, eventDate string) error {
+	if err := checkForms(eventDate, f.ShowTime); err != nil {
+		return err
+	}
+	addGiven(body, map[string]string{
+		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
+	})
+	addGiven(body, map[string]int{"hold_seconds": f.HoldSeconds})
+	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
+		if n != 0 {
+			within(body, "limits")[name] = n
+		}
+	}
+	prices, err := parsePrices(f.Price)
+	if err != nil {
+		return err
+	}
+	for category, price := range prices {
+		within(body, "prices")[category] = price
+	}
+	for name, text := range map[string]string{"email": f.AskEmail, "name": f.AskName, "ticket_names": f.AskTicketNames, "terms_url": f.TermsURL} {
+		if text != "" {
+			within(body, "checkout")[name] = text
+		}
+	}
+	return cmp.Or(
+		addDisplayNames(body, "ticket_type_info", f.TypeName, "--type-name TYPE=NAME, e.g. 'child=Child under 14'"),
+		addDisplayNames(body, "fees", f.FeeName, "--fee-name FEE=NAME, e.g. 'service=Service fee'"),
+		f.addChannels(body),
+	)
+}
+
+// addDisplayNames gives entries of a setting their display names. An empty one becomes null, which removes it in a change.
+func addDisplayNames(body map[string]any, setting string, texts []string, want string) error {
+	names, err := cli.Pairs(texts, want)
+	for key, name := range names {
+		entry := within(within(body, setting), key)
+		if entry["display_name"] = name; name == "" {
+			entry["display_name"] = nil
+		}
+	}
+	return err
+}
+
+// checkoutWords describes what an event's checkout asks for; empty: nothing.
+func checkoutWords(c *engine.Checkout) string {
+	if c == nil {
+		return ""
+	}
+	var asked []string
+	for _, f := range [][2]string{{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL}} {
+		if f[1] != "" {
+			asked = append(asked, f[0]+" "+f[1])
+		}
+	}
+	return cli.Joined(asked...)
+}
+
+// addGiven adds the values that are not zero to the body of a request.
+func addGiven[T comparable](body map[string]any, values map[string]T) {
+	var zero T
+	for name, value := range values {
+		if value != zero {
+			body[name] = value
+		}
+	}
+}
+
+var (
+	dateForm = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})?$`)
+	timeForm = regexp.MustCompile(`^(\d{2}:\d{2})?$`)
+)
+
+// checkForms refuses dates in other forms instead of guessing: 5/1 is in May for some people and in January for others.
+func checkForms(eventDate, showTime string) error {
+	if !dateForm.MatchString(eventDate) {
+		return fmt.Errorf("--event-date %q: want YYYY-MM-DD, e.g. 2030-05-31 for the last day of May", eventDate)
+	}
+	if !timeForm.MatchString(showTime) {
+		return fmt.Errorf("--show-time %q: want HH:MM of 24 hours, e.g. 19:30 for half past seven in the evening", showTime)
+	}
+	return nil
+}
+
+func (f *settingFlags) addChannels(body map[string]any) error {
+	sections := map[string][]string{}
+	for _, text := range f.Channel {
+		name, section, ok := strings.Cut(text, "=")
+		if !ok {
+			return fmt.Errorf("%q: want --channel NAME=SECTION, e.g. fanclub=Balcony", text)
+		}
+		sections[name] = append(sections[name], section)
+		within(within(body, "channels"), name)["sections"] = sections[name]
+	}
+	for _, text := range f.ChannelKey {
+		name, key, ok := strings.Cut(text, "=")
+		if !ok {
+			return errors.New("want --channel-key NAME=KEY, with the channel's name before the key")
+		}
+		within(within(body, "channels"), name)["key"] = key
+	}
+	return nil
+}
+
+// printChannels prints how many seats each channel has, if the response says so.
+func printChannels(t *cli.Term, e *engine.Event) {
+	for _, name := range slices.Sorted(maps.Keys(e.Channels)) {
+		t.Line("channel %s has %s, %d of them free", name, cli.Counted(e.Channels[name].Total, "seat"), e.Channels[name].Available)
+	}
+}
+
+// parsePrices reads the values of --price.
+func parsePrices(texts []string) (map[string]engine.Money, error) {
+	prices := map[string]engine.Money{}
+	for _, text := range cli.SplitPrices(texts) {
+		category, price, err := cli.ParsePrice(text)
+		if err != nil {
+			return nil, err
+		}
+		if _, twice := prices[category]; twice {
+			return nil, fmt.Errorf("--price: category %q is given twice", category)
+		}
+		prices[category] = price
+	}
+	return prices, nil
+}
+
+// parseSettings reads the value of --settings, which may be empty.
+func parseSettings(text string) (map[string]any, error) {
+	all := map[string]any{}
+	if text != "" && (!json.Valid([]byte(text)) || client.Decode([]byte(text), &all) != nil || all == nil) {
+		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
+	}
+	return all, nil
+}
+
+// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
+// --settings, not all of them.
+func within(settings map[string]any, name string) map[string]any {
+	object, ok := settings[name].(map[string]any)
+	if !ok {
+		object = map[string]any{}
+		settings[name] = object
+	}
+	return object
+}

@@ -1,0 +1,143 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// eventListCmd prints a page of GET /v1/events.
+type eventListCmd struct {
+	Words   string `arg:"" optional:"" help:"A part of the name or of the id."`
+	VenueID string `placeholder:"ID" help:"Only events of this venue."`
+	Series  string `placeholder:"ID" help:"Only events of this series."`
+	From    string `placeholder:"YYYY-MM-DD" help:"The first date."`
+	To      string `placeholder:"YYYY-MM-DD" help:"The last date."`
+	Status  string `enum:",open,cancelled,ended" default:"" placeholder:"open|cancelled|ended" help:"Only events with this status."`
+
+	Own         bool `env:"-" help:"Only events of your key's venues."`
+	Unpublished bool `env:"-" help:"Only unpublished events."`
+	Descending  bool `env:"-" help:"The latest date first."`
+
+	ChartID     string `env:"-" placeholder:"ID" help:"Only events on any version of this chart."`
+	ChartSHA256 string `name:"chart-sha256" env:"-" placeholder:"SHA256" help:"Only events on this version of a chart."`
+	client.ListFlags
+}
+
+// Run prints the events by date. Places in areas count like seats.
+func (c *eventListCmd) Run(ctx context.Context, t *cli.Term) error {
+	filters := client.Query{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
+	filters["own"], filters["unpublished"], filters["descending"] = client.IfSet(c.Own), client.IfSet(c.Unpublished), client.IfSet(c.Descending)
+	filters["chart_id"], filters["chart_sha256"] = c.ChartID, c.ChartSHA256
+	return client.Show(ctx, t, c, c.Page("/v1/events", filters), printEvents)
+}
+
+func printEvents(t *cli.Term, page *engine.EventPage) {
+	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No events found.", Header: "EVENT\tDATE\tSTATUS\tBOOKED\tHELD\tFREE\tNAME"}
+	for _, e := range page.Items {
+		booked, held, free := e.Seats.Booked, e.Seats.Held, e.Seats.Available
+		for _, a := range e.Areas {
+			booked, held, free = booked+a.Booked, held+a.Held, free+a.Free
+		}
+		status := string(e.Status)
+		if e.Unpublished {
+			status += ", unpublished"
+		}
+		table.Add(e.EventID, cli.When(&e), status, booked, held, free, e.Name)
+	}
+	table.Print(t)
+}
+
+// eventShowCmd prints GET /v1/events/{event_id}.
+type eventShowCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	client.ReadFlags
+}
+
+// Run prints what a box office asks most. --json has all settings.
+func (c *eventShowCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)), printEvent)
+}
+
+func printEvent(t *cli.Term, e *engine.Event) {
+	printStatus(t, e)
+	t.Field("name", e.Name)
+	t.Field("date", cli.When(e)+" in "+e.Timezone)
+	t.Field("sale", saleWords(e, time.Now()))
+	t.Field("checkout", checkoutWords(e.Checkout))
+	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
+	t.Field("chart", e.ChartID)
+	t.Field("seats", fmt.Sprintf("%d booked, %d held, %d blocked, %d free", e.Seats.Booked, e.Seats.Held, e.Seats.Blocked, e.Seats.Available))
+	for _, a := range e.Areas {
+		blocked := ""
+		if a.Blocked > 0 {
+			blocked = fmt.Sprintf("%d blocked, ", a.Blocked)
+		}
+		t.Field("area", fmt.Sprintf("%s: %d booked, %d held, %s%d free", a.AreaID, a.Booked, a.Held, blocked, a.Free))
+	}
+	printPriceList(t, e)
+}
+
+// printPriceList prints a line for each price by category and ticket type, and for each fee.
+func printPriceList(t *cli.Term, e *engine.Event) {
+	byCategory := func(ticketType string, prices map[string]engine.Money) {
+		for _, category := range slices.Sorted(maps.Keys(prices)) {
+			t.Field("price", fmt.Sprintf("%s: %v", cli.Joined(category, ticketType), prices[category]))
+		}
+	}
+	byCategory("", e.Prices)
+	for _, ticketType := range slices.Sorted(maps.Keys(e.TicketTypes)) {
+		byCategory(ticketType, e.TicketTypes[ticketType])
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.TicketTypeInfo)) {
+		t.Field("type", cmp.Or(name, "(base)")+shownAs(e.TicketTypeInfo[name].DisplayName))
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
+		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.Fees)) {
+		fee := e.Fees[name]
+		t.Field("fee", fmt.Sprintf("%s: %s per %s", name, amountOrPercent(fee.Amount, fee.Percent), fee.Per)+shownAs(fee.DisplayName))
+	}
+}
+
+func shownAs(displayName string) string {
+	if displayName == "" {
+		return ""
+	}
+	return ", shown as " + displayName
+}
+
+// amountOrPercent describes a fee or a voucher, which has one of the two.
+func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
+	if amount != nil {
+		return amount.String()
+	}
+	return fmt.Sprint(float64(hundredths)/100, " %")
+}
+
+// printStatus prints whether an event takes place, and how far the refunds of a cancelled one are.
+func printStatus(t *cli.Term, e *engine.Event) {
+	switch e.Status {
+	case engine.EventCancelled:
+		t.Line("event %s is cancelled: %s", e.EventID, e.CancelReason)
+	case engine.EventEnded:
+		t.Line("event %s has ended", e.EventID)
+	default:
+		t.Line("event %s is open", e.EventID)
+	}
+	if r := e.Refunds; r != nil {
+		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
+		if owed := r.Owed + r.WithShop; owed > 0 {
+			t.Line("%d still to pay out: usher bookings list --event %s --owed", owed, e.EventID)
+		}
+	}
+}

@@ -1,0 +1,216 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+func vouchersPath(eventID string) string { return client.EventPath(eventID) + "/vouchers" }
+
+// eventVouchersCmd prints GET /v1/events/{event_id}/vouchers.
+type eventVouchersCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	Code  string `env:"-" placeholder:"CODE" help:"Only the voucher with this code."`
+	CSV   bool   `name:"csv" env:"-" help:"Print all vouchers as CSV, in place of one page."`
+	Limit int    `env:"-" placeholder:"N" help:"Maximum number of vouchers to print, up to 1000 (1000)."`
+	After string `env:"-" placeholder:"PLACE" help:"Continue from this cursor, which the previous run printed. Default: the beginning."`
+	client.ReadFlags
+}
+
+// Run prints a line for each voucher.
+func (c *eventVouchersCmd) Run(ctx context.Context, t *cli.Term) error {
+	if c.CSV {
+		return client.Download(ctx, t, c, client.Query{"format": "csv", "code": c.Code}.On(vouchersPath(c.Event)), "csv")
+	}
+	query := client.Query{"code": c.Code, "after": c.After}
+	if c.Limit != 0 {
+		query["limit"] = strconv.Itoa(c.Limit)
+	}
+	return client.Show(ctx, t, c, client.Get(query.On(vouchersPath(c.Event))), c.print)
+}
+
+func (c *eventVouchersCmd) print(t *cli.Term, page *engine.VoucherPage) {
+	table := cli.Table{Next: page.Next, Empty: "This event has no vouchers.", Header: "CODE\tDISCOUNT\tUSED\tOF"}
+	limited := slices.ContainsFunc(page.Items, func(v engine.VoucherUse) bool { return v.ValidUntil != "" || v.Tickets+v.TicketsPerUse > 0 })
+	if limited {
+		table.Header += "\tTICKETS\tOF\tPER USE\tVALID UNTIL"
+	}
+	for _, v := range page.Items {
+		row := []any{v.Code, amountOrPercent(v.Amount, v.Percent), v.Used, orAny(v.Uses)}
+		if limited {
+			until, _ := time.Parse(time.RFC3339, v.ValidUntil) // zero without an end
+			row = append(row, v.TicketsUsed, orAny(v.Tickets), orAny(v.TicketsPerUse), t.Time(c.Event, until))
+		}
+		table.Add(row...)
+	}
+	table.Print(t)
+}
+
+// orAny returns a limit, of which 0 means that there is none.
+func orAny(limit int) string {
+	if limit == 0 {
+		return "any"
+	}
+	return strconv.Itoa(limit)
+}
+
+// addVouchersCmd adds vouchers with POST /v1/events/{event_id}/vouchers.
+type addVouchersCmd struct {
+	Event   string        `arg:"" placeholder:"ID" help:"The event."`
+	File    cli.ChartFile `arg:"" optional:"" help:"The vouchers: a spreadsheet or CSV file with the column code, and optionally percent, amount, currency, uses, valid_until, tickets and tickets_per_use; - for standard input."`
+	Count   int           `env:"-" placeholder:"N" help:"Generate N codes instead, 1 to 100000. They are printed one a line."`
+	Percent float64       `env:"-" xor:"discount" placeholder:"N" help:"The discount in percent, unless the file specifies one."`
+	Amount  string        `env:"-" xor:"discount" placeholder:"AMOUNT" help:"The discount as an amount, e.g. '10.00 EUR', unless the file specifies one."`
+	Uses    int           `env:"-" default:"1" placeholder:"N" help:"How many holds and bookings may use each voucher, unless the file specifies it; 0 for any number."`
+
+	ValidUntil    string `env:"-" placeholder:"TIME" help:"The last day, such as 2030-05-01, or a time at the venue, unless the file specifies one. Default: no end."`
+	Tickets       int    `env:"-" placeholder:"N" help:"How many tickets each voucher may discount in all, unless the file specifies it. Default: any number."`
+	TicketsPerUse int    `env:"-" placeholder:"N" help:"How many tickets one hold with the voucher may have, unless the file specifies it. Default: any number."`
+	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
+	DryRun        bool   `env:"-" help:"Only show how the file is read, with its first vouchers, and store nothing."`
+	cli.AmountFlags
+	cli.SheetFlags
+	client.WriteFlags
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *addVouchersCmd) Validate() error {
+	switch {
+	case (c.File == "") == (c.Count == 0):
+		return errors.New("give either a file with codes, or --count for new ones")
+	case c.Count < 0 || c.Count > codesAtOnce:
+		return fmt.Errorf("--count %d: want 1 to %d", c.Count, codesAtOnce)
+	case c.Count > 0 && c.DryRun:
+		return errors.New("--dry-run is for a file")
+	case c.Count > 0 && c.Percent == 0 && c.Amount == "":
+		return errors.New("--count needs --percent or --amount")
+	}
+	return nil
+}
+
+// Run sends the file, or has codes generated.
+func (c *addVouchersCmd) Run(ctx context.Context, t *cli.Term) error {
+	c.Amount = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Amount(c.Amount)
+	r, err := c.request(t)
+	if err != nil {
+		return err
+	}
+	return explainFile(t, c.File, client.Show(ctx, t, c, r, c.print))
+}
+
+type addedVouchers struct {
+	engine.AddedVouchers
+	cli.Reading
+	Read    int
+	Preview []engine.CodedVoucher
+}
+
+func (c *addVouchersCmd) print(t *cli.Term, got *addedVouchers) {
+	got.Print(t)
+	for _, v := range got.Made {
+		t.Line("%s", v.Code)
+	}
+	if c.DryRun {
+		table := cli.Table{Header: "CODE\tDISCOUNT\tUSES\tVALID UNTIL"}
+		for _, v := range got.Preview {
+			table.Add(v.Code, amountOrPercent(v.Amount, v.Percent), orAny(v.Uses), v.ValidUntil)
+		}
+		table.Print(t)
+		t.Printf("%s read, nothing was stored\n", cli.Counted(got.Read, "voucher"))
+	} else if len(got.Made) == 0 {
+		t.Printf("%s added, %d already existed\n", cli.Counted(got.Added, "voucher"), got.Changed)
+	}
+	printFileWarnings(t, got.Warnings)
+}
+
+// explainFile prints a server's questions about a file.
+func explainFile(t *cli.Term, file cli.ChartFile, err error) error {
+	if questions := client.Questions(err); questions != nil {
+		return file.Explain(t, questions, err)
+	}
+	return err
+}
+
+func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
+	// A file gets its defaults from the query, in the form of its cells.
+	body, query := map[string]any{"count": c.Count}, client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency}
+	if c.DryRun {
+		query["dry_run"] = "true"
+	}
+	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
+		if n != 0 {
+			body[name], query[name] = n, strconv.Itoa(n)
+		}
+	}
+	if c.ValidUntil != "" {
+		body["valid_until"], query["valid_until"] = c.ValidUntil, c.ValidUntil
+	}
+	if c.Percent != 0 {
+		text := strconv.FormatFloat(c.Percent, 'f', -1, 64)
+		body["percent"], query["percent"] = json.Number(text), text+"%"
+	}
+	if c.Amount != "" {
+		m, problem := cli.ParseAmount(c.Amount)
+		if problem != "" {
+			return r, fmt.Errorf("--amount %q: %s", c.Amount, problem)
+		}
+		body["amount"] = m
+		query["amount"], query["currency"] = m.String(), cmp.Or(c.Currency, m.Currency)
+	}
+	if c.Count > 0 {
+		return client.Post(vouchersPath(c.Event), body), nil
+	}
+	data, err := c.File.Read(t)
+	return client.Post(c.On(query.On(vouchersPath(c.Event))), data), err
+}
+
+// withdrawVouchersCmd withdraws vouchers with POST /v1/events/{event_id}/vouchers/withdraw.
+type withdrawVouchersCmd struct {
+	Event string        `arg:"" placeholder:"ID" help:"The event."`
+	Codes []string      `arg:"" optional:"" sep:"none" placeholder:"CODE" help:"The codes."`
+	File  cli.ChartFile `env:"-" placeholder:"FILE" help:"Read the codes from the column code of a spreadsheet or CSV file instead; - for standard input."`
+	cli.SheetFlags
+	client.WriteFlags
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *withdrawVouchersCmd) Validate() error {
+	if (c.File == "") == (len(c.Codes) == 0) {
+		return errors.New("give either codes, or --file")
+	}
+	return nil
+}
+
+// Run withdraws the vouchers.
+func (c *withdrawVouchersCmd) Run(ctx context.Context, t *cli.Term) (err error) {
+	var list []map[string]string
+	for _, code := range c.Codes {
+		list = append(list, map[string]string{"code": code})
+	}
+	var body any = map[string]any{"items": list}
+	if c.File != "" {
+		if body, err = c.File.Read(t); err != nil {
+			return err
+		}
+	}
+	type withdrawn struct {
+		Withdrawn, Unknown int
+		Warnings           []chart.Problem
+	}
+	err = client.Show(ctx, t, c, client.Post(c.On(vouchersPath(c.Event)+"/withdraw"), body), func(t *cli.Term, got *withdrawn) {
+		t.Printf("%s withdrawn, %d unknown\n", cli.Counted(got.Withdrawn, "voucher"), got.Unknown)
+		printFileWarnings(t, got.Warnings)
+	})
+	return explainFile(t, c.File, err)
+}

@@ -1,0 +1,130 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+type holdsChangeCmd struct {
+	Hold     string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
+	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have, each with its ticket type if it has one. If you only leave some out, the others keep their types. Default: it keeps its seats."`
+	NoSeats  bool     `help:"Drop all seats, and keep only places in areas and the seats that --best finds."`
+	Best     int      `env:"-" placeholder:"N" help:"Add the N best available seats."`
+	Category string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
+	areaFlag
+	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or else of the places of the only --area, are of a ticket type, e.g. child=1. Repeatable."`
+	NoAreas    bool     `help:"Drop all places in areas. With --area, the hold has only the places that it names."`
+	Voucher    string   `xor:"voucher" placeholder:"CODE" help:"The code of a voucher."`
+	NoVoucher  bool     `xor:"voucher" help:"Remove the voucher."`
+	Reprice    bool     `help:"Take the current prices, even if they have risen. Giving seats back does not need this."`
+	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for the seats that are added."`
+	counterFlags
+	client.WriteFlags
+}
+
+// Run replaces the hold, and prints the new one. It looks up the fencing token, as holdsExtendCmd does.
+func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.request()
+	if err != nil {
+		return err
+	}
+	var h pricedHold
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
+		return err
+	}
+	if err := c.keepTypes(body, &h); err != nil {
+		return err
+	}
+	body["fencing_token"] = h.FencingToken
+	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
+}
+
+func (c *holdsChangeCmd) request() (map[string]any, error) {
+	areas, err := c.areas()
+	if err != nil {
+		return nil, err
+	}
+	types, err := cli.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	switch {
+	case err != nil:
+		return nil, err
+	case c.Category != "" && c.Best == 0:
+		return nil, errors.New("--category needs --best")
+	case len(types) > 0 && len(areas) != 1 && c.Best == 0:
+		return nil, errors.New("--ticket-type needs exactly one --area, or --best: give a seat its type as SEAT=TYPE")
+	case c.NoSeats && len(c.Seats) > 0:
+		return nil, errors.New("name seats or give --no-seats, not both")
+	}
+	body := map[string]any{}
+	if len(c.Seats) > 0 || c.NoSeats {
+		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
+	}
+	if c.Best != 0 {
+		body["best"] = bestRequest{c.Best, c.Category, types}
+	}
+	if len(types) > 0 && c.Best == 0 {
+		body["areas"] = []map[string]any{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
+	} else if len(areas) > 0 || c.NoAreas {
+		body["areas"] = append([]engine.AreaRequest{}, areas...)
+	}
+	if c.Voucher != "" || c.NoVoucher {
+		body["voucher"] = c.Voucher
+	}
+	if c.Reprice {
+		body["reprice"] = true
+	}
+	if len(body) == 0 {
+		return nil, errors.New("nothing to change: name the seats, or use --best, --area or --voucher")
+	}
+	if c.ChannelKey != "" {
+		body["channel_key"] = c.ChannelKey
+	}
+	return body, nil
+}
+
+// keepTypes completes a request that only gives places back and names no ticket type, so that the others keep theirs.
+func (c *holdsChangeCmd) keepTypes(body map[string]any, h *pricedHold) error {
+	areas, _ := c.areas()                                                        // request has checked them
+	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also with =TYPE
+	if len(c.TicketType) > 0 || c.Best != 0 || slices.ContainsFunc(c.Seats, isNew) {
+		return nil
+	}
+	fewer := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
+	var typed []map[string]any
+	for _, a := range areas {
+		types, has := map[string]int{}, 0
+		for _, p := range h.Parts.Places {
+			if p.AreaID == a.AreaID {
+				types[p.TicketType], has = min(types[p.TicketType]+1, a.Quantity), has+1
+			}
+		}
+		switch fewer = fewer || a.Quantity < has; {
+		case a.Quantity > has:
+			return nil
+		case a.Quantity < has && types[""] == a.Quantity: // the places without a type stay
+			clear(types)
+		case a.Quantity < has && len(types) > 1:
+			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", a.AreaID)
+		}
+		one := map[string]any{"area_id": a.AreaID, "quantity": a.Quantity}
+		if delete(types, ""); len(types) > 0 {
+			one["ticket_types"] = types
+		}
+		typed = append(typed, one)
+	}
+	if fewer && len(typed) > 0 {
+		body["areas"] = typed
+	}
+	if fewer && len(c.Seats) > 0 {
+		delete(body, "seats")
+		body["seat_ids"] = c.Seats
+	}
+	return nil
+}

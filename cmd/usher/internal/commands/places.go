@@ -1,0 +1,77 @@
+package commands
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+// areaFlag names places in standing areas.
+type areaFlag struct {
+	Area []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=2. Repeatable."`
+}
+
+func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
+	places, err := cli.Counts(f.Area, "--area AREA=N, e.g. pit=2")
+	for _, id := range slices.Sorted(maps.Keys(places)) {
+		areas = append(areas, engine.AreaRequest{AreaID: id, Quantity: places[id]})
+	}
+	return areas, err
+}
+
+// ticketFlag names tickets by their ids.
+type ticketFlag struct {
+	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show --ids prints it. Repeatable."`
+}
+
+func (f *ticketFlag) addTickets(body map[string]any) {
+	if len(f.Ticket) > 0 {
+		body["ticket_ids"] = f.Ticket
+	}
+}
+
+type overrideFlag struct {
+	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule or a table that is sold whole."`
+}
+
+func (f *overrideFlag) addOverride(body map[string]any) {
+	if f.Override {
+		body["override"] = true
+	}
+}
+
+// someSeats names seats and places of a booking.
+type someSeats struct {
+	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats, --area and --ticket: the whole booking."`
+	areaFlag
+	ticketFlag
+	overrideFlag
+}
+
+func (s *someSeats) body() (map[string]any, error) {
+	areas, err := s.areas()
+	body := map[string]any{}
+	s.addTickets(body)
+	s.addOverride(body)
+	if len(s.Seats) > 0 {
+		body["seat_ids"] = s.Seats
+	}
+	if len(areas) > 0 {
+		body["areas"] = areas
+	}
+	return body, err
+}
+
+// placesText lists seats, and places in areas.
+func placesText(seats []string, areas []engine.AreaRequest) string {
+	words := slices.Clone(seats)
+	for _, a := range areas {
+		words = append(words, fmt.Sprintf("%d × %s", a.Quantity, a.AreaID))
+	}
+	return strings.Join(words, ", ")
+}

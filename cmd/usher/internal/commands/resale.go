@@ -1,0 +1,77 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// ResaleCmd groups the commands for tickets that buyers give back.
+type ResaleCmd struct {
+	GiveBack resaleGiveBackCmd `cmd:"" help:"Offer seats of a booking for resale. They are refunded when they are sold."`
+	Show     resaleShowCmd     `cmd:"" help:"Show which of a booking's resale seats are sold."`
+	TakeBack resaleTakeBackCmd `cmd:"" help:"Withdraw unsold seats from resale."`
+}
+
+type resaleGiveBackCmd struct {
+	someSeats
+	client.WriteFlags
+}
+
+// Run puts the seats on sale, all or none.
+func (c *resaleGiveBackCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), resalePrinter(ctx, c.ServerFlag))
+}
+
+type resaleShowCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	client.ReadFlags
+}
+
+// Run prints a line for each seat and place.
+func (c *resaleShowCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/resale"), resalePrinter(ctx, c.ServerFlag))
+}
+
+type resaleTakeBackCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all unsold seats."`
+	Area    string `env:"-" placeholder:"AREA" help:"One place in this standing area."`
+	Ticket  string `env:"-" placeholder:"TICKET" help:"One ticket, by the id that it had (tkt_…)."`
+	overrideFlag
+	client.WriteFlags
+}
+
+// Run takes the seats off sale.
+func (c *resaleTakeBackCmd) Run(ctx context.Context, t *cli.Term) error {
+	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket}
+	if c.Override {
+		which["override"] = "true"
+	}
+	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
+}
+
+// resalePrinter returns a function that prints what a booking has given back. It reads the booking for its event's time zone.
+func resalePrinter(ctx context.Context, server client.ServerFlag) func(*cli.Term, *engine.Resale) {
+	return func(t *cli.Term, r *engine.Resale) {
+		t.Warn(r.Warnings)
+		var b engine.Booking
+		_, _ = client.Send(ctx, server, client.Get(client.BookingPath(r.BookingID)), &b) // without it, times are in UTC
+		printResale(t, r, b.EventID)
+	}
+}
+
+func printResale(t *cli.Term, r *engine.Resale, eventID string) {
+	table := cli.Table{Empty: "This booking has no seats in resale.", Header: "SEAT\tSTATUS\tAMOUNT\tSINCE"}
+	for _, it := range r.Items {
+		table.Add(cmp.Or(it.SeatID, it.AreaID), it.Status, cli.MoneyText(it.Amount), t.Time(eventID, cmp.Or(it.EndedAt, it.GivenAt)))
+	}
+	table.Print(t)
+}

@@ -1,0 +1,182 @@
+package commands
+
+import (
+	"bufio"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+)
+
+// VerifyDrawCmd replays the draw of a waiting room from its published seed and list.
+type VerifyDrawCmd struct {
+	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, digest."`
+	Entrants string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
+	Entrant  string `placeholder:"HEX" help:"Also print the place of this entrant. The page of a queue ticket shows the entrant's id."`
+	Server   string `placeholder:"URL" help:"Read the draw and the list of --event from this server, instead of --draw and --entrants."`
+	Event    string `placeholder:"ID" help:"An event of the waiting room, with --server."`
+	cli.JSONFlag
+	client.CAFlag
+	client.KeyFlag
+
+	server *client.API // nil without --server
+}
+
+// Help is shown below the flags.
+func (*VerifyDrawCmd) Help() string {
+	return `Before the opening, the waiting room publishes a commitment: the SHA-256 of a seed. After the draw, it publishes the seed and the list of everybody who was in the lobby, as hashes of their names.
+
+This command checks that the seed matches the commitment, that the list matches the digest that went into the draw, and that nobody is listed twice. Then it replays the draw and compares every place with the list. It needs nothing but these two files.
+
+Save the commitment before the opening, and compare it yourself: the command cannot know whether it was changed.`
+}
+
+// drawVerdict is the report.
+type drawVerdict struct {
+	OK         bool         `json:"ok"`
+	Problem    string       `json:"problem,omitempty"`
+	Entrants   int          `json:"entrants"`
+	Commitment string       `json:"commitment"`
+	Digest     string       `json:"digest"`
+	Entrant    *drawEntrant `json:"entrant,omitempty"`
+}
+
+type drawEntrant struct {
+	Entrant string `json:"entrant"`
+	Tier    string `json:"tier,omitempty"`
+	Place   uint32 `json:"place"` // in the lane of the tier
+}
+
+// Run reports the result, and fails if the draw differs from what was published.
+func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
+	id, err := c.locate()
+	if err != nil {
+		return err
+	}
+	draw, list, err := c.read(ctx)
+	if err != nil {
+		return err
+	}
+	wrong := list.Verify(draw)
+	v := &drawVerdict{OK: wrong == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
+	if wrong != nil {
+		v.Problem = wrong.Error()
+	} else if c.Entrant != "" {
+		at := list.Find(id)
+		if at < 0 {
+			return fmt.Errorf("--entrant %s was not in the draw", c.Entrant)
+		}
+		e := list.Entrants[at]
+		v.Entrant = &drawEntrant{c.Entrant, list.Tiers[e.Lane], e.Place}
+	}
+	if c.JSON {
+		return errors.Join(t.JSON(v), wrong)
+	}
+	v.print(t)
+	return wrong
+}
+
+// locate checks the flags, fills in the addresses of draw and list, and parses the entrant's id.
+func (c *VerifyDrawCmd) locate() (id [16]byte, err error) {
+	switch {
+	case c.Entrant == "":
+	case len(c.Entrant) != 2*len(id):
+		return id, fmt.Errorf("--entrant %q is not %d hex digits", c.Entrant, 2*len(id))
+	default:
+		if _, err := hex.Decode(id[:], []byte(c.Entrant)); err != nil {
+			return id, fmt.Errorf("--entrant %q: %w", c.Entrant, err)
+		}
+	}
+	if err := c.Trust(); err != nil {
+		return id, err
+	}
+	if c.Server == "" {
+		if c.Draw == "" || c.Entrants == "" || c.Event != "" {
+			return id, errors.New("give --draw and --entrants, or --server and --event")
+		}
+		return id, nil
+	}
+	if c.Event == "" || c.Draw != "" || c.Entrants != "" {
+		return id, errors.New("--server needs --event, and replaces --draw and --entrants")
+	}
+	c.server, err = client.ServerFlag{Server: c.Server, KeyFlag: c.KeyFlag}.API()
+	room := client.EventPath(c.Event) + "/room/"
+	c.Draw, c.Entrants = room+"draw", room+"entrants"
+	return id, err
+}
+
+func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawList, error) {
+	draw, list := &engine.Draw{}, &client.DrawList{}
+	err := c.readFrom(ctx, c.Draw, func(r io.Reader) error {
+		return json.NewDecoder(io.LimitReader(r, client.MaxResponse)).Decode(draw)
+	})
+	if err == nil {
+		err = c.readFrom(ctx, c.Entrants, func(r io.Reader) (err error) {
+			list, err = client.ReadDrawList(bufio.NewReaderSize(r, 1<<20), draw.Entrants)
+			return err
+		})
+	}
+	return draw, list, err
+}
+
+// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path.
+func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.Reader) error) error {
+	var body io.ReadCloser
+	var err error
+	if c.server != nil {
+		body, err = c.server.Open(ctx, from, "")
+	} else {
+		body, err = openFrom(ctx, from)
+	}
+	if err == nil {
+		err = errors.Join(read(system.Decoded(body)), body.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", client.WithoutUser(from), err)
+	}
+	return nil
+}
+
+func openFrom(ctx context.Context, from string) (io.ReadCloser, error) {
+	if !strings.HasPrefix(from, "http://") && !strings.HasPrefix(from, "https://") {
+		return os.Open(from)
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, from, nil)
+	if err != nil {
+		return nil, err
+	}
+	res, err := client.Streaming.Do(req)
+	if err != nil {
+		return nil, client.UnwrapURL(err)
+	}
+	if res.StatusCode != http.StatusOK {
+		return nil, errors.Join(client.ProblemIn(res), res.Body.Close())
+	}
+	return res.Body, nil
+}
+
+func (v *drawVerdict) print(t *cli.Term) {
+	t.Printf("%d entrants\n  commitment  %s\n  digest      %s\n", v.Entrants, v.Commitment, v.Digest)
+	if !v.OK {
+		t.Printf("The draw does NOT match what was published: %s.\n", v.Problem)
+		return
+	}
+	t.Printf("The draw matches: it gives every published place.\n")
+	if e := v.Entrant; e != nil {
+		tier := ""
+		if e.Tier != "" {
+			tier = " of " + e.Tier
+		}
+		t.Printf("  %s has place %d%s\n", e.Entrant, e.Place, tier)
+	}
+}

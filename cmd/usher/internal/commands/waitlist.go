@@ -1,0 +1,143 @@
+package commands
+
+import (
+	"context"
+	"maps"
+	"net/url"
+	"slices"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// WaitlistCmd groups the commands for the waiting lists of sold-out events.
+type WaitlistCmd struct {
+	List    waitlistListCmd    `cmd:"" help:"List the entries of an event's waiting list, with their status."`
+	Join    waitlistJoinCmd    `cmd:"" help:"Put a party on the waiting list of an event."`
+	Show    waitlistShowCmd    `cmd:"" help:"Show an entry's status, and any offer."`
+	Tickets waitlistTicketsCmd `cmd:"" help:"Replace the ticket types and the voucher of a party. An offer gets a new hold for the same seats."`
+	Leave   waitlistLeaveCmd   `cmd:"" help:"Remove a party from its waiting list. Its offer goes to the next party."`
+}
+
+type waitlistListCmd struct {
+	Event  string `arg:"" placeholder:"ID" help:"The event."`
+	Status string `enum:",waiting,offered,booked,lapsed,left" default:"" placeholder:"waiting|offered|booked|lapsed|left" help:"Only parties with this status."`
+	client.ListFlags
+}
+
+// Run prints a page, in the order in which the parties came.
+func (c *waitlistListCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, c.Page(client.EventPath(c.Event)+"/waitlist", client.Query{"status": c.Status}), printWaitlist)
+}
+
+func printWaitlist(t *cli.Term, page *engine.WaitlistPage) {
+	table := cli.Table{Next: page.Next, Empty: "The waiting list is empty.", Header: "JOINED\tENTRY\tHOLDER\tSEATS\tCATEGORY\tSTATUS\tUNTIL"}
+	for _, w := range page.Items {
+		table.Add(t.Time(w.EventID, w.JoinedAt), w.EntryID, w.HolderID, w.Quantity, w.Category, w.Status, t.Time(w.EventID, w.ExpiresAt))
+	}
+	table.Print(t)
+}
+
+type waitlistJoinCmd struct {
+	Event      string `arg:"" placeholder:"ID" help:"The event."`
+	Holder     string `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	Quantity   int    `required:"" placeholder:"N" help:"How many seats, 1 to 100. The party gets all of them or none."`
+	Category   string `placeholder:"NAME" help:"The category of the seats. Default: any."`
+	Apart      bool   `help:"The seats need not be side by side."`
+	Invitation string `placeholder:"CODE" help:"The holder's invitation, if the event's waiting room is by invitation only."`
+	offerFlags
+	client.WriteFlags
+}
+
+// offerFlags say what the seats of a party's offer are to cost.
+type offerFlags struct {
+	TicketType []string `env:"-" sep:"none" placeholder:"TYPE=N" help:"How many of the party are of a ticket type, e.g. child=1. Repeatable."`
+	Voucher    string   `env:"-" placeholder:"CODE" help:"The code of a voucher."`
+}
+
+// addTo adds the flags that were given to a request's body.
+func (f *offerFlags) addTo(body map[string]any) (err error) {
+	if f.Voucher != "" {
+		body["voucher"] = f.Voucher
+	}
+	if len(f.TicketType) > 0 {
+		body["ticket_types"], err = cli.Counts(f.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	}
+	return err
+}
+
+// Run prints the id of the party's entry.
+func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
+	if c.Category != "" {
+		body["category"] = c.Category
+	}
+	if c.Invitation != "" {
+		body["invitation"] = c.Invitation
+	}
+	if err := c.addTo(body); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printEntry)
+}
+
+type waitlistTicketsCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	offerFlags
+	client.WriteFlags
+}
+
+// Run prints the party's status, with the new hold if it has an offer.
+func (c *waitlistTicketsCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]any{}
+	if err := c.addTo(body); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Put("/v1/waitlist/"+url.PathEscape(c.Entry)+"/tickets", body), printEntry)
+}
+
+type waitlistShowCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	client.ReadFlags
+}
+
+// Run prints the party's status.
+func (c *waitlistShowCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printEntry)
+}
+
+func printEntry(t *cli.Term, w *engine.WaitlistEntry) {
+	t.Printf("%s  %s", w.EntryID, w.Status)
+	switch {
+	case w.Ahead != nil:
+		t.Printf(", %d ahead", *w.Ahead)
+	case w.Status == engine.WaitOffered:
+		t.Printf(": %s until %s", w.HoldID, t.Time(w.EventID, w.ExpiresAt))
+	case w.BookingID != "":
+		t.Printf(": %s", w.BookingID)
+	}
+	if w.Tickets != nil {
+		for _, name := range slices.Sorted(maps.Keys(w.Tickets.Types)) {
+			t.Printf(", %d %s", w.Tickets.Types[name], cli.OnScreen(name))
+		}
+		if w.Tickets.Voucher != "" {
+			t.Printf(", voucher %s", w.Tickets.Voucher)
+		}
+	}
+	t.Printf("\n")
+}
+
+type waitlistLeaveCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	client.ServerFlag
+}
+
+// Run takes the party off the list. It is idempotent.
+func (c *waitlistLeaveCmd) Run(ctx context.Context, t *cli.Term) error {
+	if _, err := client.Send(ctx, c, client.Delete("/v1/waitlist/"+url.PathEscape(c.Entry)), nil); err != nil {
+		return err
+	}
+	t.Printf("%s has left\n", cli.OnScreen(c.Entry))
+	return nil
+}

@@ -1,0 +1,55 @@
+package server
+
+import (
+	"log/slog"
+	"net"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/transport"
+)
+
+const (
+	// filesWanted is how many files, including sockets, a node may need at once: 50,000
+	// websockets, which is the most that it accepts, and 10,000 for everything else.
+	filesWanted = 60_000
+	// filesKept is how many files are reserved for the node itself, at most half of the limit. Without
+	// them the log could not open its next file, and the node would have to stop.
+	filesKept = 2000
+	// maxCallers bounds the connections at any limit, because each takes memory.
+	maxCallers = 100_000
+	// addressSockets is the default of the rate limit address-sockets.
+	addressSockets = 5000
+)
+
+// boundConnections fits the limits to the files that the process may open, and warns if these are few.
+func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
+	limit, err := system.FileLimit()
+	if err != nil {
+		limit = filesWanted
+	}
+	l = limitsWithin(int(min(limit, maxCallers+filesKept)), l)
+	if limit < filesWanted {
+		log.Warn("usher: the limit on open files is low, so fewer callers can be connected at once: raise it ("+system.FileLimitSettings+")",
+			"limit", limit, "wanted", filesWanted, "callers", l.OpenFiles)
+	}
+	return l
+}
+
+// limitsWithin leaves room for HTTP requests beside the websockets, which are never closed to make room, and room for other
+// websockets beside those of one address.
+func limitsWithin(files int, l transport.Limits) transport.Limits {
+	l.OpenFiles = files - min(files/2, filesKept)
+	l.Connections = min(transport.DefaultLimits().Connections, l.OpenFiles-l.OpenFiles/8)
+	if l.Callers.AddressSockets == 0 && l.Connections/2 < addressSockets {
+		l.Callers.AddressSockets = l.Connections / 2
+	}
+	return l
+}
+
+// retrying returns a listener that a failed Accept does not end, for the servers that are not those of package transport.
+func retrying(ln net.Listener, log *slog.Logger) net.Listener {
+	return guard.Retrying(ln, func(err error) {
+		log.Error("usher: a connection could not be accepted; retrying", "listener", ln.Addr().String(), "err", err)
+	})
+}

@@ -1,0 +1,126 @@
+package server
+
+import (
+	"crypto/x509"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport"
+)
+
+// The doctor checks whether a node is ready for production, and says what is left to do. [Doctor.Examine] collects what the
+// node knows about itself, and each check turns a part of that into a finding. What it cannot know is reported as unknown.
+
+// DoctorSettings are what the node's flags say.
+type DoctorSettings struct {
+	Public         bool // other machines can reach the API
+	OpenOperations bool // other machines can reach the operations listener
+	TrustCallers   bool
+	HTTPS          bool // the node serves HTTPS itself
+	HTTPSByProxy   bool
+	TrustedProxies int
+
+	Payments      []string // names of the methods
+	StripeTestKey bool
+	Unsigned      []string // methods whose provider webhooks have no signing secret
+
+	CallsOut []string // the services that the node calls over HTTPS
+
+	PeersInsecure bool
+
+	DataDir         string
+	BackupDir       string // of a continuous backup to file://
+	BackupEncrypted bool
+
+	LimitsOff     []string // names of the limits on callers that are off
+	PeopleChecked bool     // bot protection is on
+	AnyHostname   bool     // it uses a service, and accepts tokens from pages of any host
+}
+
+// nodeFacts are the input of the checks.
+type nodeFacts struct {
+	DoctorSettings
+	Now     time.Time
+	Started time.Time
+
+	Keys    []access.Key
+	Keyless int // calls without a key that were trusted although there are keys, since Started
+
+	UnlistedProxy bool // nearly all forwarded reads seem to pass a proxy that is not trusted
+
+	Certificate *x509.Certificate // for HTTPS; nil: there is none
+	NoRoots     bool              // the system has no root certificates
+
+	Cluster    *engine.ClusterView
+	Warnings   []string  // Engine.Warnings
+	LastBackup time.Time // of a backup file; zero: the audit has none
+
+	Backup           engine.BackupStatus
+	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
+
+	Files uint64 // how many may be open; 0: unknown
+	Clock system.Clock
+
+	// Unknown has why something could not be read, by its name: keys, cluster, backup, backup_location, clock, root_certificates.
+	Unknown map[string]error
+}
+
+// check examines one thing.
+type check func(*nodeFacts) transport.Finding
+
+// checks are in order of importance.
+var checks = []check{
+	checkPanics, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
+	checkCertificate, checkBackup, checkBackupLocation, checkBackupEncryption, checkCluster, checkZones, checkProxies,
+	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkClock, checkFiles, checkWarnings,
+}
+
+// examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.
+func examine(f *nodeFacts) transport.Checkup {
+	c := transport.Checkup{Fit: true, Findings: []transport.Finding{}}
+	for _, look := range checks {
+		found := look(f)
+		if found.State == "" {
+			continue // it does not concern this node
+		}
+		c.Findings = append(c.Findings, found)
+		c.Fit = c.Fit && (found.State != transport.FindingOpen || !found.Required)
+	}
+	slices.SortStableFunc(c.Findings, func(a, b transport.Finding) int { return rank(&a) - rank(&b) })
+	return c
+}
+
+func rank(f *transport.Finding) int {
+	switch {
+	case f.State == transport.FindingOpen && f.Required:
+		return 0
+	case f.State == transport.FindingOpen:
+		return 1
+	case f.State == transport.FindingUnknown:
+		return 2
+	}
+	return 3
+}
+
+// The findings of a check. mustDo is for a problem that has to be fixed before production.
+func mustDo(check, text, do string) transport.Finding {
+	return transport.Finding{Check: check, State: transport.FindingOpen, Required: true, Text: text, Do: do}
+}
+
+func shouldDo(check, text, do string) transport.Finding {
+	return transport.Finding{Check: check, State: transport.FindingOpen, Text: text, Do: do}
+}
+
+func cannotTell(check, text, do string) transport.Finding {
+	return transport.Finding{Check: check, State: transport.FindingUnknown, Text: text, Do: do}
+}
+
+func checkPassed(check, text string) transport.Finding {
+	return transport.Finding{Check: check, State: transport.FindingDone, Text: text}
+}
+
+// noFinding is the finding of a check that does not concern the node.
+var noFinding transport.Finding

@@ -1,0 +1,104 @@
+package server
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport"
+)
+
+// Doctor is a running node.
+type Doctor struct {
+	DoctorSettings
+	Engine      *engine.Engine
+	Metrics     prometheus.Gatherer
+	Started     time.Time
+	Certificate func() *x509.Certificate // returns nil if there is none yet; nil: the node serves HTTP
+}
+
+// Examine examines the node as it is now.
+func (n *Doctor) Examine(ctx context.Context) transport.Checkup { return examine(n.look(ctx)) }
+
+func (n *Doctor) look(ctx context.Context) *nodeFacts {
+	f := &nodeFacts{DoctorSettings: n.DoctorSettings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Warnings(), Unknown: map[string]error{}}
+	note := func(what string, err error) {
+		if err != nil {
+			f.Unknown[what] = err
+		}
+	}
+	var err error
+	f.Keys, err = n.Engine.Access().Keys(ctx)
+	note("keys", err)
+	if f.Backup = n.Engine.BackupStatus(); !f.Backup.Enabled {
+		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
+		note("backup", err)
+	}
+	if n.BackupDir != "" {
+		f.BackupOnDataDisk, err = system.SameFileSystem(n.BackupDir, n.DataDir)
+		note("backup_location", err)
+	}
+	f.Cluster, err = n.Engine.ClusterStatus(ctx)
+	note("cluster", err)
+	if n.Certificate != nil {
+		f.Certificate = n.Certificate()
+	}
+	f.NoRoots, err = noRoots()
+	note("root_certificates", err)
+	f.Clock, err = system.ReadClock()
+	note("clock", err)
+	f.Keyless, f.UnlistedProxy = n.metric("usher_keyless_calls_total"), n.metric("usher_unlisted_proxy") > 0
+	if limit, err := system.FileLimit(); err == nil {
+		f.Files = limit
+	}
+	return f
+}
+
+// noRoots reports whether the system lacks root certificates.
+func noRoots() (bool, error) {
+	if !system.ListsRoots {
+		return false, errors.ErrUnsupported
+	}
+	pool, err := x509.SystemCertPool()
+	return err != nil || pool.Equal(x509.NewCertPool()), nil
+}
+
+// lastBackup returns when the last backup was made that arrived whole, zero if the audit has none.
+func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
+	const made = "GET /backup"
+	q := access.AuditQuery{About: made}
+	for {
+		page, err := a.Audit(ctx, q)
+		if err != nil {
+			return time.Time{}, err
+		}
+		for _, entry := range page.Items {
+			if strings.HasPrefix(entry.Action, made) && entry.Status == 200 {
+				return entry.At, nil
+			}
+		}
+		if q.After = page.Next; q.After == "" {
+			return time.Time{}, nil
+		}
+	}
+}
+
+// metric returns the value of a counter or a gauge.
+func (n *Doctor) metric(name string) (sum int) {
+	families, _ := n.Metrics.Gather() // what it could gather counts
+	for _, f := range families {
+		if f.GetName() == name {
+			for _, m := range f.GetMetric() {
+				sum += int(m.GetCounter().GetValue() + m.GetGauge().GetValue())
+			}
+		}
+	}
+	return sum
+}

@@ -1,0 +1,44 @@
+package server
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/transport"
+)
+
+// LimitFlags set per-caller limits.
+type LimitFlags struct {
+	Limit []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
+}
+
+// Limits returns the limits of callers.
+func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
+	for _, given := range f.Limit {
+		name, value, _ := strings.Cut(given, "=")
+		value = strings.TrimSpace(value)
+		off := strings.EqualFold(value, "off")
+		n, err := strconv.Atoi(value)
+		if off {
+			n, err = -1, nil
+		}
+		if err != nil || n == 0 || n < 0 && !off {
+			return l, fmt.Errorf("--limit %s: want a name and a number above 0, such as holder-calls=50, or holder-calls=off", given)
+		}
+		if err := l.Set(strings.ToLower(strings.TrimSpace(name)), n); err != nil {
+			return l, fmt.Errorf("--limit %s: %w", given, err)
+		}
+	}
+	return l, nil
+}
+
+// LimitsOff returns the names of the limits that are turned off. [LimitFlags.Limits] has accepted them.
+func (f *LimitFlags) LimitsOff() (names []string) {
+	for _, given := range f.Limit {
+		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {
+			names = append(names, strings.ToLower(strings.TrimSpace(name)))
+		}
+	}
+	return names
+}

@@ -1,0 +1,72 @@
+package server
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
+)
+
+// PeopleFlags set bot protection.
+type PeopleFlags struct {
+	CheckPeople     []string `placeholder:"join,hold" help:"Bot protection: require a challenge before buyers join queues, hold seats, or both. The challenge is a proof of work in the browser, or the one that --check-url verifies."`
+	CheckURL        string   `name:"check-url" placeholder:"URL" help:"The verification endpoint of Turnstile, hCaptcha, reCAPTCHA or a compatible service."`
+	CheckName       string   `placeholder:"NAME" help:"Name of that service for pages, such as turnstile."`
+	CheckSiteKey    string   `placeholder:"KEY" help:"Its public key, for pages."`
+	CheckSecretFile string   `placeholder:"FILE" help:"File with its secret."`
+	CheckMinScore   *float64 `placeholder:"0.5" help:"The lowest score that passes, from 0 for a bot to 1 for a person, if the service sends one (0.5)."`
+	CheckAction     string   `placeholder:"NAME" help:"The action that its widget must have been given, if the service reports one. Default: any."`
+	CheckHostname   []string `placeholder:"HOST" help:"A host whose pages may show its widget, such as shop.example. Repeatable. Default: any."`
+}
+
+// People returns the settings of bot protection. It reads the service's secret with secrets, which can bring a new one
+// into use.
+func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err error) {
+	for _, given := range f.CheckPeople {
+		switch strings.ToLower(strings.TrimSpace(given)) {
+		case "join":
+			p.Join = true
+		case "hold":
+			p.Hold = true
+		default:
+			return p, fmt.Errorf("--check-people %s: want join, hold or both", given)
+		}
+	}
+	switch named := f.CheckURL + f.CheckName + f.CheckSiteKey + f.CheckSecretFile + f.CheckAction + strings.Join(f.CheckHostname, ""); {
+	case named == "" && f.CheckMinScore == nil:
+		return p, nil
+	case !p.Join && !p.Hold:
+		return p, errors.New("--check-url needs --check-people, which says which actions are protected")
+	case f.CheckURL == "" || f.CheckSecretFile == "":
+		return p, errors.New("--check-url and --check-secret-file need each other")
+	}
+	p.Verifier = transport.Verifier{URL: f.CheckURL, Name: f.CheckName, SiteKey: f.CheckSiteKey, Action: f.CheckAction}
+	if score := f.CheckMinScore; score != nil {
+		if !(*score >= 0 && *score <= 1) {
+			return p, fmt.Errorf("--check-min-score %g: want a number from 0 to 1", *score)
+		}
+		p.Verifier.MinScore = cmp.Or(*score, -1) // there, 0 is the default
+	}
+	for _, given := range f.CheckHostname {
+		host := strings.TrimSpace(given)
+		if host == "" || strings.ContainsAny(host, "/:*") {
+			return p, fmt.Errorf("--check-hostname %s: want a host without scheme, port or wildcard, such as shop.example", given)
+		}
+		p.Verifier.Hostnames = append(p.Verifier.Hostnames, host)
+	}
+	var secret atomic.Pointer[string]
+	lines, err := secrets.read("--check-secret-file", f.CheckSecretFile, 1, func(lines []string, _ *engine.Engine) error {
+		secret.Store(&lines[0])
+		return nil
+	})
+	if err != nil {
+		return p, err
+	}
+	secret.Store(&lines[0])
+	p.Verifier.Secret = func() string { return *secret.Load() }
+	return p, nil
+}

@@ -1,0 +1,60 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/transport/gateway"
+)
+
+// Gateway is an HTTP server that has upstreams in place of an engine.
+type Gateway struct{ *Site }
+
+// Open starts to connect to the upstreams, and does not wait for them. It sets cfg.Server.
+func (g Gateway) Open(cfg gateway.Config) (err error) {
+	g.openRegistry()
+	cfg.Server = g.serverConfig()
+	if g.server, err = gateway.New(cfg); err != nil {
+		g.closeListeners()
+		return errors.Join(err, g.monitor.close())
+	}
+	g.monitor.serveFrom(g.server)
+	return nil
+}
+
+// Serve serves requests until ctx ends, then closes all listeners and the connections to the upstream.
+func (g Gateway) Serve(ctx context.Context) error {
+	err := g.serve(ctx, func(string) {}) // warnings are logged too, and a gateway has no status that could show them
+	return errors.Join(err, g.monitor.close())
+}
+
+const readyInterval = 10 * time.Millisecond
+
+// WaitReady waits until /readyz responds with 200, which means that an upstream has been reached. The only error is ctx's.
+func (g Gateway) WaitReady(ctx context.Context) error {
+	probe, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/readyz", http.NoBody)
+	if err != nil {
+		return err
+	}
+	handler := g.server.MonitorHandler()
+	for tick := time.Tick(readyInterval); ; {
+		status := statusWriter(http.StatusOK)
+		if handler.ServeHTTP(&status, probe); status == http.StatusOK {
+			return nil
+		}
+		select {
+		case <-tick:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// statusWriter keeps only the status of a response.
+type statusWriter int
+
+func (*statusWriter) Header() http.Header         { return http.Header{} }
+func (*statusWriter) Write(p []byte) (int, error) { return len(p), nil }
+func (w *statusWriter) WriteHeader(status int)    { *w = statusWriter(status) }

@@ -1,0 +1,86 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+)
+
+const maxSecretFile = 4 << 10
+
+// flagFile is a file of 1 to most secrets, one a line, that a flag names.
+type flagFile struct {
+	flag, path string
+	most       int
+	use        func(lines []string, e *engine.Engine) error // replaces the secrets in use
+
+	inUse   []string
+	last    string // what the last poll found: the lines, or an error's text
+	problem string // why the file's present content is not in use; "" if it is
+}
+
+// secretStart matches a secret that was given instead of its file's name. No message may contain it.
+var secretStart = regexp.MustCompile(`^\s*(sk|rk|whsec)_`)
+
+// lines reads the file, and ignores empty lines. It refuses a file that everybody can write to. Errors never contain the
+// file's text.
+func (f *flagFile) lines() ([]string, fs.FileMode, error) {
+	file, err := os.Open(f.path)
+	if err != nil && secretStart.MatchString(f.path) {
+		return nil, 0, fmt.Errorf("%s takes the name of a file with the secret, not the secret itself", f.flag)
+	}
+	if err != nil {
+		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
+	}
+	mode := info.Mode()
+	switch {
+	case mode.IsDir():
+		return nil, 0, fmt.Errorf("%s: %s is a directory", f.flag, f.path)
+	case system.AnybodyWrites(mode):
+		return nil, 0, fmt.Errorf("%s: everybody can write to %s (mode %04o)", f.flag, f.path, mode.Perm())
+	}
+	raw, err := io.ReadAll(io.LimitReader(system.Decoded(file), maxSecretFile+1))
+	if err != nil {
+		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
+	}
+	if len(raw) > maxSecretFile {
+		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is not a secret file", f.flag, f.path, maxSecretFile)
+	}
+	var lines []string
+	for line := range strings.Lines(string(raw)) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	if len(lines) < 1 || len(lines) > f.most {
+		return nil, 0, fmt.Errorf("%s: %s has %d secrets: %w", f.flag, f.path, len(lines), errSecretCount(f.most))
+	}
+	return lines, mode, nil
+}
+
+// linesAgain is lines for a file that was a regular one. It does not open a pipe, on which it might wait forever.
+func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
+	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return nil, 0, fmt.Errorf("%s: %s is not a regular file any more", f.flag, f.path)
+	}
+	return f.lines()
+}
+
+func errSecretCount(most int) error {
+	if most == 1 {
+		return errors.New("want one line")
+	}
+	return errors.New("want one line, or two while the secret is being rotated")
+}

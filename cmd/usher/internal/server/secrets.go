@@ -1,0 +1,105 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+)
+
+// Secrets reads the files of secrets that flags name. [Secrets.Watch] reads them again and again, and brings new content
+// into use without a restart.
+type Secrets struct {
+	log   *slog.Logger
+	every time.Duration // between two polls at the files
+	files []*flagFile
+}
+
+// NewSecrets returns a Secrets that logs to log, but never what is in a file.
+func NewSecrets(log *slog.Logger) *Secrets { return &Secrets{log: log, every: time.Second} }
+
+// read reads a file for the first time. use brings later content of the file into use.
+func (s *Secrets) read(flag, path string, most int, use func(lines []string, e *engine.Engine) error) ([]string, error) {
+	f := &flagFile{flag: flag, path: path, most: most, use: use}
+	lines, mode, err := f.lines()
+	if err != nil {
+		return nil, err
+	}
+	s.warnIfOpen(f, mode)
+	if !mode.IsRegular() {
+		s.log.Info("usher: a secret comes from a pipe, so it is replaced only by a restart", "flag", flag, "file", path)
+		return lines, nil
+	}
+	f.inUse, f.last = lines, strings.Join(lines, "\n")
+	s.files = append(s.files, f)
+	return lines, nil
+}
+
+// warnIfOpen logs a warning if everybody can read a file. That is not an error, because containers get their secrets that way.
+func (s *Secrets) warnIfOpen(f *flagFile, mode fs.FileMode) {
+	if system.AnybodyReads(mode) {
+		s.log.Warn("anybody on this machine can read a secret", "flag", f.flag, "file", f.path, "mode", fmt.Sprintf("%04o", mode.Perm()))
+	}
+}
+
+// Watch brings new content of the files into use until ctx ends. While a file cannot be used, the secrets that were read
+// from it before stay in use, and e has a warning.
+func (s *Secrets) Watch(ctx context.Context, e *engine.Engine) {
+	if len(s.files) == 0 {
+		return
+	}
+	tick := time.NewTicker(s.every)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		for _, f := range s.files {
+			s.poll(f, e)
+		}
+	}
+}
+
+// poll reads a file, and uses its content if the previous poll found the same: a file that is edited in place is empty or
+// half written for a moment.
+func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
+	lines, mode, err := f.linesAgain()
+	found := strings.Join(lines, "\n")
+	if err != nil {
+		found = "error: " + err.Error()
+	}
+	if found != f.last {
+		f.last = found
+		return
+	}
+	if err == nil && !slices.Equal(lines, f.inUse) {
+		if err = f.use(lines, e); err == nil {
+			f.inUse = lines
+			s.log.Info("usher: a secret was replaced", "flag", f.flag, "file", f.path, "secrets", len(lines))
+			s.warnIfOpen(f, mode)
+		}
+	}
+	problem := ""
+	if err != nil {
+		problem = err.Error()
+	}
+	if problem == f.problem {
+		return
+	}
+	f.problem = problem
+	if err == nil {
+		s.log.Info("usher: a secret file can be used again", "flag", f.flag, "file", f.path)
+		e.SetWarning(f.flag+" "+f.path, "")
+		return
+	}
+	s.log.Warn("usher: a secret file cannot be used: the previous secret stays in use. Fix the file, or the node will not restart", "flag", f.flag, "file", f.path, "cause", err)
+	e.SetWarning(f.flag+" "+f.path, "A secret file cannot be used. The node keeps the previous secret, but will not restart until this is fixed: "+problem)
+}

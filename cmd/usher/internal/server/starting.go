@@ -1,0 +1,105 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/transport"
+)
+
+// starting serves requests with transport.Starting until the engine runs.
+type starting struct {
+	why     atomic.Pointer[string]
+	servers []*http.Server
+	lent    []*lentListener
+	done    chan error
+}
+
+// serveStarting serves all listeners. With secure, those of the API use HTTPS.
+func serveStarting(log *slog.Logger, secure *tls.Config, main, api, ops net.Listener) *starting {
+	l := &starting{done: make(chan error, 3)}
+	l.note("starting")
+	ofAPI, ofOps := transport.Starting(func() string { return *l.why.Load() })
+	for _, s := range []struct {
+		ln      net.Listener
+		handler http.Handler
+		secure  *tls.Config
+	}{{main, ofAPI, secure}, {api, ofAPI, secure}, {ops, ofOps, nil}} {
+		if s.ln == nil {
+			continue
+		}
+		lent := &lentListener{Listener: s.ln}
+		server := &http.Server{Handler: s.handler, ReadHeaderTimeout: 3 * time.Second, IdleTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}
+		server.SetKeepAlivesEnabled(false) // the next server cannot take over connections
+		l.lent, l.servers = append(l.lent, lent), append(l.servers, server)
+		ln := retrying(lent, log)
+		if s.secure != nil {
+			ln = tls.NewListener(ln, s.secure)
+		}
+		go func() { l.done <- server.Serve(ln) }()
+	}
+	return l
+}
+
+func (l *starting) note(why string) { l.why.Store(&why) }
+
+// close stops serving and leaves the listeners open for the next server.
+func (l *starting) close() error {
+	var errs []error
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	for i, s := range l.servers {
+		l.lent[i].giveBack()
+		if err := <-l.done; err != nil && !errors.Is(err, errGivenBack) && !errors.Is(err, http.ErrServerClosed) {
+			errs = append(errs, err)
+		}
+		errs = append(errs, s.Shutdown(ctx))
+	}
+	for _, lent := range l.lent {
+		errs = append(errs, lent.rearm())
+	}
+	return errors.Join(errs...)
+}
+
+var errGivenBack = errors.New("the listener was given back")
+
+// lentListener can be closed without closing the listener below it.
+type lentListener struct {
+	net.Listener
+	given atomic.Bool
+}
+
+// Accept fails once the listener was given back.
+func (l *lentListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if l.given.Load() {
+		if err == nil {
+			_ = c.Close() // the caller has to try again
+		}
+		return nil, errGivenBack
+	}
+	return c, err
+}
+
+// Close leaves the listener open.
+func (l *lentListener) Close() error { return nil }
+
+func (l *lentListener) deadline(t time.Time) error {
+	if d, ok := l.Listener.(interface{ SetDeadline(time.Time) error }); ok {
+		return d.SetDeadline(t)
+	}
+	return nil
+}
+
+func (l *lentListener) giveBack() {
+	l.given.Store(true)
+	_ = l.deadline(time.Unix(1, 0)) // no error for a TCP listener
+}
+
+func (l *lentListener) rearm() error { return l.deadline(time.Time{}) }

@@ -1,0 +1,362 @@
+package bench
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net"
+	"runtime/pprof"
+	"strconv"
+	"time"
+)
+
+// apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
+// and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
+type apiLoad struct {
+	*stage
+	*load   // of the way that is being measured
+	address string
+	headers string      // of each HTTP request that is not a buyer's own, with their line ends
+	tls     *tls.Config // nil: plain HTTP
+	resume  bool        // clients resume their TLS sessions
+
+	sale *apiSale   // nil unless claims are real
+	wave []apiBuyer // who claims next
+
+	dry bool // the server sells nothing, so the ledger is left alone
+
+	// Sums of all ways.
+	claims  int64
+	faults  faults
+	soldOut bool
+}
+
+// apiCaller is a way to call the API. It claims seats over a connection until the time is up or something fails.
+type apiCaller interface {
+	call(l *apiLoad, c net.Conn, w worker) error
+}
+
+// run measures one way for d.
+func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
+	l.load = &load{}
+	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
+	if l.sale == nil {
+		l.Take(int(l.claims)) // earlier ways have sold these seats
+		l.Run(ctx, clients, d, work)
+		l.soldOut = l.SoldOut(l.load)
+	}
+	// Real buyers are admitted one event after the other, with the clock stopped.
+	for l.sale != nil && l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
+		if l.soldOut = l.sale.isFull(); l.soldOut {
+			break
+		}
+		_, signed := way.(httpCaller)
+		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, signed) })
+		if err != nil {
+			return nil, err
+		}
+		l.Run(ctx, clients, d-l.Elapsed, work)
+		if served := l.wave[:min(l.Rewind(), len(l.wave))]; l.Err() == nil {
+			pprof.Do(ctx, pprof.Labels("phase", "admit"), func(context.Context) { l.Fail(l.sale.record(served)) })
+		}
+	}
+	t := l.Totals()
+	l.claims += t.Wins
+	l.faults.AddErrors(l.load)
+	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: microsEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
+}
+
+// client opens one connection after the other, until nothing is left to claim. Most ways need only one.
+func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) (err error) {
+	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
+	secure := l.tls.Clone()
+	if l.resume {
+		secure.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+	}
+	for first := true; err == nil && (first || l.Running()); first = false {
+		err = l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, w) })
+	}
+	return err
+}
+
+// connect opens a connection for use. The TLS handshake is part of its first write, and so of that claim's latency.
+func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Config, use func(net.Conn) error) error {
+	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", l.address)
+	if err != nil {
+		return err
+	}
+	if secure != nil {
+		c = tls.Client(c, secure)
+	}
+	defer c.Close()
+	defer context.AfterFunc(ctx, func() { c.Close() })()
+	if err := c.SetDeadline(time.Now().Add(d + CallTimeout)); err != nil {
+		return err
+	}
+	return use(c)
+}
+
+// apiClaim is a claim in flight.
+type apiClaim struct {
+	event *Event
+	seat  int
+	buyer *apiBuyer // of a real claim, instead of event and seat
+}
+
+// claim picks the next free seat, and appends the body of a claim for it. It returns false if the time is up or all
+// seats are sold.
+func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
+	if !l.Running() {
+		return to, apiClaim{}, false
+	}
+	n := l.Take(1)
+	if l.sale != nil {
+		if n >= len(l.wave) {
+			l.Stop()
+			return to, apiClaim{}, false
+		}
+		return append(to, l.wave[n].body...), apiClaim{buyer: &l.wave[n]}, true
+	}
+	event, seat := l.Seat(n)
+	if event == nil {
+		l.Stop()
+		return to, apiClaim{}, false
+	}
+	to = append(append(to, `{"event_id":"`...), event.ID...)
+	to = append(append(to, `","seat_ids":["`...), l.SeatIDs[seat]...)
+	to = append(to, `"],"holder_id":"client","ttl_seconds":3600}`...)
+	return to, apiClaim{event: event, seat: seat}, true
+}
+
+// granted records the response to a claim.
+func (l *apiLoad) granted(c apiClaim, status int, response []byte) error {
+	if status != 201 {
+		return fmt.Errorf("%d: %.300s", status, response)
+	}
+	if b := c.buyer; b != nil {
+		_, seats, _ := bytes.Cut(response, seatsField)
+		b.got = string(seats[:max(0, bytes.IndexByte(seats, ']'))])
+	} else if !l.dry {
+		c.event.Grant(c.seat)
+	}
+	return nil
+}
+
+// httpCaller sends each claim as a request, and waits for its response.
+type httpCaller struct {
+	once bool // each claim has a new connection
+}
+
+func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
+	in := bufio.NewReaderSize(c, 4<<10)
+	var out, body []byte
+	var res Response
+	for {
+		var claim apiClaim
+		var ok bool
+		if body, claim, ok = l.claim(body[:0]); !ok {
+			return nil
+		}
+		begun, headers := time.Now(), l.headers
+		if claim.buyer != nil {
+			headers = claim.buyer.headers
+		}
+		out = appendPost(out[:0], "/v1/reservations", headers, body)
+		if _, err := c.Write(out); err != nil {
+			return err
+		}
+		if err := res.Read(in); err != nil {
+			return err
+		}
+		if err := l.granted(claim, res.Status, res.Body); err != nil {
+			return err
+		}
+		if w.Count(time.Since(begun), 1, 0); h.once {
+			return nil
+		}
+	}
+}
+
+func appendPost(to []byte, path, headers string, body []byte) []byte {
+	to = append(append(to, "POST "...), path...)
+	to = append(append(to, " HTTP/1.1\r\nHost: usher\r\n"...), headers...)
+	to = append(to, "Content-Type: application/json\r\nContent-Length: "...)
+	to = strconv.AppendInt(to, int64(len(body)), 10)
+	return append(append(to, "\r\n\r\n"...), body...)
+}
+
+// callBytes is room for a real claim in a batch or a frame, so that buffers need not grow while the clock runs.
+const callBytes = 768
+
+// appendCall appends a call whose id is the claim's place in a list.
+func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
+	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
+	to, claim, ok := l.claim(append(to, `,"call":"POST /v1/reservations","body":`...))
+	if claim.buyer != nil {
+		to = append(to, claim.buyer.fields...)
+	}
+	return append(to, '}'), claim, ok
+}
+
+var idField, statusField, seatsField = []byte(`{"id":`), []byte(`,"status":`), []byte(`seat_ids":[`)
+
+// readResponse reads the id and the status of the first response in text, and returns what follows them.
+func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
+	at := bytes.Index(text, idField)
+	if at < 0 {
+		return 0, 0, nil, false
+	}
+	id, text = leadingNumber(text[at+len(idField):])
+	text, ok = bytes.CutPrefix(text, statusField)
+	status, rest = leadingNumber(text)
+	return id, status, rest, ok
+}
+
+func leadingNumber(text []byte) (n int, rest []byte) {
+	for len(text) > 0 && text[0] >= '0' && text[0] <= '9' {
+		n, text = 10*n+int(text[0]-'0'), text[1:]
+	}
+	return n, text
+}
+
+// batchCaller sends one batch after the other.
+type batchCaller struct{ size int }
+
+func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
+	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
+	out, body := make([]byte, 0, b.size*callBytes), make([]byte, 0, b.size*callBytes)
+	var res Response
+	for {
+		begun := time.Now()
+		body = append(body[:0], `{"calls":[`...)
+		for claims = claims[:0]; len(claims) < b.size; {
+			longer, claim, ok := l.appendCall(body, len(claims))
+			if !ok {
+				break
+			}
+			body, claims = append(longer, ','), append(claims, claim)
+		}
+		if len(claims) == 0 {
+			return nil
+		}
+		body = append(body[:len(body)-1], "]}"...)
+		out = appendPost(out[:0], "/v1/batch", l.headers, body)
+		if _, err := c.Write(out); err != nil {
+			return err
+		}
+		if err := res.Read(in); err != nil {
+			return err
+		}
+		responses := res.Body
+		for i, claim := range claims {
+			id, one, rest, ok := readResponse(responses)
+			if !ok || id != i {
+				return fmt.Errorf("%d: %.300s", res.Status, responses)
+			}
+			if err := l.granted(claim, one, rest); err != nil {
+				return err
+			}
+			responses = rest
+		}
+		w.Count(time.Since(begun), len(claims), 0)
+	}
+}
+
+// socketCaller keeps a number of claims in flight on a websocket. For each response it sends another claim.
+type socketCaller struct{ inFlight int }
+
+func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
+	in := bufio.NewReaderSize(c, 64<<10)
+	if err := l.openWebsocket(c, in); err != nil {
+		return err
+	}
+	claims, open := make([]apiClaim, s.inFlight), 0
+	begun, now := make([]time.Time, s.inFlight), time.Now()
+	out, frame := make([]byte, 0, s.inFlight*callBytes), []byte(nil)
+	send := func(id int) {
+		var ok bool
+		if frame, claims[id], ok = l.appendCall(frame[:0], id); ok {
+			out, begun[id] = appendFrame(out, frame), now
+			open++
+		}
+	}
+	for id := range claims {
+		send(id)
+	}
+	for open > 0 {
+		if in.Buffered() == 0 && len(out) > 0 {
+			if _, err := c.Write(out); err != nil {
+				return err
+			}
+			out = out[:0]
+		}
+		text, err := readFrame(in)
+		if err != nil {
+			return err
+		}
+		id, status, rest, ok := readResponse(text)
+		if !ok || id >= len(claims) {
+			return fmt.Errorf("not a response: %.300s", text)
+		}
+		if err := l.granted(claims[id], status, rest); err != nil {
+			return err
+		}
+		now = time.Now()
+		w.Count(now.Sub(begun[id]), 1, 0)
+		open--
+		send(id)
+	}
+	return nil
+}
+
+func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
+	request := "GET /v1/live HTTP/1.1\r\nHost: usher\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + l.headers +
+		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
+	if _, err := io.WriteString(c, request); err != nil {
+		return err
+	}
+	var res Response
+	err := res.Read(in)
+	if err == nil && res.Status != 101 {
+		err = fmt.Errorf("the websocket was refused with %d: %s", res.Status, res.Body)
+	}
+	return err
+}
+
+// appendFrame appends a text frame. A client must mask its frames; the mask of zeros leaves them as they are.
+func appendFrame(to, text []byte) []byte {
+	if len(text) < 126 {
+		to = append(to, 0x81, 0x80|byte(len(text)))
+	} else {
+		to = binary.BigEndian.AppendUint16(append(to, 0x81, 0x80|126), uint16(len(text)))
+	}
+	return append(append(to, 0, 0, 0, 0), text...)
+}
+
+// readFrame reads a frame of at most 64 KiB. The text is valid until the next read.
+func readFrame(in *bufio.Reader) ([]byte, error) {
+	head, err := in.Peek(2)
+	if err != nil {
+		return nil, err
+	}
+	kind, length, skip := head[0], int(head[1]), 2
+	if length == 126 {
+		if head, err = in.Peek(4); err != nil {
+			return nil, err
+		}
+		length, skip = int(binary.BigEndian.Uint16(head[2:])), 4
+	}
+	text, err := in.Peek(skip + length)
+	if err != nil {
+		return nil, err
+	}
+	if kind != 0x81 {
+		return nil, fmt.Errorf("the server sent a frame of kind %#x: %.100q", kind, text)
+	}
+	_, err = in.Discard(skip + length)
+	return text[skip:], err
+}

@@ -1,0 +1,87 @@
+package bench
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+// apiSale has the buyers of real claims through the API.
+type apiSale struct {
+	*realStage
+	shop access.Created // signs the buyers' tokens, and sends batches and frames for them
+	best bool
+}
+
+// apiBuyer is a buyer whose claim is ready to be sent.
+type apiBuyer struct {
+	realBuyer
+	body    string
+	headers string // of its own HTTP request, with their line ends
+	fields  string // what a call in a batch or a frame has in their place, each with its comma
+	got     string // the response's seat_ids, without brackets
+}
+
+// nextWave opens an event, and returns its admitted buyers. If signed is true, each has a token of its own.
+func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
+	event := len(s.Events)
+	if err := s.Open(ctx, 1); err != nil {
+		return nil, err
+	}
+	buyers := s.pairs(event, s.best)
+	if err := s.admit(ctx, buyers); err != nil {
+		return nil, err
+	}
+	wave := make([]apiBuyer, len(buyers))
+	for i, b := range buyers {
+		wave[i] = apiBuyer{realBuyer: b, body: claimBody(&b)}
+		if !signed {
+			wave[i].fields = `,"idempotency_key":"` + b.key + `","headers":{"Admission-Token":"` + b.admission + `"}`
+			continue
+		}
+		token, err := BuyerToken(&s.shop, b.holder, b.event.ID)
+		if err != nil {
+			return nil, err
+		}
+		wave[i].headers = "Authorization: Bearer " + token + "\r\nIdempotency-Key: " + b.key + "\r\nAdmission-Token: " + b.admission + "\r\n"
+	}
+	return wave, nil
+}
+
+func claimBody(b *realBuyer) string {
+	if b.best == nil {
+		return RealClaim(b.event.ID, b.holder, b.seats[0], b.seats[1])
+	}
+	return fmt.Sprintf(`{"event_id":"%s","best":{"quantity":%d},"ticket_types":{"%s":1},"holder_id":"%s","ttl_seconds":%d}`,
+		b.event.ID, b.best.Quantity, ChildTicket, b.holder, int(HoldTTL.Seconds()))
+}
+
+// record enters the seats that buyers got in the ledger. Each must have the named pair, or two seats side by side.
+func (s *apiSale) record(buyers []apiBuyer) error {
+	for i := range buyers {
+		b := &buyers[i]
+		got, want := strings.Split(strings.Trim(b.got, `"`), `","`), b.seats
+		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%StadiumRow != 0 {
+			want = s.SeatIDs[first:min(int(first)+2, len(s.SeatIDs))]
+		}
+		if len(got) != 2 || !slices.Equal(got, want) {
+			return fmt.Errorf("%s got the wrong seats: [%s]", b.holder, b.got)
+		}
+		s.Grant(b.event, got)
+	}
+	return nil
+}
+
+// loopbackTLS returns the configurations of a server and of clients that trust it.
+func loopbackTLS() (server, client *tls.Config, err error) {
+	cert, key, err := Certificate()
+	if err != nil {
+		return nil, nil, err
+	}
+	pair, err := tls.X509KeyPair(cert, key)
+	return &tls.Config{Certificates: []tls.Certificate{pair}}, Trusting(cert), err
+}

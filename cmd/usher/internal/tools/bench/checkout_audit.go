@@ -1,0 +1,101 @@
+package bench
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// captureTime bounds the wait for the last captures.
+const captureTime = 60 * time.Second
+
+// awaitCaptures waits until want checkouts are captured in the log, at most for captureTime. It
+// returns the engine's own count of captured checkouts. The audit counts them again.
+func awaitCaptures(ctx context.Context, reg prometheus.Gatherer, want int64) (int64, error) {
+	for until := time.Now().Add(captureTime); ; time.Sleep(10 * time.Millisecond) {
+		n, err := capturedOf(reg)
+		if err != nil || n >= want || ctx.Err() != nil || time.Now().After(until) {
+			return n, err
+		}
+	}
+}
+
+func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
+	families, err := reg.Gather()
+	for _, f := range families {
+		if f.GetName() != "usher_checkouts_total" {
+			continue
+		}
+		for _, m := range f.GetMetric() {
+			if m.GetLabel()[0].GetValue() == "captured" {
+				n += int64(m.GetCounter().GetValue())
+			}
+		}
+	}
+	return n, err
+}
+
+// moneyAudit compares the engine's bookings with the provider's charges. Amounts are in minor units.
+type moneyAudit struct {
+	Listed        int64 `json:"listed"`        // bookings in the engine's list
+	Captured      int64 `json:"captured"`      // those whose payment is captured
+	Booked        int64 `json:"booked_amount"` // of all bookings
+	Taken         int64 `json:"taken_amount"`  // of all charges
+	WrongMoney    int64 `json:"wrong_money"`   // bookings without exactly their payment, and charges without a booking
+	CapturedTwice int64 `json:"captured_twice"`
+
+	charges map[string]payment.Payment // by hold; those without a booking so far
+}
+
+func newMoneyAudit(t *provider) moneyAudit {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	a := moneyAudit{charges: maps.Clone(t.taken), CapturedTwice: t.again}
+	for _, p := range t.taken {
+		a.Taken += p.Amount.Amount
+	}
+	return a
+}
+
+// auditBookings audits the bookings of all events.
+func (a *moneyAudit) auditBookings(ctx context.Context, s *stage) error {
+	for _, event := range s.Events {
+		for q, more := (engine.BookingQuery{EventID: event.ID, Limit: 1000}), true; more; more = q.After != "" {
+			page, err := s.Engine.Bookings(ctx, q)
+			if err != nil {
+				return err
+			}
+			for i := range page.Items {
+				a.booking(&page.Items[i])
+			}
+			q.After = page.Next
+		}
+	}
+	a.countUnbooked()
+	return nil
+}
+
+// booking audits one booking and removes its charge, so that no other booking can match the same charge.
+func (a *moneyAudit) booking(b *engine.Booking) {
+	a.Listed++
+	if b.PaymentStatus == engine.PaymentCaptured {
+		a.Captured++
+	}
+	if b.Amount != nil {
+		a.Booked += b.Amount.Amount
+	}
+	p, paid := a.charges[b.HoldID]
+	delete(a.charges, b.HoldID)
+	if !paid || b.Status != engine.BookingBooked || b.Amount == nil ||
+		p.ID != b.PaymentID || p.Amount.Amount != b.Amount.Amount || p.Amount.Currency != b.Amount.Currency {
+		a.WrongMoney++
+	}
+}
+
+// countUnbooked counts the charges for which there is no booking.
+func (a *moneyAudit) countUnbooked() { a.WrongMoney += int64(len(a.charges)) }

@@ -1,0 +1,78 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// checkoutLoad simulates many callers, each with one sale at a time.
+type checkoutLoad struct {
+	load
+	*stage
+	orders bool // bookings have a name and an e-mail address
+}
+
+// caller buys one seat after the other. A refusal is an error here, because no two callers ask for the same seat.
+func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
+	holder := holderName(w)
+	for l.Running() {
+		n := l.Take(1)
+		event, seat := l.Seat(n)
+		if event == nil {
+			break
+		}
+		h, err := l.Engine.Hold(ctx, engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: HoldTTL})
+		if err != nil {
+			return err
+		}
+		event.Grant(seat)
+		start := time.Now()
+		if err := l.pay(ctx, h, n); err != nil {
+			return err
+		}
+		w.Count(time.Since(start), 1, 0)
+	}
+	return nil
+}
+
+// pay books a hold for the buyer with this number.
+func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error {
+	r := engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}
+	seat := h.SeatIDs[0]
+	if l.orders {
+		r.OrderDetails = orderOf(buyer, seat)
+	}
+	b, err := l.Engine.Book(ctx, r)
+	switch {
+	case err != nil:
+		return err
+	case b.HoldID != h.HoldID || b.Status != engine.BookingBooked:
+		return errors.New("the booking is not of this hold")
+	case b.Email != r.Email || b.Names[seat] != r.Names[seat]:
+		return errors.New("the booking's order differs from the one that was sent")
+	}
+	return nil
+}
+
+var firstNames = [...]string{"Ann", "Ben", "Chloé", "David", "Emma", "Farid", "Grace", "Hiro", "Ines", "Jörg", "Kate", "Luis", "Mia"}
+
+// orderOf returns the order of a buyer. Orders are indexed by their words, so these repeat as real ones do: first names
+// often, surnames rarely, and addresses never.
+func orderOf(buyer int, seat string) engine.OrderDetails {
+	name := firstNames[buyer%len(firstNames)] + " Miller" + strconv.Itoa(buyer%20_000)
+	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(buyer) + "@example.org", Names: map[string]string{seat: name}}
+}
+
+// entries returns the number of entries in the log of the events, which are all in one group.
+func entries(e *engine.Engine) (n uint64) {
+	for _, s := range e.Status() {
+		if s.Group > 0 {
+			n = max(n, s.Last)
+		}
+	}
+	return n
+}

@@ -1,0 +1,128 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// claimLoad simulates many clients, each with one call at a time.
+type claimLoad struct {
+	load
+	*stage
+	cmd   *ClaimsCmd
+	limit *diskLimit // measured in turns with the claims of a single client; otherwise nil
+}
+
+func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
+	c := l.cmd
+	if l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, c.OnSale, c.events()); err != nil {
+		return err
+	}
+	client := l.client
+	if c.Batch > 0 {
+		client = l.batchClient
+	} else if *c.Clients == 1 {
+		if l.limit, err = newDiskLimit(c.Dir, c.Nodes); err != nil {
+			return err
+		}
+		defer l.limit.close()
+	}
+	err = c.Profiled(func() error {
+		l.Run(ctx, *c.Clients, c.Duration, client)
+		return nil
+	})
+	r.SoldOut = l.SoldOut(&l.load)
+	if l.limit != nil {
+		l.Elapsed, l.CPU, r.LimitP50 = l.Elapsed-l.limit.spent, l.CPU-l.limit.cpu, l.limit.latency.Latency().P50
+	}
+	return err
+}
+
+func holderName(w worker) string { return fmt.Sprintf("client-%d", w.No) }
+
+// client claims until the time is up.
+func (l *claimLoad) client(ctx context.Context, w worker) error {
+	rng, holder := rand.New(rand.NewPCG(uint64(w.No), 42)), holderName(w)
+	for n := 0; l.Running(); n++ {
+		if l.limit != nil && n%limitTurn == 0 {
+			if err := l.limit.measure(); err != nil {
+				return err
+			}
+		}
+		event, seat := l.pick(rng)
+		if event == nil {
+			break
+		}
+		start := time.Now()
+		// No deadline: the engine limits the time of a claim by itself, and a context that can
+		// end slows a caller down by about a sixth.
+		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: HoldTTL})
+		if failed := w.Record(time.Since(start), err); failed != nil {
+			return failed
+		} else if err != nil {
+			continue
+		}
+		if event.Grant(seat); l.cmd.Hot > 0 {
+			event.Free(seat)
+			l.Fail(l.Engine.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
+		}
+	}
+	return nil
+}
+
+// batchClient is client for calls with many claims.
+func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
+	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
+	events, seats := make([]*Event, size), make([]int, size)
+	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: HoldTTL}}, size)
+	for l.Running() {
+		n := 0
+		for ; n < size; n++ {
+			if events[n], seats[n] = l.pick(rng); events[n] == nil {
+				break
+			}
+			rs[n].EventID, rs[n].SeatIDs = events[n].ID, l.SeatIDs[seats[n]:seats[n]+1]
+		}
+		if n == 0 {
+			break
+		}
+		start := time.Now()
+		results := l.Engine.HoldMany(context.Background(), rs[:n])
+		l.Fail(w.RecordMany(time.Since(start), results))
+		for k := range results {
+			if results[k].Err == nil {
+				events[k].Grant(seats[k])
+			}
+		}
+		if l.cmd.Hot > 0 {
+			l.Fail(l.releaseAll(ctx, seats, results))
+		}
+	}
+	return nil
+}
+
+// releaseAll releases the hot seats that a call has won.
+func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engine.HoldResult) error {
+	var releases []engine.ReleaseRequest
+	for k := range results {
+		if h := results[k].Hold; h != nil {
+			l.Events[0].Free(seats[k])
+			releases = append(releases, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
+		}
+	}
+	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
+}
+
+// pick returns the next free seat, or a random one of the hot seats.
+func (l *claimLoad) pick(rng *rand.Rand) (e *Event, seat int) {
+	if l.cmd.Hot > 0 {
+		return l.Events[0], rng.IntN(l.cmd.Hot)
+	}
+	return l.Seat(l.Take(1))
+}

@@ -1,0 +1,208 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"runtime/pprof"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+const (
+	// claimTimeout is the deadline of a real claim. Claims that come through a server always have one.
+	claimTimeout = 20 * time.Second
+	// maxWave is the most buyers that are admitted at once, unless the events on sale at a time have more.
+	maxWave = 300_000
+	// maxWaveTime keeps the last claim of a wave within AdmissionTime.
+	maxWaveTime = AdmissionTime / 3
+	// maxRealSeats bounds the memory of a run, over all its events.
+	maxRealSeats = 30_000_000
+)
+
+// partySizes are drawn with equal probability when a chart is sold out.
+var partySizes = []int{1, 1, 2, 2, 2, 2, 2, 3, 4, 4}
+
+// realLoad makes real claims in waves: it admits buyers with the clock stopped, and then measures their claims. Admitting
+// all of them beforehand would need a guess of the rate, and admissions expire.
+type realLoad struct {
+	*claimLoad
+	sale *realStage
+
+	wave     []realBuyer
+	granted  [][]string    // the seats of each buyer of the wave; nil: refused, or the time was up
+	admitted time.Duration // time spent on joining and admitting
+	unsold   int           // seats that no party could get, such as accessible ones
+}
+
+func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venue *chart.Chart, r *claimsReport) error {
+	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale)
+	if err != nil {
+		return err
+	}
+	claims.stage = sale.stage
+	l := &realLoad{claimLoad: claims, sale: sale}
+	return l.cmd.Profiled(func() (err error) {
+		for rng := rand.New(rand.NewPCG(1, 42)); err == nil && l.Elapsed < l.cmd.Duration && l.Err() == nil; {
+			if r.SoldOut = sale.isFull(); r.SoldOut {
+				break
+			}
+			if l.cmd.Chart == "" {
+				err = l.sellPairs(ctx, l.cmd.Duration)
+			} else {
+				err = l.sellOut(ctx, rng)
+			}
+		}
+		r.Unsold, r.Admitting = l.unsold, l.admitted.Seconds()
+		return err
+	})
+}
+
+// sellPairs sells pairs of seats to one wave of buyers, until d is over in all.
+func (l *realLoad) sellPairs(ctx context.Context, d time.Duration) error {
+	first := len(l.Events)
+	if err := l.Open(ctx, l.eventsOfWave(d)); err != nil {
+		return err
+	}
+	return l.sell(ctx, l.sale.pairs(first, l.cmd.Best), min(d-l.Elapsed, maxWaveTime))
+}
+
+// eventsOfWave returns how many events fill the rest of d at the rate so far. Few large waves are best, because the clients
+// are not all busy at the start and the end of a wave.
+func (l *realLoad) eventsOfWave(d time.Duration) int {
+	if l.Elapsed == 0 {
+		return l.Series
+	}
+	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
+	events = min(events, float64(maxWave/l.sale.pairsPerEvent()), 64)
+	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
+}
+
+// stock is what is left of one category of one event.
+type stock struct {
+	event    *Event
+	category string
+	free     int
+	largest  int // party size that has not been refused
+}
+
+func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
+	seats := map[string]int{}
+	for i := range uint32(len(l.SeatIDs)) {
+		seats[l.Index.Category(i)]++
+	}
+	for _, event := range events {
+		for _, c := range l.Index.Chart().Categories {
+			stocks = append(stocks, &stock{event, c.Name, seats[c.Name], math.MaxInt})
+		}
+	}
+	return stocks
+}
+
+// sellOut opens the next events, and sends waves of parties who together want exactly the free seats, until no seat is left
+// that a party could get. A refused party leaves, and only smaller ones come for its category afterwards.
+func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
+	if err := l.Open(ctx, l.Series); err != nil {
+		return err
+	}
+	stocks := l.newStocks(l.Events[len(l.Events)-l.Series:])
+	for l.Err() == nil {
+		var wave []realBuyer
+		from := map[*engine.BestRequest]*stock{}
+		for _, s := range stocks {
+			for left := s.free; left > 0 && s.largest > 0; {
+				size := min(partySizes[rng.IntN(len(partySizes))], s.largest, left)
+				b := l.sale.party(s.event, size, s.category)
+				wave, from[b.best], left = append(wave, b), s, left-size
+			}
+		}
+		if len(wave) == 0 {
+			break
+		}
+		rng.Shuffle(len(wave), func(i, j int) { wave[i], wave[j] = wave[j], wave[i] })
+		if err := l.sell(ctx, wave, maxWaveTime); err != nil {
+			return err
+		}
+		for i, b := range l.wave {
+			s := from[b.best]
+			s.free -= len(l.granted[i])
+			if l.granted[i] == nil {
+				s.largest = min(s.largest, b.best.Quantity-1)
+			}
+		}
+	}
+	for _, s := range stocks {
+		l.unsold += s.free
+	}
+	return nil
+}
+
+// sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave has
+// the buyers who made a claim.
+func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) (err error) {
+	start := time.Now()
+	pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { err = l.sale.admit(ctx, wave) })
+	if err != nil {
+		return err
+	}
+	l.admitted += time.Since(start)
+	l.wave, l.granted = wave, make([][]string, len(wave))
+	l.Run(ctx, *l.cmd.Clients, d, l.client)
+	l.wave = wave[:min(l.Rewind(), len(wave))]
+	for i, b := range l.wave {
+		l.Grant(b.event, l.granted[i])
+	}
+	return errors.Join(l.Engine.Err(), ctx.Err())
+}
+
+// client claims for the next buyers of the wave until none is left or the time is up.
+func (l *realLoad) client(_ context.Context, w worker) error {
+	size := max(1, l.cmd.Batch)
+	var rs []engine.HoldRequest
+	for l.Running() {
+		from := l.Take(size)
+		if from >= len(l.wave) {
+			break
+		}
+		// The parent is not the run's context, whose mutex all clients would share.
+		call, cancel := context.WithTimeout(context.Background(), claimTimeout)
+		if l.cmd.Batch == 0 {
+			start := time.Now()
+			h, err := l.Engine.Hold(call, l.sale.request(&l.wave[from]))
+			l.Fail(w.Record(time.Since(start), err))
+			l.keep(from, &h, err)
+		} else {
+			rs = rs[:0]
+			for k := from; k < min(from+size, len(l.wave)); k++ {
+				rs = append(rs, l.sale.request(&l.wave[k]))
+			}
+			start := time.Now()
+			results := l.Engine.HoldMany(call, rs)
+			l.Fail(w.RecordMany(time.Since(start), results))
+			for k, r := range results {
+				l.keep(from+k, r.Hold, r.Err)
+			}
+		}
+		cancel()
+	}
+	return nil
+}
+
+// keep stores the seats that buyer i got. The run fails if their number is wrong.
+func (l *realLoad) keep(i int, h *engine.Hold, err error) {
+	if err != nil {
+		return
+	}
+	l.granted[i] = h.SeatIDs
+	want := len(l.wave[i].seats)
+	if best := l.wave[i].best; best != nil {
+		want = best.Quantity
+	}
+	if len(h.SeatIDs) != want {
+		l.Fail(fmt.Errorf("a claim for %d seats got %d", want, len(h.SeatIDs)))
+	}
+}

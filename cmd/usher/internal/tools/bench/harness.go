@@ -1,0 +1,137 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime/pprof"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	maxClients  = 1 << 16
+	MaxSeats    = 1_000_000 // of an event
+	MaxDuration = 10 * time.Minute
+	// HoldTTL is longer than any run, so that no hold expires during one.
+	HoldTTL = time.Hour
+	// CallTimeout is how long a call that is in flight at the end of a run may take.
+	CallTimeout = 30 * time.Second
+)
+
+// engineFlags are the flags of every benchmark. A report embeds its command, so the json tags of flags say how they are reported.
+type engineFlags struct {
+	Nodes        int    `json:"nodes" default:"${nodes=3}" placeholder:"N" help:"Replicas in this process: 1, 3 or 5."`
+	LogStore     string `json:"log_store" enum:"wal,bolt" default:"wal" help:"How the Raft log is stored: wal or bolt."`
+	Dir          string `json:"-" placeholder:"DIR" help:"A new or empty data directory on the disk to measure. It is kept. Default: a temporary directory."`
+	CPUProfile   string `json:"-" name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the measured time."`
+	cli.JSONFlag `json:"-"`
+	backupFlags
+}
+
+// Setup describes the engine for a report.
+func (f *engineFlags) Setup() string {
+	setup := cli.Counted(f.Nodes, "node") + ", log store " + f.LogStore
+	if f.BackupTo != "" {
+		setup += ", continuous backup"
+	}
+	return setup
+}
+
+// Report has the results of a benchmark. With --json it is printed as JSON.
+type Report interface {
+	Print(*cli.Term)
+	// Verdict returns an error if the results show a fault, so that scripts need not read them.
+	Verdict() error
+}
+
+// runBenchmark opens an engine for this many claims in flight, passes it to measure, and prints the report. The engine has no logger:
+// the reason why it halts is returned as the error.
+func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, inFlight int, cfg engine.Config, measure func(*engine.Engine) (R, error)) error {
+	if f.Nodes != 1 && f.Nodes != 3 && f.Nodes != 5 {
+		return fmt.Errorf("--nodes %d: want 1, 3 or 5", f.Nodes)
+	}
+	dir, remove, err := EmptyDir(f.Dir)
+	if err != nil {
+		return err
+	}
+	defer remove()
+	cfg.Dir, cfg.Replicas, cfg.LogStore, cfg.MaxInFlight = dir, f.Nodes, engine.LogStore(f.LogStore), max(1<<16, 2*inFlight)
+	if cfg.Backup, err = f.backup(ctx, dir); err != nil {
+		return err
+	}
+	e, err := engine.Open(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	var report R
+	err = whileBackingUp(ctx, t, e, func() (err error) {
+		report, err = measure(e)
+		return err
+	})
+	if err := errors.Join(err, ctx.Err(), e.Err(), problems(e), e.Close()); err != nil {
+		return err
+	}
+	return Conclude(t, f.JSON, report)
+}
+
+// EmptyDir returns the directory of --dir, which is kept, or else a temporary one.
+func EmptyDir(flag string) (dir string, remove func(), err error) {
+	if files, _ := os.ReadDir(flag); len(files) > 0 { // a directory that cannot be read fails at its first use
+		return "", nil, fmt.Errorf("--dir %s is not empty", flag)
+	}
+	return cli.DirOrTemporary(flag, "usher-bench-")
+}
+
+// Conclude prints a report, and returns its verdict.
+func Conclude(t *cli.Term, asJSON bool, report Report) error {
+	if asJSON {
+		return errors.Join(t.JSON(report), report.Verdict())
+	}
+	report.Print(t)
+	return report.Verdict()
+}
+
+// problems returns the problems that the replicas report.
+func problems(e *engine.Engine) error {
+	var errs []error
+	for _, s := range e.Status() {
+		if s.Problem != "" {
+			errs = append(errs, fmt.Errorf("replica %d, group %d: %s", s.Replica, s.Group, s.Problem))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// Profiled calls do, and writes a CPU profile of it if --cpuprofile is given.
+func (f *engineFlags) Profiled(do func() error) error {
+	if f.CPUProfile == "" {
+		return do()
+	}
+	file, err := os.Create(f.CPUProfile)
+	if err != nil {
+		return err
+	}
+	if err = pprof.StartCPUProfile(file); err == nil {
+		err = do()
+		pprof.StopCPUProfile()
+	}
+	return errors.Join(err, file.Close())
+}
+
+// InRange checks the value of a flag.
+func InRange[T cmp.Ordered](flag string, value, low, high T) error {
+	return Fault(!(value >= low && value <= high), "%s %v: want %v to %v", flag, value, low, high)
+}
+
+// Fault returns an error if found is true. cmp.Or picks the first of several.
+func Fault(found bool, format string, args ...any) error {
+	if found {
+		return fmt.Errorf(format, args...)
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package bench
+
+import (
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// fastClock is a machine's clock whose rate a benchmark sets. Wall, monotonic and boot clock
+// advance alike, rate times as fast as real time, and can be stepped forward. Raft's own
+// timers use real time. At a rate of 1 or more the engine stays correct: anything that it
+// trusts for a limited time only ends earlier than necessary.
+type fastClock struct {
+	mu     sync.Mutex
+	start  time.Time // the wall clock when passed was 0
+	passed time.Duration
+	since  time.Time // real time when passed was last updated
+	rate   float64
+}
+
+var _ engine.Clock = (*fastClock)(nil)
+
+func newFastClock(start time.Time) *fastClock {
+	return &fastClock{start: start.Round(0), since: time.Now(), rate: 1}
+}
+
+// Monotonic returns the clock's time since it was made.
+func (c *fastClock) Monotonic() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.count()
+}
+
+func (c *fastClock) count() time.Duration {
+	now := time.Now()
+	c.passed += time.Duration(float64(now.Sub(c.since)) * c.rate)
+	c.since = now
+	return c.passed
+}
+
+// Wall returns the start time plus the time that has passed.
+func (c *fastClock) Wall() time.Time { return c.start.Add(c.Monotonic()) }
+
+// Boot describes a machine that booted when the clock was made, and never sleeps.
+func (c *fastClock) Boot() (string, time.Duration) { return "bench", c.Monotonic() }
+
+// Run changes the rate. A rate below 1 counts as 1.
+func (c *fastClock) Run(rate float64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.count()
+	c.rate = max(rate, 1)
+}
+
+// AdvanceTo steps the clock forward to the monotonic time at. It never goes back.
+func (c *fastClock) AdvanceTo(at time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.passed = max(c.count(), at)
+}

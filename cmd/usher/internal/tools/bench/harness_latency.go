@@ -1,0 +1,35 @@
+package bench
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+)
+
+// Histogram has latencies of up to one minute, in microseconds.
+type Histogram struct{ *hdrhistogram.Histogram }
+
+func NewHistogram() Histogram { return Histogram{hdrhistogram.New(1, 60_000_000, 3)} }
+
+// Add records n equal latencies. One outside the range counts as the nearest end of it.
+func (h Histogram) Add(took time.Duration, n int) {
+	_ = h.RecordValues(max(1, min(took.Microseconds(), h.HighestTrackableValue())), int64(n))
+}
+
+// Latency returns the percentiles.
+func (h Histogram) Latency() Latency {
+	return Latency{float64(h.ValueAtQuantile(50)) / 1000, float64(h.ValueAtQuantile(99)) / 1000, float64(h.Max()) / 1000}
+}
+
+// Latency is the part of a report that has latencies, in milliseconds.
+type Latency struct {
+	P50 float64 `json:"p50_ms"`
+	P99 float64 `json:"p99_ms"`
+	Max float64 `json:"max_ms"`
+}
+
+// Text formats the latencies.
+func (l Latency) Text() string {
+	return fmt.Sprintf("p50 %.3f ms, p99 %.3f ms, max %.3f ms", l.P50, l.P99, l.Max)
+}

@@ -1,0 +1,100 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// MaxLag is how long a seat map may lag behind the last response, because any replica may serve a read.
+const MaxLag = 5 * time.Second
+
+// Event is an event with the clients' own ledger of it: a bit for each seat that is granted. The ledger does not depend on
+// how the engine stores seats.
+type Event struct {
+	ID      string
+	granted []atomic.Uint64
+	doubles atomic.Int64
+}
+
+// NewEvent returns a ledger in which all seats are free.
+func NewEvent(id string, seats int) *Event {
+	return &Event{ID: id, granted: make([]atomic.Uint64, (seats+63)/64)}
+}
+
+// Grant records that a seat was granted, and counts a double allocation if somebody has it already.
+func (e *Event) Grant(seat int) {
+	if bit := uint64(1) << (seat % 64); e.granted[seat/64].Or(bit)&bit != 0 {
+		e.doubles.Add(1)
+	}
+}
+
+// Free records that a seat is free. Call it before the seat is released, because another client may get it right after that.
+func (e *Event) Free(seat int) { e.granted[seat/64].And(^(uint64(1) << (seat % 64))) }
+
+// Grant is [Event.Grant] for seats by their ids. A seat that is not on the chart counts as a double allocation.
+func (s *stage) Grant(e *Event, seatIDs []string) {
+	for _, id := range seatIDs {
+		if seat, ok := s.Index.Find(id); ok {
+			e.Grant(int(seat))
+		} else {
+			e.doubles.Add(1)
+		}
+	}
+}
+
+// seatTaken and Booked say which states on a seat map count as granted.
+func seatTaken(s engine.SeatStatus) bool  { return s != engine.SeatAvailable }
+func seatBooked(s engine.SeatStatus) bool { return s == engine.SeatBooked }
+
+// Audit compares the ledgers of events with the engine's seat maps, which may take up to lag to agree. Writes with an unknown
+// outcome cannot be the reason for a difference, because they make the run fail.
+func (s *stage) Audit(ctx context.Context, lag time.Duration, granted func(engine.SeatStatus) bool, events ...*Event) (a Audit, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	until := time.Now().Add(lag)
+	for _, e := range events {
+		lost, err := Settled(ctx, until, func(ctx context.Context) (int64, error) { return s.differing(ctx, e, granted) })
+		if err != nil {
+			return a, err
+		}
+		a.DoubleAllocations, a.LostGrants = a.DoubleAllocations+e.doubles.Load(), a.LostGrants+lost
+	}
+	return a, nil
+}
+
+// differing counts the seats that are granted only in the ledger or only on the seat map.
+func (s *stage) differing(ctx context.Context, e *Event, granted func(engine.SeatStatus) bool) (int64, error) {
+	m, err := s.Engine.SeatMap(ctx, e.ID, 0)
+	if err != nil {
+		return 0, err
+	}
+	if m.Seats != len(s.SeatIDs) {
+		return 0, errors.New("the engine's seat map has a different number of seats")
+	}
+	return e.Compare(m, granted).LostGrants, nil
+}
+
+// Compare audits the ledger against a seat map of the same size.
+func (e *Event) Compare(m *engine.SeatMap, granted func(engine.SeatStatus) bool) Audit {
+	a := Audit{DoubleAllocations: e.doubles.Load()}
+	for i := range m.Seats {
+		if granted(m.Status(i)) != (e.granted[i/64].Load()>>(i%64)&1 == 1) {
+			a.LostGrants++
+		}
+	}
+	return a
+}
+
+// Settled polls count until it returns 0 or the time is up, and returns the last result.
+func Settled(ctx context.Context, until time.Time, count func(context.Context) (int64, error)) (int64, error) {
+	for ; ; time.Sleep(20 * time.Millisecond) {
+		n, err := count(ctx)
+		if err != nil || n == 0 || time.Now().After(until) {
+			return n, err
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package bench
+
+import (
+	"bufio"
+	"bytes"
+	"fmt"
+	"io"
+	"net/http/httputil"
+	"slices"
+	"strconv"
+)
+
+// Response is what a load reads of Usher's HTTP/1.1 responses. With net/http, the load would cost more than the servers.
+type Response struct {
+	Status int
+	Body   []byte // valid until the next Read
+	Last   bool   // the server closes the connection
+}
+
+// Read reads the next response.
+func (r *Response) Read(in *bufio.Reader) error {
+	line, err := in.ReadSlice('\n')
+	if err != nil {
+		return err
+	}
+	if len(line) < 12 || !bytes.HasPrefix(line, []byte("HTTP/1.")) {
+		return fmt.Errorf("not an HTTP response: %.100q", line)
+	}
+	r.Status, _ = strconv.Atoi(string(line[9:12])) // no caller accepts 0
+	r.Last = false
+	var length uint64
+	var chunked bool
+	for len(line) > len("\r\n") {
+		if line, err = in.ReadSlice('\n'); err != nil {
+			return err
+		}
+		chunked = chunked || string(line) == "Transfer-Encoding: chunked\r\n"
+		r.Last = r.Last || string(line) == "Connection: close\r\n"
+		if n, ok := bytes.CutPrefix(line, []byte("Content-Length: ")); ok {
+			if length, err = strconv.ParseUint(string(bytes.TrimSpace(n)), 10, 31); err != nil {
+				return err
+			}
+		}
+	}
+	if chunked {
+		if r.Body, err = io.ReadAll(httputil.NewChunkedReader(in)); err == nil {
+			_, err = in.Discard(len("\r\n")) // there are no trailers
+		}
+		return err
+	}
+	r.Body = slices.Grow(r.Body[:0], int(length))[:length]
+	_, err = io.ReadFull(in, r.Body)
+	return err
+}

@@ -1,0 +1,92 @@
+package bench
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+)
+
+// totals is the part of a report that counts attempts.
+type totals struct {
+	AttemptsPerSecond float64 `json:"attempts_per_second"`
+	WinsPerSecond     float64 `json:"wins_per_second"`
+	Attempts          int64   `json:"attempts"`
+	Wins              int64   `json:"wins"`
+	Refused           int64   `json:"refused"`
+	Seconds           float64 `json:"duration_s"`
+
+	All, Won Latency `json:"-"`
+}
+
+// Totals sums up all runs.
+func (l *load) Totals() totals {
+	all, won := NewHistogram(), NewHistogram()
+	for i := range l.shards {
+		all.Merge(l.shards[i].refused.Histogram)
+		won.Merge(l.shards[i].won.Histogram)
+	}
+	t := totals{Wins: won.TotalCount(), Refused: all.TotalCount(), Seconds: max(l.Elapsed, 1).Seconds()}
+	all.Merge(won.Histogram)
+	t.Attempts, t.All, t.Won = t.Wins+t.Refused+l.errors.Load(), all.Latency(), won.Latency()
+	t.AttemptsPerSecond, t.WinsPerSecond = math.Round(float64(t.Attempts)/t.Seconds), math.Round(float64(t.Wins)/t.Seconds)
+	return t
+}
+
+// PrintRates prints the lines of a report that have the rates.
+func (s *totals) PrintRates(t *cli.Term) {
+	t.Printf("  attempts  %12.0f /s  (%d)\n", s.AttemptsPerSecond, s.Attempts)
+	t.Printf("  wins      %12.0f /s  (%d; refused %d, failed %d)\n", s.WinsPerSecond, s.Wins, s.Refused, s.Attempts-s.Wins-s.Refused)
+}
+
+// microsEach returns the microseconds for each of n things, and 0 for none.
+func microsEach(d time.Duration, n int64) float64 {
+	if n == 0 {
+		return 0
+	}
+	return math.Round(float64(d)/float64(n)/10) / 100
+}
+
+// Audit is the part of a report that compares the clients' ledger with the engine. An engine that sells a seat twice has no
+// valid results.
+type Audit struct {
+	DoubleAllocations int64 `json:"double_allocations"` // seats granted while another client had them
+	LostGrants        int64 `json:"lost_grants"`        // seats on which the ledger and the seat map differ
+}
+
+// Verdict returns an error for any difference.
+func (a Audit) Verdict() error {
+	return cmp.Or(
+		Fault(a.DoubleAllocations > 0, "%s allocated twice", cli.Counted(int(a.DoubleAllocations), "seat")),
+		Fault(a.LostGrants > 0, "the clients' ledger and the engine differ in %s", cli.Counted(int(a.LostGrants), "seat")),
+	)
+}
+
+// faults is an Audit with the errors of calls.
+type faults struct {
+	Audit
+	Errors     int64  `json:"errors"`
+	FirstError string `json:"first_error,omitempty"`
+}
+
+// AddErrors adds the errors of a load.
+func (f *faults) AddErrors(l *load) {
+	if err := l.Err(); err != nil {
+		f.Errors, f.FirstError = f.Errors+l.errors.Load(), cmp.Or(f.FirstError, err.Error())
+	}
+}
+
+// Verdict returns an error for any fault.
+func (f faults) Verdict() error {
+	return errors.Join(Fault(f.Errors > 0, "%s failed, the first with: %s", cli.Counted(int(f.Errors), "call"), f.FirstError), f.Audit.Verdict())
+}
+
+// PrintAudit prints the last lines of a report.
+func (a Audit) PrintAudit(t *cli.Term, soldOut bool) {
+	t.Printf("  double allocations %d, lost grants %d\n", a.DoubleAllocations, a.LostGrants)
+	if soldOut {
+		t.Printf("  All seats were sold before the time was up.\n")
+	}
+}

@@ -1,0 +1,134 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+const (
+	// maxEvents and maxTotalSeats bound the memory of a run. A seat takes 25 bytes on each replica.
+	maxEvents     = 2_000
+	maxTotalSeats = 400_000_000
+
+	stageName = "bench" // of the venue, the chart and the first series
+)
+
+// stage has the events of a run, which all use one chart. Events of a series share a group, and so one hot log.
+type stage struct {
+	Engine  *engine.Engine
+	Spec    engine.EventSpec // the settings of the events that Open creates
+	Series  int              // events on sale at a time, each in another series
+	Index   *chart.Index
+	SeatIDs []string // in chart order
+	Events  []*Event
+
+	stride   int
+	firstDay time.Time
+}
+
+// newStage stores the chart, and creates n events.
+func newStage(ctx context.Context, e *engine.Engine, c *chart.Chart, spec engine.EventSpec, series, n int) (*stage, error) {
+	if _, _, err := e.PutChart(ctx, stageName, c); err != nil {
+		return nil, err
+	}
+	s := &stage{Engine: e, Spec: spec, Series: series, Index: chart.NewIndex(c), stride: Coprime(c.Seats()), firstDay: time.Now().UTC().AddDate(1, 0, 0)}
+	for i := range uint32(s.Index.Len()) {
+		s.SeatIDs = append(s.SeatIDs, s.Index.ID(i))
+	}
+	return s, s.Open(ctx, n)
+}
+
+// eventsFor returns how many events of so many seats last for d, at a rate of claims per second.
+func eventsFor(rate float64, d time.Duration, seats int) int {
+	return int(min(math.Ceil(rate*d.Seconds()/float64(seats))+1, maxEvents, math.Ceil(maxTotalSeats/float64(seats))))
+}
+
+// Open creates n more events, with all seats free. n is a multiple of s.Series.
+func (s *stage) Open(ctx context.Context, n int) error {
+	next := len(s.Events)
+	s.Events = append(s.Events, make([]*Event, n)...)
+	for ; next < min(s.Series, len(s.Events)); next++ { // the first event of a series decides its group
+		if err := s.create(ctx, next); err != nil {
+			return err
+		}
+	}
+	var wg errgroup.Group
+	wg.SetLimit(64)
+	for i := next; i < len(s.Events); i++ {
+		wg.Go(func() error { return s.create(ctx, i) })
+	}
+	return wg.Wait()
+}
+
+func (s *stage) create(ctx context.Context, i int) error {
+	day := s.firstDay.AddDate(0, 0, i)
+	spec := s.Spec
+	spec.VenueID, spec.EventDate, spec.ChartID, spec.Series = stageName, day.Format(time.DateOnly), stageName, stageName
+	if n := i % s.Series; n > 0 {
+		spec.Series = fmt.Sprint(stageName, "-", n)
+	}
+	ev, err := s.Engine.CreateEvent(ctx, spec)
+	if err != nil {
+		return fmt.Errorf("event %d: %w", i, err)
+	}
+	s.Events[i] = NewEvent(ev.EventID, len(s.SeatIDs))
+	return nil
+}
+
+// Seat returns the n-th seat to claim, counted over all events, or a nil event if there are fewer. The events on sale take
+// turns, and consecutive seats are far apart in the chart, as real buyers' seats are.
+func (s *stage) Seat(n int) (e *Event, seat int) {
+	seats := len(s.SeatIDs)
+	if i := n/(s.Series*seats)*s.Series + n%s.Series; i < len(s.Events) {
+		return s.Events[i], n / s.Series % seats * s.stride % seats
+	}
+	return nil, 0
+}
+
+// SoldOut reports whether a load has asked Seat for more seats than there are.
+func (s *stage) SoldOut(l *load) bool { return l.Take(0) > len(s.Events)*len(s.SeatIDs) }
+
+// Coprime returns a step that visits each of n seats once before it returns to the first.
+func Coprime(n int) int {
+	for s := n*618/1000 + 1; ; s++ {
+		if gcd(s, n) == 1 {
+			return s
+		}
+	}
+}
+
+func gcd(a, b int) int {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// plainChart returns a chart with rows of a hundred seats, and sections of a hundred rows.
+func plainChart(seats int) *chart.Chart {
+	c := &chart.Chart{Name: "Bench", Categories: []chart.Category{{Name: "seat"}}}
+	for n := 0; n < seats; {
+		section := chart.Section{Name: fmt.Sprintf("s%d", len(c.Sections))}
+		for len(section.Rows) < 100 && n < seats {
+			row := chart.Row{Name: fmt.Sprint(len(section.Rows))}
+			for len(row.Seats) < 100 && n < seats {
+				row.Seats = append(row.Seats, chart.Seat{SeatID: fmt.Sprintf("%d", n), Number: fmt.Sprint(len(row.Seats)), Category: "seat"})
+				n++
+			}
+			section.Rows = append(section.Rows, row)
+		}
+		c.Sections = append(c.Sections, section)
+	}
+	return c
+}
+
+// FanName returns the holder id of a person in a waiting room.
+func FanName(who uint32) string { return "fan-" + strconv.Itoa(int(who)) }

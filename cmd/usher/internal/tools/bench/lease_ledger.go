@@ -1,0 +1,139 @@
+package bench
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+)
+
+// leaseRecord is one lease as its holder knows it. Log times are Unix milliseconds. The
+// client's own clock counts microseconds since the run began.
+type leaseRecord struct {
+	token          uint64
+	held           int64  // log time of the grant
+	end            int64  // log time from which another holder may have the seat; see leaseEnd
+	seat           uint32 // in chart order
+	learnedAt      uint32 // own clock: when the holder learned of the grant
+	releaseAskedAt uint32 // own clock: when the holder asked for the release; 0 if it never did
+}
+
+// leaseLedger collects the clients' records of all leases. A client adds a record when it is
+// done with the lease, so records arrive in no order. verify sorts them by fencing token,
+// which is the order of the log.
+//
+// A seat is allocated twice if it was granted before an earlier lease of it had ended. Two
+// clocks are checked, and either one proves the fault:
+//
+//   - The log's clock. A grant has the time at which it was made and its end, and a renewal
+//     has the new end. So both are exact, and held < end of any earlier lease of the seat is
+//     a double allocation. The end of a released lease comes from a query after the release.
+//     It counts only as far as it is not before the newest log time that the holder knew
+//     when it asked for the release (leaseEnd), because a release cannot take effect
+//     earlier.
+//   - The clients' clock. If a holder knew of its grant before the holder of an earlier lease
+//     asked for the release, both had the seat at the same time, whatever the log's clock says.
+//
+// Neither clock shows a grant in the same millisecond as a release that was still in
+// progress, because log time has no finer unit.
+type leaseLedger struct{ shards []leaseShard }
+
+// leaseShard has the records of some of the clients, in chunks. A single slice would copy
+// hundreds of megabytes as it grows, while claims are measured.
+type leaseShard struct {
+	mu     sync.Mutex
+	chunks [][]leaseRecord
+}
+
+const leaseChunk = 8192
+
+func newLeaseLedger(shards int) *leaseLedger { return &leaseLedger{make([]leaseShard, shards)} }
+
+// add stores the record of a lease whose holder is done with it.
+func (l *leaseLedger) add(client int, r leaseRecord) {
+	s := &l.shards[client%len(l.shards)]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := len(s.chunks) - 1
+	if last < 0 || len(s.chunks[last]) == leaseChunk {
+		s.chunks = append(s.chunks, make([]leaseRecord, 0, leaseChunk))
+		last++
+	}
+	s.chunks[last] = append(s.chunks[last], r)
+}
+
+// leaseEnd returns the log time at which a released lease ended. This is word, the end that the
+// engine reported, but not before seen, the newest log time that the holder knew when it asked,
+// and not after expires, the end of the lease without a release.
+func leaseEnd(expires, seen, word int64) int64 { return min(expires, max(seen, word)) }
+
+// verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and one
+// that no client received as a lost grant.
+func (l *leaseLedger) verify() (a Audit) {
+	all := l.sorted()
+	a.DoubleAllocations, a.LostGrants = tokenFaults(all)
+	for i := 0; i < len(all); {
+		n := i + 1
+		for n < len(all) && all[n].seat == all[i].seat {
+			n++
+		}
+		a.DoubleAllocations += seatDoubles(all[i:n])
+		i = n
+	}
+	return a
+}
+
+// sorted returns all records in order of seat and token, and empties the ledger.
+func (l *leaseLedger) sorted() []leaseRecord {
+	var chunks [][]leaseRecord
+	for i := range l.shards {
+		chunks, l.shards[i].chunks = append(chunks, l.shards[i].chunks...), nil
+	}
+	all := slices.Concat(chunks...)
+	slices.SortFunc(all, func(a, b leaseRecord) int { return cmp.Or(cmp.Compare(a.seat, b.seat), cmp.Compare(a.token, b.token)) })
+	return all
+}
+
+// seatDoubles counts the grants of one seat, in order of their tokens, that came before
+// all earlier leases had ended. It compares a grant with all earlier leases, because the
+// last one may have ended before another.
+func seatDoubles(leases []leaseRecord) (doubles int64) {
+	end, asked := leases[0].end, leases[0].releaseAskedAt
+	for i := 1; i < len(leases); i++ {
+		r := &leases[i]
+		if r.held < end || r.learnedAt < asked {
+			doubles++
+		}
+		end, asked = max(end, r.end), max(asked, r.releaseAskedAt)
+	}
+	return doubles
+}
+
+// tokenFaults counts the tokens that two leases have, and the missing ones: an event's
+// tokens are the numbers of its grants, without gaps.
+func tokenFaults(all []leaseRecord) (repeated, lost int64) {
+	if len(all) == 0 {
+		return 0, 0
+	}
+	low, high := all[0].token, all[0].token
+	for i := range all {
+		low, high = min(low, all[i].token), max(high, all[i].token)
+	}
+	span := int64(high-low) + 1
+	if span > int64(len(all))*64+1024 { // no consecutive numbers: do not allocate a bitmap for them
+		return 0, span - int64(len(all))
+	}
+	seen := make([]uint64, (span+63)/64)
+	distinct := int64(0)
+	for i := range all {
+		n := all[i].token - low
+		if bit := uint64(1) << (n % 64); seen[n/64]&bit == 0 {
+			seen[n/64] |= bit
+			distinct++
+		}
+	}
+	return int64(len(all)) - distinct, span - distinct
+}
+
+// micros converts a time since the start into microseconds as in leaseRecord; never 0.
+func micros(since time.Duration) uint32 { return uint32(since.Microseconds()) + 1 }

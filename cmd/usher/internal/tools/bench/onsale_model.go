@@ -1,0 +1,144 @@
+package bench
+
+import (
+	"math"
+	"math/rand/v2"
+	"time"
+)
+
+// This file is the model of the crowd, which docs/internals/performance.md describes. All times are milliseconds of
+// log time since the opening, and negative before it.
+
+const (
+	onsaleNights    = 3
+	onsaleSeats     = 90_000 // of a night, at scale 1
+	onsaleHolder    = 6      // seats that a holder may have
+	holdSeconds     = 480
+	firstUseSeconds = 120 // seconds
+	sessionSeconds  = 600 // seconds
+
+	second = int64(1000)
+	minute = 60 * second
+
+	lobbyOpens  = 45 * minute // before the opening
+	inLobby     = 0.65        // share of all people; arrivals increase towards the opening
+	atOpening   = 0.15        // share that comes within seconds after it
+	spikeMean   = 20 * second
+	tailMean    = 15 * minute
+	lobbyLeaves = 0.001 // share that leaves in a minute, of those who wait for the draw
+
+	flexibleAll = 0.35 // would take any night
+	flexibleOne = 0.15 // would take one other night
+
+	picksOnMap = 0.5 // choose seats on the map; the others ask for the best
+	maxTries   = 5
+	smaller    = 0.5 // share that tries with one person less, after no seats were found
+	comesLate  = 0.10
+	neverComes = 0.03
+	rejoins    = 0.5 // share of those who came too late for their admission
+	booksHold  = 0.85
+	freesHold  = 0.07 // release it and leave; the others let it expire
+)
+
+// onsaleCrowd is the number of people whose first choice is night 1, 2 and 3, at scale 1.
+var onsaleCrowd = [onsaleNights]float64{2_100_000, 1_800_000, 1_600_000}
+
+var onsaleParties = []uint8{1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6}
+
+type fanState uint8
+
+const (
+	fanAbsent  fanState = iota
+	fanInLobby          // until the draw is known to be done
+	fanWaits
+	fanAdmitted // but not in the shop yet
+	fanInside
+	fanBooked
+	fanGone
+)
+
+// fan is one person. It is kept small, because there may be millions.
+type fan struct {
+	arrives     int32
+	placedAt    int32 // when the person learned their place
+	estimatedAt int32
+	estimate    int32 // estimated wait at estimatedAt; 0: none
+	ticket      uint32
+	first       uint8 // night wanted most
+	otherNights uint8 // how many other nights they would take, in order after first
+	party       uint8
+	tier        uint8
+	tries       uint8
+	state       fanState
+}
+
+// newCrowdOf returns the people for a seed. Both sales get the same people.
+func newCrowdOf(scale float64, seed uint64) []fan {
+	rng := rand.New(rand.NewPCG(seed, 1))
+	var fans []fan
+	for night, n := range onsaleCrowd {
+		for range int(math.Ceil(n * scale)) {
+			fans = append(fans, newFan(rng, uint8(night)))
+		}
+	}
+	return fans
+}
+
+func newFan(rng *rand.Rand, night uint8) fan {
+	f := fan{first: night, party: onsaleParties[rng.IntN(len(onsaleParties))], arrives: int32(arrival(rng))}
+	switch x := rng.Float64(); {
+	case x < flexibleAll:
+		f.otherNights = onsaleNights - 1
+	case x < flexibleAll+flexibleOne:
+		f.otherNights = 1
+	}
+	switch x := rng.Float64(); {
+	case x < 0.01:
+		f.tier = 2
+	case x < 0.06:
+		f.tier = 1
+	}
+	return f
+}
+
+var fanTiers = [...]string{"", "gold", "platinum"}
+
+func arrival(rng *rand.Rand) int64 {
+	switch x := rng.Float64(); {
+	case x < inLobby:
+		return -int64(float64(lobbyOpens) * (1 - math.Sqrt(rng.Float64())))
+	case x < inLobby+atOpening:
+		return exponential(rng, spikeMean)
+	}
+	return min(exponential(rng, tailMean), 4*60*minute)
+}
+
+func exponential(rng *rand.Rand, mean int64) int64 { return int64(rng.ExpFloat64() * float64(mean)) }
+
+// think returns a log-normal time around a median: most people decide soon, some take longer.
+func think(rng *rand.Rand, median, most int64) int64 {
+	return min(int64(float64(median)*math.Exp(0.6*rng.NormFloat64())), most)
+}
+
+// wants returns the i-th night that a person would take, and false if there are no more.
+func (f *fan) wants(i int) (night int, ok bool) {
+	return (int(f.first) + i) % onsaleNights, i <= int(f.otherNights)
+}
+
+// leaves returns the probability that a waiting person gives up within a time, given the estimated
+// wait: 0.2 % a minute, and 0.05 % more for each minute of the estimate, up to 4 %.
+func leaves(told time.Duration, within int64) float64 {
+	hazard := min(0.002+0.0005*told.Minutes(), 0.04)
+	return 1 - math.Exp(-hazard*float64(within)/float64(minute))
+}
+
+// reaction returns how long after the admission a person comes, and false if they never come.
+func reaction(rng *rand.Rand) (after int64, ok bool) {
+	switch x := rng.Float64(); {
+	case x < neverComes:
+		return 0, false
+	case x < neverComes+comesLate:
+		return rng.Int64N(240 * second), true
+	}
+	return think(rng, 8*second, minute), true
+}

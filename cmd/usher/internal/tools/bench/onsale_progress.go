@@ -1,0 +1,51 @@
+package bench
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// progressEvery is how often progress is printed, in real time. A sale takes minutes at any scale.
+const progressEvery = 15 * time.Second
+
+// printProgress prints a line of progress if it is time for one.
+func (s *onsale) printProgress(now int64) {
+	if time.Since(s.toldAt) < progressEvery {
+		return
+	}
+	s.toldAt = time.Now()
+	sold := 0
+	for _, n := range s.Sold {
+		sold += n
+	}
+	fmt.Fprintf(s.progress, "%s, %s: %d of %d seats sold, %s\n", s.name(), sinceOpening(now), sold, onsaleNights*len(s.heldUntil[0]), s.crowdNow())
+}
+
+func (s *onsale) name() string {
+	if s.line == nil {
+		return "without the waiting room"
+	}
+	return "with the waiting room"
+}
+
+// sinceOpening formats a time for people, to the second.
+func sinceOpening(ms int64) string {
+	d := (time.Duration(ms) * time.Millisecond).Truncate(time.Second)
+	if d < 0 {
+		return fmt.Sprintf("%v before the opening", -d)
+	}
+	return fmt.Sprintf("%v after the opening", d)
+}
+
+func (s *onsale) crowdNow() string {
+	said := fmt.Sprintf("%d people came", s.People)
+	if s.line != nil {
+		_ = s.line.View(func(v engine.LineView) { // the engine halted: the next step reports that
+			lobby, line := v.Crowd()
+			said = fmt.Sprintf("%d people wait, %d inside", lobby+line, v.Inside())
+		})
+	}
+	return said
+}

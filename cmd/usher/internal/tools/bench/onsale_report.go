@@ -1,0 +1,172 @@
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+)
+
+// onsaleReport compares the two sales.
+type onsaleReport struct {
+	Bench string `json:"bench"`
+	OnsaleCmd
+	Seats        int           `json:"seats"`
+	MaxActive    int           `json:"max_active"`
+	NewPerMinute int           `json:"new_per_minute"`
+	With         *onsaleColumn `json:"with,omitempty"`
+	Without      *onsaleColumn `json:"without,omitempty"`
+}
+
+// onsaleColumn has the results of one sale. Times are log time, except latencies and real_s.
+type onsaleColumn struct {
+	Ended        string            `json:"ended"`
+	People       int64             `json:"people"` // people who came before the sale ended
+	PeakArrivals int               `json:"peak_arrivals_per_second"`
+	Admitted     int64             `json:"admitted"`
+	AdmittedPeak int               `json:"admitted_peak_per_second"`
+	AdmittedMean float64           `json:"admitted_mean_per_second"`
+	MinuteMost   int               `json:"admitted_most_in_60_s"`
+	InsideMost   int               `json:"inside_most"`
+	OverActive   int               `json:"over_max_active"`
+	OverMinute   int               `json:"over_new_per_minute"`
+	P50          float64           `json:"hold_p50_ms"`
+	P99          float64           `json:"hold_p99_ms"`
+	Attempts     int64             `json:"attempts"`
+	Refused      int64             `json:"refused"`
+	Sold         [onsaleNights]int `json:"sold"` // by night
+	Buyers       int64             `json:"buyers"`
+	Audit
+	ETAs       int     `json:"etas"`
+	ETAsWithin float64 `json:"etas_within_20_percent"` // share
+	ETAMedian  float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
+	LeftLobby  int64   `json:"left_lobby"`
+	LeftLine   int64   `json:"left_line"`
+	Lapsed     int64   `json:"lapsed"`          // admitted, but did not come in time
+	Wasted     int64   `json:"left_shop_empty"` // entered the shop, and bought nothing
+	NoSeats    int64   `json:"nothing_left"`    // of those, because no seats were left
+	NoneFree   float64 `json:"none_free_s"`     // since the opening, when no seat was free for the first time; 0: never
+	SoldOut    float64 `json:"sold_out_s"`      // since the opening, when the last seat was booked; 0: never
+	Real       float64 `json:"real_s"`
+}
+
+// sumUp completes the results of the sale.
+func (s *onsale) sumUp() *onsaleColumn {
+	c, latency := s.onsaleColumn, s.latency.Latency()
+	c.P50, c.P99 = latency.P50, latency.P99
+	for _, n := range s.perSec {
+		c.PeakArrivals = max(c.PeakArrivals, n)
+	}
+	if c.ETAs = len(s.etaErrors); c.ETAs > 0 {
+		slices.Sort(s.etaErrors)
+		c.ETAsWithin, c.ETAMedian = float64(s.etasWithin)/float64(c.ETAs), s.etaErrors[c.ETAs/2]
+	}
+	slices.Sort(s.admissions)
+	c.AdmittedPeak, c.MinuteMost = mostWithin(s.admissions, second), mostWithin(s.admissions, minute)
+	if n := len(s.admissions); n > 1 {
+		c.OverMinute = max(c.MinuteMost-s.room.NewPerMinute, 0)
+		c.AdmittedMean = float64(n) / (float64(max(s.admissions[n-1]-s.admissions[0], 1)) / 1000)
+	}
+	return &c
+}
+
+// mostWithin returns how many of the sorted times lie, at most, in a span of this length, its end excluded.
+func mostWithin(times []int64, span int64) (most int) {
+	from := 0
+	for i, t := range times {
+		for times[from] <= t-span {
+			from++
+		}
+		most = max(most, i-from+1)
+	}
+	return most
+}
+
+// Verdict also fails if the waiting room exceeded a limit.
+func (r *onsaleReport) Verdict() (err error) {
+	for _, c := range []*onsaleColumn{r.With, r.Without} {
+		if c != nil {
+			err = errors.Join(err, c.Audit.Verdict(),
+				Fault(c.OverActive > 0, "max_active was exceeded by %d people", c.OverActive),
+				Fault(c.OverMinute > 0, "new_per_minute was exceeded by %d people in 60 s", c.OverMinute))
+		}
+	}
+	return err
+}
+
+// Print writes the report as text.
+func (r *onsaleReport) Print(t *cli.Term) {
+	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s\n",
+		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, r.Setup())
+	t.Printf("The waiting room admits %d people a minute, and %d may be inside at once.\n\n", r.NewPerMinute, r.MaxActive)
+	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(w, "\twith the room\twithout\t")
+	for _, row := range onsaleRows {
+		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, r.With.cell(row.of, false), r.Without.cell(row.of, row.room))
+	}
+	if err := w.Flush(); err != nil {
+		return // t.Out remembers the error
+	}
+	r.With.printEnd(t, "With")
+	r.Without.printEnd(t, "Without")
+}
+
+func (c *onsaleColumn) printEnd(t *cli.Term, name string) {
+	if c != nil {
+		t.Printf("%s the room: %s, after %.1f s of real time.\n", name, c.Ended, c.Real)
+	}
+}
+
+// cell formats a number of a sale. It returns "-" if none is set, or if the sale was not held.
+func (c *onsaleColumn) cell(of func(*onsaleColumn) string, none bool) string {
+	if c == nil || none {
+		return "-"
+	}
+	return of(c)
+}
+
+var onsaleRows = []struct {
+	name string
+	room bool // only of a sale with a waiting room
+	of   func(*onsaleColumn) string
+}{
+	{"people who came", false, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},
+	{"peak arrivals/s", false, func(c *onsaleColumn) string { return fmt.Sprint(c.PeakArrivals) }},
+	{"admitted", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Admitted) }},
+	{"admitted/s, peak", true, func(c *onsaleColumn) string { return fmt.Sprint(c.AdmittedPeak) }},
+	{"admitted/s, mean", true, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.AdmittedMean) }},
+	{"admitted in 60 s, most", true, func(c *onsaleColumn) string { return fmt.Sprint(c.MinuteMost) }},
+	{"inside, most", true, func(c *onsaleColumn) string { return fmt.Sprint(c.InsideMost) }},
+	{"over max_active", true, func(c *onsaleColumn) string { return fmt.Sprint(c.OverActive) }},
+	{"over new_per_minute", true, func(c *onsaleColumn) string { return fmt.Sprint(c.OverMinute) }},
+	{"hold p50, ms", false, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P50) }},
+	{"hold p99, ms", false, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P99) }},
+	{"attempts", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Attempts) }},
+	{"refused", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Refused) }},
+	{"sold, night 1", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[0]) }},
+	{"sold, night 2", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[1]) }},
+	{"sold, night 3", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[2]) }},
+	{"buyers", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Buyers) }},
+	{"double allocations", false, func(c *onsaleColumn) string { return fmt.Sprint(c.DoubleAllocations) }},
+	{"lost grants", false, func(c *onsaleColumn) string { return fmt.Sprint(c.LostGrants) }},
+	{"estimated waits", true, func(c *onsaleColumn) string { return fmt.Sprint(c.ETAs) }},
+	{"of these within 20 %", true, func(c *onsaleColumn) string { return fmt.Sprintf("%.1f %%", 100*c.ETAsWithin) }},
+	{"median error of these", true, func(c *onsaleColumn) string { return fmt.Sprintf("%+.0f %%", 100*c.ETAMedian) }},
+	{"left the lobby", true, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLobby) }},
+	{"left the line", true, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLine) }},
+	{"did not come in time", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Lapsed) }},
+	{"left the shop empty", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Wasted) }},
+	{"… as nothing was left", false, func(c *onsaleColumn) string { return fmt.Sprint(c.NoSeats) }},
+	{"no seat free after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.NoneFree) }},
+	{"sold out after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.SoldOut) }},
+}
+
+func secondsOrNever(seconds float64) string {
+	if seconds == 0 {
+		return "never"
+	}
+	return fmt.Sprint(math.Round(seconds))
+}

@@ -1,0 +1,302 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+const (
+	onsaleTick   = 10 * time.Millisecond
+	pollInterval = 40 * time.Millisecond  // between polls of the room
+	mapEvery     = 200 * time.Millisecond // between reads of the seat maps that people see
+	lobbyStep    = 10 * second            // of the clock, until shortly before the opening
+	saleEnds     = 3 * 60 * minute        // even if seats are left
+	checkEvery   = minute                 // how often a waiting person thinks about leaving; less often in a large crowd
+	checkCrowd   = 500_000
+	// openingTakes is how long after the opening the clock runs slower.
+	openingTakes  = 2 * minute
+	bookedForever = math.MaxInt64 // the value of until for a booked seat
+	onsaleVenue   = "wembley"
+)
+
+// onsale is one sale of the three nights. One goroutine owns all its fields; only calls of the engine run in others.
+type onsale struct {
+	engine          *engine.Engine
+	clock           *fastClock
+	cmd             *OnsaleCmd
+	opens           time.Time
+	events          []string     // by night
+	line            *engine.Line // nil: there is no waiting room
+	index           *chart.Index
+	rng             *rand.Rand
+	fans            []fan
+	schedule        fanSchedule
+	byNo            []uint32 // ticket → person
+	pending         []uint32 // people whose joins are sent next
+	queue           []*engineCall
+	callsInProgress int
+	callers         *onsaleCallers
+	tokens          map[uint32]string      // of people inside
+	holds           map[uint32]*engineCall // of people who have not decided yet
+	heldUntil       [onsaleNights][]int64  // the ledger: when the hold of each seat ends, unix ms
+	maps            [onsaleNights]*engine.SeatMap
+	free            [onsaleNights]int // on the map
+	seenAt          time.Time         // when the maps were read
+	roomReadAt      time.Time         // when the room was polled
+	drawn           bool
+	room            engine.WaitingRoom
+	admissions      []int64 // when people were admitted, unix ms
+	latency         Histogram
+	perSec          map[int64]int // arrivals by second
+	progress        io.Writer
+	toldAt          time.Time // when progress was last printed
+	etaErrors       []float64 // of each estimated wait, as a share of the real one
+	etasWithin      int
+	err             error // of the first call that failed
+	onsaleColumn
+}
+
+func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *OnsaleCmd, gated bool) (*onsale, error) {
+	s := &onsale{
+		engine: e, clock: clock, cmd: c, rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
+		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, byNo: make([]uint32, 1),
+	}
+	seats := c.seats()
+	layout := plainChart(seats)
+	if _, _, err := e.PutChart(ctx, "onsale", layout); err != nil {
+		return nil, err
+	}
+	s.index = chart.NewIndex(layout)
+	s.opens = clock.Wall().Add(time.Duration(lobbyOpens+minute) * time.Millisecond).Truncate(time.Millisecond)
+	series := "open"
+	if gated {
+		series, s.room = "gated", c.roomOf()
+	}
+	for night := range onsaleNights {
+		spec := engine.EventSpec{
+			VenueID: onsaleVenue, EventDate: s.opens.UTC().AddDate(0, 6, night).Format(time.DateOnly), ShowTime: showTimes[series], ChartID: "onsale",
+			Series: series, OnsaleAt: &s.opens, HoldSeconds: holdSeconds, Limits: &engine.Limits{PerHolder: onsaleHolder},
+		}
+		if gated {
+			spec.WaitingRoom = &s.room
+		}
+		ev, err := e.CreateEvent(ctx, spec)
+		if err != nil {
+			return nil, err
+		}
+		s.events = append(s.events, ev.EventID)
+		s.heldUntil[night] = make([]int64, seats)
+	}
+	for i := range s.fans {
+		s.schedule.add(int64(s.fans[i].arrives), uint32(i), toArrive)
+	}
+	if !gated {
+		return s, nil
+	}
+	var err error
+	s.line, err = e.LineOf(ctx, s.events[0])
+	return s, err
+}
+
+var showTimes = map[string]string{"gated": "19:00", "open": "21:00"}
+
+// now returns the milliseconds since the opening.
+func (s *onsale) now() int64 { return s.clock.Wall().Sub(s.opens).Milliseconds() }
+
+// run holds the sale until all seats are sold, nobody wants to buy any more, or the time is up.
+func (s *onsale) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s.callers = newOnsaleCallers(ctx, s)
+	defer s.callers.close()
+	defer cancel() // runs before close, which waits for the calls
+	start := time.Now()
+	tick := time.NewTicker(onsaleTick)
+	defer tick.Stop()
+	for s.Ended == "" {
+		if err := s.step(ctx); err != nil {
+			return err
+		}
+		if s.Ended == "" && time.Since(start) > s.cmd.MaxTime {
+			s.Ended = "the time was up"
+		}
+		if s.skipToOpening() {
+			continue
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+	}
+	s.Real = time.Since(start).Seconds()
+	return errors.Join(s.finish(ctx), s.err)
+}
+
+// skipToOpening steps the clock forward before the opening once all joins have returned, as nothing else happens then. It reports
+// whether it did.
+func (s *onsale) skipToOpening() bool {
+	now := s.now()
+	if now > -2*lobbyStep || s.callsInProgress > 0 || len(s.queue) > 0 {
+		return false
+	}
+	s.clock.AdvanceTo(s.clock.Monotonic() + time.Duration(lobbyStep)*time.Millisecond)
+	return true
+}
+
+// speed returns the rate of the clock. It is slower at the opening, when most happens, and faster after it in a sale without a
+// waiting room.
+func (s *onsale) speed(now int64) float64 {
+	switch {
+	case now < openingTakes:
+		return s.cmd.Speed / 3
+	case s.line == nil:
+		return s.cmd.Speed * 2
+	}
+	return s.cmd.Speed
+}
+
+// step advances the sale to the current time.
+func (s *onsale) step(ctx context.Context) error {
+	s.collect()
+	if err := errors.Join(s.err, ctx.Err(), s.engine.Err()); err != nil {
+		return err
+	}
+	now := s.now()
+	s.clock.Run(s.speed(now))
+	if now >= 0 {
+		if err := s.refreshViews(ctx, now); err != nil {
+			return err
+		}
+	}
+	if err := s.runDue(now); err != nil {
+		return err
+	}
+	s.sendJoins()
+	s.dispatch()
+	s.endIfOver(now)
+	s.printProgress(now)
+	return nil
+}
+
+// refreshViews refreshes the seat maps that people see, and polls the waiting room.
+func (s *onsale) refreshViews(ctx context.Context, now int64) error {
+	if time.Since(s.seenAt) >= mapEvery {
+		for night, id := range s.events {
+			m, err := s.engine.SeatMap(ctx, id, 0)
+			if err != nil {
+				return err
+			}
+			s.maps[night], s.free[night] = m, countFree(m)
+		}
+		s.seenAt = time.Now()
+		if s.NoneFree == 0 && s.free == [onsaleNights]int{} {
+			s.NoneFree = float64(now) / 1000
+		}
+	}
+	if s.line == nil || time.Since(s.roomReadAt) < pollInterval {
+		return nil
+	}
+	s.roomReadAt = time.Now()
+	return s.pollRoom(now)
+}
+
+func countFree(m *engine.SeatMap) (n int) {
+	for i := range m.Seats {
+		if m.Status(i) == engine.SeatAvailable {
+			n++
+		}
+	}
+	return n
+}
+
+// endIfOver ends the sale if it is over.
+func (s *onsale) endIfOver(now int64) {
+	left := len(s.heldUntil[0]) * onsaleNights
+	for _, n := range s.Sold {
+		left -= n
+	}
+	switch {
+	case left == 0:
+		s.SoldOut, s.Ended = float64(now)/1000, "all seats are sold"
+	case len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0 && now > 0 && !s.hasWaiting():
+		s.Ended = "no buyers are left"
+	case now > saleEnds:
+		s.Ended = "the sale was closed"
+	}
+}
+
+// hasWaiting reports whether anybody still waits for an admission.
+func (s *onsale) hasWaiting() bool {
+	waiting := 0
+	if s.line != nil && s.line.View(func(v engine.LineView) {
+		lobby, line := v.Crowd()
+		waiting = lobby + line
+	}) == nil {
+		return waiting > 0
+	}
+	return false
+}
+
+// dispatch hands calls to idle callers.
+func (s *onsale) dispatch() {
+	for len(s.queue) > 0 {
+		select {
+		case s.callers.todo <- s.queue[0]:
+			s.queue = s.queue[1:]
+			s.callsInProgress++
+		default:
+			return
+		}
+	}
+}
+
+func (s *onsale) collect() {
+	for {
+		select {
+		case x := <-s.callers.done:
+			s.callsInProgress--
+			s.returned(x)
+		default:
+			return
+		}
+	}
+}
+
+// finish waits for the calls in progress, and compares the ledger with the seat maps.
+func (s *onsale) finish(ctx context.Context) error {
+	for until := time.Now().Add(CallTimeout); s.callsInProgress > 0 && time.Now().Before(until); time.Sleep(onsaleTick) {
+		s.collect()
+	}
+	if s.callsInProgress > 0 {
+		return fmt.Errorf("%s got no response within %v", cli.Counted(s.callsInProgress, "call"), CallTimeout)
+	}
+	var err error
+	s.LostGrants, err = Settled(ctx, time.Now().Add(MaxLag), s.differing)
+	return err
+}
+
+// differing counts the seats that are booked only on the map or only in the ledger.
+func (s *onsale) differing(ctx context.Context) (n int64, err error) {
+	for night, id := range s.events {
+		m, err := s.engine.SeatMap(ctx, id, 0)
+		if err != nil {
+			return 0, err
+		}
+		for i := range m.Seats {
+			if (m.Status(i) == engine.SeatBooked) != (s.heldUntil[night][i] == bookedForever) {
+				n++
+			}
+		}
+	}
+	return n, nil
+}

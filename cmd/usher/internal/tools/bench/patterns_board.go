@@ -1,0 +1,107 @@
+package bench
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/engine"
+)
+
+// boardView is a seat map as buyers see it. It is never modified.
+type boardView struct {
+	seats *engine.SeatMap
+	room  []uint8 // longest run of free seats in each row, by rank; 255 means 255 or more
+	read  time.Time
+}
+
+// board is the page that all buyers of a sale look at. It reads the map again when a buyer finds it too old.
+type board struct {
+	house *rankedStadium
+	event string
+	stale time.Duration
+	view  atomic.Pointer[boardView]
+	mu    sync.Mutex // held by the buyer who reads the map
+
+	heat heatBoard
+}
+
+// look returns a view that is not stale and has at least the version that the buyer knows of.
+func (b *board) look(ctx context.Context, version uint64) (*boardView, error) {
+	if v := b.view.Load(); b.isFresh(v, version) {
+		return v, nil
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	old := b.view.Load()
+	if b.isFresh(old, version) {
+		return old, nil
+	}
+	read := time.Now()
+	v, err := b.next(ctx, old)
+	if err != nil {
+		return nil, err
+	}
+	v.read = read
+	b.view.Store(v)
+	return v, nil
+}
+
+func (b *board) isFresh(v *boardView, version uint64) bool {
+	return v != nil && v.seats.Version >= version && time.Since(v.read) <= b.stale
+}
+
+// next applies the changes since the last view. Reading the whole map each time would cost more than the measured
+// claims.
+func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
+	if old == nil {
+		return b.first(ctx)
+	}
+	changes, err := b.house.Engine.Changes(ctx, b.event, old.seats.Version)
+	if err != nil {
+		return nil, err
+	}
+	seats := *old.seats
+	seats.Packed = append([]byte(nil), seats.Packed...)
+	v := &boardView{seats: &seats, room: append([]uint8(nil), old.room...)}
+	touched := make(map[uint16]struct{}, 64)
+	for _, c := range changes.Deltas[0].Seats {
+		shift := 2 * (c.Seat & 3)
+		p := &seats.Packed[c.Seat>>2]
+		*p = *p&^(3<<shift) | byte(c.Status)<<shift
+		touched[b.house.rowOf[c.Seat]] = struct{}{}
+	}
+	seats.Version = changes.Version
+	for rank := range touched {
+		v.room[rank] = longestRun(&seats, b.house.rows[rank])
+	}
+	return v, nil
+}
+
+func (b *board) first(ctx context.Context) (*boardView, error) {
+	m, err := b.house.Engine.SeatMap(ctx, b.event, 0)
+	if err != nil {
+		return nil, err
+	}
+	v := &boardView{seats: m, room: make([]uint8, len(b.house.rows))}
+	for rank, r := range b.house.rows {
+		v.room[rank] = longestRun(m, r)
+	}
+	return v, nil
+}
+
+// longestRun returns the length of the longest run of free seats in a row.
+func longestRun(m *engine.SeatMap, r buyer.Row) uint8 {
+	longest, run := 0, 0
+	for i := r.From; i < r.To; i++ {
+		if m.Status(i) == engine.SeatAvailable {
+			run++
+			longest = max(longest, run)
+		} else {
+			run = 0
+		}
+	}
+	return uint8(min(longest, 255))
+}

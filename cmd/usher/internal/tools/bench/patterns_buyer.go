@@ -1,0 +1,171 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	leaseFor = time.Second
+	maxTurns = 8 // how often a thinking buyer lets others run, at most
+)
+
+// flashBuyer is one buyer of one sale. What a buyer wants depends only on the buyer's number.
+type flashBuyer struct {
+	*flashSale
+	ctx    context.Context
+	worker worker
+	holder string
+	party  int
+	rng    *rand.Rand
+	token  string // for the waiting room
+	viewer *engine.HeatViewer
+	known  uint64 // the event's version in the last refusal
+}
+
+func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
+	b := &flashBuyer{flashSale: s, ctx: ctx, worker: w, holder: fmt.Sprintf("buyer-%d", no), rng: rand.New(rand.NewPCG(uint64(no), 77))}
+	b.party = partyOf(b.rng)
+	return b
+}
+
+// shop runs the whole visit of a buyer.
+func (b *flashBuyer) shop() (err error) {
+	atomic.AddInt64(&b.visits.buyers, 1)
+	if b.kind.mode == engine.ModeQueue {
+		b.places <- struct{}{}
+		b.token = b.gate.enter(b.event.ID, b.holder)
+		defer func() {
+			b.gate.leave(b.event.ID, b.holder)
+			<-b.places
+		}()
+	}
+	if b.kind.over > 0 {
+		if b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID); err != nil {
+			return err
+		}
+		defer b.viewer.Close()
+	}
+	for try := range b.cmd.Tries {
+		seats, version, err := b.pick()
+		if err != nil {
+			return err
+		}
+		if seats == nil {
+			atomic.AddInt64(&b.visits.foundNothing, 1)
+			return nil
+		}
+		b.think()
+		seated, err := b.attempt(seats, version)
+		if seated && try == 0 {
+			atomic.AddInt64(&b.visits.firstTry, 1)
+		}
+		if seated || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pick chooses seats and returns the version of the map they were chosen from.
+func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
+	from := b.board
+	if b.known == 0 {
+		from = b.first
+	}
+	v, err := from.look(b.ctx, b.known)
+	if err != nil {
+		return nil, 0, err
+	}
+	if b.kind.heat {
+		seats, err = b.chooseByHeat(v)
+	} else if seats = b.choose(b.rng, v, b.party, anyRow); seats != nil && b.viewer != nil {
+		err = b.lookAt(seats)
+	}
+	return seats, v.seats.Version, err
+}
+
+func (b *flashBuyer) lookAt(seats []int) error {
+	return b.viewer.Look(engine.Sight{SeatIDs: b.names(seats)})
+}
+
+func (b *flashBuyer) names(seats []int) []string {
+	names := make([]string, len(seats))
+	for i, s := range seats {
+		names[i] = b.SeatIDs[s]
+	}
+	return names
+}
+
+func (b *flashBuyer) think() {
+	if b.kind.over > 0 {
+		time.Sleep(b.cmd.Think/2 + time.Duration(b.rng.Int64N(int64(b.cmd.Think))))
+		return
+	}
+	for range 1 + b.rng.IntN(maxTurns) {
+		runtime.Gosched()
+	}
+}
+
+// attempt claims the seats and pays. After a refusal, or a lease that ended too early, it returns false and no error.
+func (b *flashBuyer) attempt(seats []int, version uint64) (seated bool, err error) {
+	r := engine.HoldRequest{EventID: b.event.ID, SeatIDs: b.names(seats), HolderID: b.holder, TTL: HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
+	switch b.kind.mode {
+	case engine.ModeLease:
+		r.TTL = leaseFor
+	case engine.ModeOptimistic:
+		r.IfVersion = &version
+	case engine.ModeSkipLocked:
+		r.Accept = engine.AcceptSubstitute
+	}
+	start := time.Now()
+	h, err := b.Engine.Hold(context.Background(), r) // no deadline, as in bench's claimLoad.client
+	took := time.Since(start)
+	var taken *engine.SeatsUnavailableError
+	var changed *engine.VersionConflictError
+	switch {
+	case err == nil:
+		b.worker.Count(took, 1, 0)
+		if err = b.pay(&h); b.kind.mode == engine.ModeLease && isLate(err) {
+			atomic.AddInt64(&b.visits.leasesLost, 1)
+			return false, nil
+		}
+		return err == nil, err
+	case errors.As(err, &taken):
+		b.known = taken.Version
+	case errors.As(err, &changed):
+		b.known = changed.Version
+	default:
+		return false, err
+	}
+	b.worker.Count(took, 0, 1)
+	return false, nil
+}
+
+// pay books the seats. A lease is renewed first, and may have ended by then.
+func (b *flashBuyer) pay(h *engine.Hold) error {
+	if b.kind.mode == engine.ModeLease {
+		b.think()
+		if _, err := b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err != nil {
+			return err
+		}
+		b.think()
+	}
+	if _, err := b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}); err != nil {
+		return err
+	}
+	b.Grant(b.event, h.SeatIDs)
+	atomic.AddInt64(&b.visits.seated, 1)
+	atomic.AddInt64(&b.visits.seats, int64(len(h.SeatIDs)))
+	if len(h.Substituted) > 0 {
+		atomic.AddInt64(&b.visits.substituted, 1)
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package bench
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// heatEvery is how old a heat report may be. Making one reads every seat.
+	heatEvery = 250 * time.Millisecond
+	// heatPlaces is how many places a buyer looks at, at most, to find one with the wanted chance.
+	heatPlaces = 8
+)
+
+// heatBoard is the heat that the page shows.
+type heatBoard struct {
+	mu     sync.Mutex
+	read   time.Time
+	poor   map[string]bool // sections with less than the wanted chance
+	frames *engine.HeatFrames
+}
+
+// sections returns the sections whose chance is smaller than the wanted one.
+func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, error) {
+	h := &b.heat
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if time.Since(h.read) < heatEvery {
+		return h.poor, nil
+	}
+	r, err := b.house.Engine.Heat(ctx, b.event, 0)
+	if err != nil {
+		return nil, err
+	}
+	poor := make(map[string]bool)
+	for _, s := range r.Sections {
+		if s.Chance < chance {
+			poor[s.Section] = true
+		}
+	}
+	h.read, h.poor = time.Now(), poor
+	return poor, nil
+}
+
+// chance returns the probability of getting the seats that a buyer looks at.
+func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error) {
+	h := &b.heat
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.frames == nil {
+		f, err := b.house.Engine.HeatFrames(ctx, b.event)
+		if err != nil {
+			return 0, err
+		}
+		h.frames = f
+	}
+	looks, _, err := h.frames.Looks([]engine.HeatFocus{at})
+	if err != nil {
+		return 0, err
+	}
+	return looks[0].Chance, nil
+}
+
+// chooseByHeat looks at up to heatPlaces places. It takes the first that has the wanted chance, else the one with the best
+// chance. The buyer keeps looking at the chosen seats.
+func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
+	poor, err := b.board.sections(b.ctx, b.cmd.HeatChance)
+	if err != nil {
+		return nil, err
+	}
+	want := func(r buyer.Row) bool { return !poor[b.Index.Section(uint32(r.From))] }
+	highest := -1.0
+	for range heatPlaces {
+		seats := b.choose(b.rng, v, b.party, want)
+		if seats == nil {
+			return best, nil
+		}
+		if err := b.lookAt(seats); err != nil {
+			return nil, err
+		}
+		chance, err := b.board.chance(b.ctx, b.viewer.Focus())
+		if err != nil {
+			return nil, err
+		}
+		if chance > highest {
+			best, highest = seats, chance
+		}
+		if chance >= b.cmd.HeatChance {
+			return best, nil
+		}
+	}
+	return best, b.lookAt(best)
+}

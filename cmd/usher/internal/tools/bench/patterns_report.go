@@ -1,0 +1,194 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+)
+
+// patternsReport has the medians of all rounds, and the sums of all faults.
+type patternsReport struct {
+	Bench    string        `json:"bench"`
+	Patterns []patternLine `json:"patterns,omitempty"`
+	// FanOut is by how much substitutes raise the share of buyers who leave with seats:
+	// skip_locked minus direct.
+	FanOut float64 `json:"fan_out_adds_conversion"`
+	// FanOutFirst is the same for the first attempt of each buyer.
+	FanOutFirst float64 `json:"fan_out_adds_first_try"`
+	// Heat has the two sales that compare buyers with and without heat; none with --over 0s.
+	Heat        []patternLine `json:"heat,omitempty"`
+	HeatRetries float64       `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
+	HeatAdds    float64       `json:"heat_adds_conversion,omitempty"`
+	// Maps has the sales of --map-every, which replace all others.
+	Maps []patternLine `json:"maps,omitempty"`
+
+	PatternsCmd
+	Seats   int     `json:"seats"`
+	StaleMS float64 `json:"stale_ms"`
+	OverS   float64 `json:"over_s"`
+	ThinkS  float64 `json:"think_s"`
+}
+
+// patternLine has the results of one kind of sale.
+type patternLine struct {
+	Pattern           string  `json:"pattern"`
+	AttemptsPerSecond float64 `json:"attempts_per_second"`
+	P50               float64 `json:"p50_ms"` // of an attempt, won or lost
+	P99               float64 `json:"p99_ms"`
+	GrantedP50        float64 `json:"granted_p50_ms"` // of granted attempts: refusals often come from memory
+	GrantedP99        float64 `json:"granted_p99_ms"`
+	Conversion        float64 `json:"conversion"` // share of buyers who leave with seats
+	FirstTry          float64 `json:"first_try"`  // share of buyers who got seats with the first attempt
+	AttemptsPerBuyer  float64 `json:"attempts_per_buyer"`
+	Refused           float64 `json:"refused"` // share of attempts
+	SeatsSold         float64 `json:"seats_sold"`
+	Substituted       float64 `json:"substituted"`   // buyers who left with other seats than they wanted
+	GaveUp            float64 `json:"gave_up"`       // buyers who were refused too often
+	FoundNothing      float64 `json:"found_nothing"` // buyers who saw no room for their party
+	LeasesLost        float64 `json:"leases_lost"`
+	Duration          float64 `json:"duration_s"`
+	Audit
+}
+
+// lineOf sums up one sale.
+func lineOf(t totals, v visits) patternLine {
+	return patternLine{
+		AttemptsPerSecond: t.AttemptsPerSecond, P50: t.All.P50, P99: t.All.P99, GrantedP50: t.Won.P50, GrantedP99: t.Won.P99,
+		Conversion: share(v.seated, v.buyers), FirstTry: share(v.firstTry, v.buyers),
+		AttemptsPerBuyer: share(t.Attempts, v.buyers), Refused: share(t.Refused, t.Attempts),
+		SeatsSold: float64(v.seats), Substituted: float64(v.substituted), FoundNothing: float64(v.foundNothing),
+		GaveUp: float64(v.buyers - v.seated - v.foundNothing), LeasesLost: float64(v.leasesLost), Duration: t.Seconds,
+	}
+}
+
+func share(n, of int64) float64 {
+	if of == 0 {
+		return 0
+	}
+	return float64(n) / float64(of)
+}
+
+// measured lists the results that are medians, with their number of decimals.
+func (l *patternLine) measured() []struct {
+	v        *float64
+	decimals int
+} {
+	return []struct {
+		v        *float64
+		decimals int
+	}{
+		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4}, {&l.AttemptsPerBuyer, 3}, {&l.Refused, 4}, {&l.SeatsSold, 0},
+		{&l.Substituted, 0}, {&l.GaveUp, 0}, {&l.FoundNothing, 0}, {&l.LeasesLost, 0}, {&l.Duration, 2},
+	}
+}
+
+// medianLine returns the median of each number, and the sums of the faults.
+func medianLine(name string, lines []patternLine) patternLine {
+	out := patternLine{Pattern: name}
+	for i := range lines {
+		out.DoubleAllocations += lines[i].DoubleAllocations
+		out.LostGrants += lines[i].LostGrants
+	}
+	for f, m := range out.measured() {
+		var all []float64
+		for i := range lines {
+			all = append(all, *lines[i].measured()[f].v)
+		}
+		*m.v = rounded(median(all), m.decimals)
+	}
+	return out
+}
+
+func rounded(x float64, decimals int) float64 {
+	p := math.Pow10(decimals)
+	return math.Round(x*p) / p
+}
+
+func median(x []float64) float64 {
+	slices.SortFunc(x, cmp.Compare[float64])
+	return (x[(len(x)-1)/2] + x[len(x)/2]) / 2
+}
+
+// sumUp makes the report of all rounds.
+func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]patternLine) *patternsReport {
+	r := &patternsReport{Bench: "patterns", PatternsCmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
+	for i, k := range kinds {
+		line := medianLine(k.name, held[i])
+		switch {
+		case k.mapEvery > 0:
+			r.Maps = append(r.Maps, line)
+		case k.over > 0:
+			r.Heat = append(r.Heat, line)
+		default:
+			r.Patterns = append(r.Patterns, line)
+		}
+	}
+	if r.Maps != nil {
+		return r
+	}
+	direct, skip := &r.Patterns[0], &r.Patterns[1]
+	r.FanOut, r.FanOutFirst = rounded(skip.Conversion-direct.Conversion, 4), rounded(skip.FirstTry-direct.FirstTry, 4)
+	if len(r.Heat) == 2 {
+		blind, warm := &r.Heat[0], &r.Heat[1]
+		if retries := blind.AttemptsPerBuyer - 1; retries > 0 {
+			r.HeatRetries = rounded((blind.AttemptsPerBuyer-warm.AttemptsPerBuyer)/retries, 4)
+		}
+		r.HeatAdds = rounded(warm.Conversion-blind.Conversion, 4)
+	}
+	return r
+}
+
+// Verdict returns the first fault of any sale.
+func (r *patternsReport) Verdict() error {
+	for _, l := range slices.Concat(r.Patterns, r.Heat, r.Maps) {
+		if err := l.Verdict(); err != nil {
+			return fmt.Errorf("%s: %w", l.Pattern, err)
+		}
+	}
+	return nil
+}
+
+// Print writes the report as text.
+func (r *patternsReport) Print(t *cli.Term) {
+	if r.Maps != nil {
+		t.Printf("%d buyers for %d seats over %v s, who think for %v s, by how often their maps are updated; %s, %s\n",
+			r.Buyers, r.Seats, r.OverS, r.ThinkS, r.Setup(), cli.Counted(r.Rounds, "round"))
+		r.printTimed(t, r.Maps)
+		return
+	}
+	t.Printf("%d buyers for %d seats, %d at once (%d behind the waiting room), maps up to %v ms old, %d tries; %s, %s\n",
+		r.Buyers, r.Seats, r.Clients, r.Inside, r.StaleMS, r.Tries, r.Setup(), cli.Counted(r.Rounds, "round"))
+	printLines(t, r.Patterns)
+	t.Printf("  accepting other seats (skip_locked instead of direct) adds %.1f percentage points to the buyers who leave with seats, and %.1f to those who get them at the first attempt\n", 100*r.FanOut, 100*r.FanOutFirst)
+	if len(r.Heat) != 2 {
+		return
+	}
+	t.Printf("the same crowd over %v s, with direct; buyers with the heat map avoid seats with a chance below %v\n", r.OverS, r.HeatChance)
+	r.printTimed(t, r.Heat)
+	t.Printf("  the heat map avoids %.0f %% of the attempts after the first, and adds %.1f percentage points to the buyers who leave with seats\n", 100*r.HeatRetries, 100*r.HeatAdds)
+}
+
+// printTimed prints sales that should have lasted for --over.
+func (r *patternsReport) printTimed(t *cli.Term, lines []patternLine) {
+	printLines(t, lines)
+	for _, l := range lines {
+		if l.Duration > r.OverS+float64(r.Tries)*r.ThinkS+paceSlack {
+			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", l.Pattern)
+		}
+	}
+}
+
+// paceSlack is how many seconds the sale may go on after the last buyer should have left.
+const paceSlack = 2
+
+func printLines(t *cli.Term, lines []patternLine) {
+	t.Printf("  %-13s %11s %8s %8s %8s %11s %9s %15s %8s %8s %7s %8s\n", "", "attempts/s", "p50 ms", "p99 ms", "won p50", "with seats", "first try", "attempts/buyer", "refused", "seats", "took s", "doubles")
+	for i := range lines {
+		l := &lines[i]
+		t.Printf("  %-13s %11.0f %8.2f %8.2f %8.2f %9.1f %% %7.1f %% %15.2f %6.1f %% %8.0f %7.1f %8d\n",
+			l.Pattern, l.AttemptsPerSecond, l.P50, l.P99, l.GrantedP50, 100*l.Conversion, 100*l.FirstTry, l.AttemptsPerBuyer, 100*l.Refused, l.SeatsSold, l.Duration, l.DoubleAllocations)
+	}
+}

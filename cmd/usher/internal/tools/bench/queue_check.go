@@ -1,0 +1,131 @@
+package bench
+
+import (
+	"context"
+	"io"
+	"math/rand/v2"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	positionLookups = 200_000
+	positionShared  = 1000 // lookups at a time, as readers block the room's writers
+	placesCompared  = 100_000
+)
+
+// heapInUse returns the bytes of reachable objects. It collects twice, because the memory of objects
+// with finalizers is freed by the second collection.
+func heapInUse() uint64 {
+	runtime.GC()
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return m.HeapAlloc
+}
+
+// measureMemory measures the memory that a ticket takes.
+func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
+	grown := float64(int64(heapInUse() - q.empty))
+	rep.BytesPerTicket = grown / float64(q.joined) / float64(q.line.Replicas())
+	return q.line.View(func(v engine.LineView) { rep.StructureBytes = float64(v.Bytes()) / float64(q.joined) })
+}
+
+// timePositions measures how long it takes to find a random ticket's place.
+func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
+	rng := rand.New(rand.NewPCG(1, 1))
+	looks := make([]uint32, positionLookups)
+	for i := range looks {
+		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
+	}
+	sum := 0
+	one := func(v *engine.LineView, n uint32) {
+		_, at := v.At(n)
+		sum += at
+	}
+	start := time.Now()
+	for _, n := range looks {
+		if err := q.line.View(func(v engine.LineView) { one(&v, n) }); err != nil {
+			return err
+		}
+	}
+	rep.PositionNS = float64(time.Since(start).Nanoseconds()) / positionLookups
+	start = time.Now()
+	for at := 0; at < positionLookups; at += positionShared {
+		err := q.line.View(func(v engine.LineView) {
+			for _, n := range looks[at : at+positionShared] {
+				one(&v, n)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	rep.PositionShared = float64(time.Since(start).Nanoseconds()) / positionLookups
+	runtime.KeepAlive(sum) // otherwise the compiler could leave the look-ups out
+	return nil
+}
+
+// compare checks that all replicas have the same places.
+func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
+	rng := rand.New(rand.NewPCG(2, 2))
+	looks := make([]uint32, min(placesCompared, q.joined))
+	for i := range looks {
+		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
+	}
+	n, err := Settled(ctx, time.Now().Add(MaxLag), func(context.Context) (int64, error) { return q.differing(looks) })
+	rep.Disagreeing = int(n)
+	return err
+}
+
+type placeSeen struct {
+	state    engine.QueueState
+	position int
+}
+
+func (q *queueStage) differing(looks []uint32) (n int64, err error) {
+	first := make([]placeSeen, len(looks))
+	for r := range q.line.Replicas() {
+		err := q.line.ViewReplica(r, func(v engine.LineView) {
+			for i, ticket := range looks {
+				state, position := v.At(ticket)
+				if seen := (placeSeen{state, position}); r == 0 {
+					first[i] = seen
+				} else if seen != first[i] {
+					n++
+				}
+			}
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return n, nil
+}
+
+// redraw replays the draw from its published list, and compares the results.
+func (q *queueStage) redraw(ctx context.Context, rep *queueReport) error {
+	start := time.Now()
+	draw, err := q.engine.DrawOf(ctx, q.event)
+	if err != nil {
+		return err
+	}
+	in, out := io.Pipe()
+	var writing sync.WaitGroup
+	writing.Go(func() { out.CloseWithError(q.engine.WriteEntrants(ctx, q.event, out)) })
+	list, err := client.ReadDrawList(in, draw.Entrants)
+	_ = in.Close() // never fails for a pipe; ends a writer that is not done
+	writing.Wait()
+	if err != nil {
+		return err
+	}
+	if wrong := list.Verify(&draw); wrong != nil {
+		rep.DrawDisagrees = wrong.Error()
+	}
+	rep.VerifySeconds = time.Since(start).Seconds()
+	return nil
+}

@@ -1,0 +1,156 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	queueCallers = 4
+	queueBatch   = 16_384 // joins a call
+	queueSample  = 4096   // people who join again
+)
+
+// queueStage is an event with a waiting room, and a sample of its tickets.
+type queueStage struct {
+	engine *engine.Engine
+	clock  *fastClock
+	event  string
+	line   *engine.Line
+	joined int    // people who came
+	empty  uint64 // heap size before the first join
+
+	mu     sync.Mutex
+	sample map[int]string // person → ticket
+}
+
+// newQueueStage creates an event whose room opens when its clock is stepped.
+func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock) (*queueStage, error) {
+	stage, err := newStage(ctx, e, plainChart(1000), engine.EventSpec{
+		OnsaleAt:    new(clock.Wall().Add(queueLead)),
+		WaitingRoom: &engine.WaitingRoom{Scope: "event", MaxActive: queueActive, NewPerMinute: queuePerMinute, FirstUseSeconds: 300},
+	}, 1, 1)
+	if err != nil {
+		return nil, err
+	}
+	line, err := e.LineOf(ctx, stage.Events[0].ID)
+	return &queueStage{engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{}}, err
+}
+
+// nameAll names people as FanName does, in one block of memory, so that the time of the joins is what is measured.
+func nameAll(rs []engine.JoinRequest, from int) {
+	names, ends := make([]byte, 0, 16*len(rs)), make([]int, len(rs))
+	for i := range rs {
+		names = strconv.AppendInt(append(names, "fan-"...), int64(from+i), 10)
+		ends[i] = len(names)
+	}
+	all, start := string(names), 0
+	for i, end := range ends {
+		rs[i].HolderID, start = all[start:end], end
+	}
+}
+
+// join lets n people join, numbered from from on, and returns how long it took.
+func (q *queueStage) join(ctx context.Context, from, n int) (time.Duration, error) {
+	var l load
+	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit
+		rs := make([]engine.JoinRequest, queueBatch)
+		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
+			err = q.call(ctx, rs[:min(queueBatch, n-at)], from+at, n)
+		}
+		return err
+	})
+	q.joined += n
+	return l.Elapsed, l.Err()
+}
+
+// call joins one batch of people, out of n in all, and keeps a sample of their tickets.
+func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n int) error {
+	nameAll(rs, from)
+	places, err := q.engine.JoinMany(ctx, q.event, rs)
+	if err != nil {
+		return fmt.Errorf("joining: %w", err)
+	}
+	stride := max(n/queueSample, 1)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i := (stride - from%stride) % stride; i < len(places); i += stride {
+		q.sample[from+i] = strings.Clone(places[i].Ticket) // a substring would keep the whole response in memory
+	}
+	return nil
+}
+
+// joinLobby joins the people who come before the opening.
+func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
+	took, err := q.join(ctx, 0, rep.Tickets)
+	rep.JoiningSeconds, rep.JoinsPerSecond = took.Seconds(), float64(rep.Tickets)/took.Seconds()
+	return err
+}
+
+// joinAgain lets the people in the sample join once more: each must get the ticket they have.
+func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
+	var rs []engine.JoinRequest
+	var had []string
+	for i, ticket := range q.sample {
+		rs, had = append(rs, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
+	}
+	places, err := q.engine.JoinMany(ctx, q.event, rs)
+	if err != nil {
+		return err
+	}
+	for i, p := range places {
+		if rep.Sampled++; p.New || p.Ticket != had[i] {
+			rep.SecondTickets++
+		}
+	}
+	return nil
+}
+
+// open steps the clock to the opening, and waits until all places are drawn and somebody is admitted.
+func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
+	start := time.Now()
+	q.clock.AdvanceTo(q.clock.Monotonic() + queueLead)
+	for drawn := false; !drawn || rep.FirstAdmission == 0; {
+		if err := errors.Join(ctx.Err(), q.engine.Err()); err != nil {
+			return err
+		}
+		inside := 0
+		if err := q.line.View(func(v engine.LineView) { drawn, inside = v.Drawn(), v.Inside() }); err != nil {
+			return err
+		}
+		passed := float64(time.Since(start).Microseconds()) / 1000
+		if inside > 0 && rep.FirstAdmission == 0 {
+			rep.FirstAdmission = passed
+		}
+		if drawn && rep.DrawMS == 0 {
+			rep.DrawMS = passed
+		}
+		time.Sleep(200 * time.Microsecond)
+	}
+	return nil
+}
+
+// joinLine joins the people who come after the draw.
+func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
+	if rep.LineTickets == 0 {
+		return nil
+	}
+	took, err := q.join(ctx, rep.Tickets, rep.LineTickets)
+	rep.LineJoins = float64(rep.LineTickets) / took.Seconds()
+	return err
+}
+
+// pause stops the admissions, and counts the tickets.
+func (q *queueStage) pause(ctx context.Context, rep *queueReport) error {
+	paused := "paused"
+	room, err := q.engine.SetRoom(ctx, q.event, engine.RoomChange{State: &paused, Reason: "counting"})
+	rep.UnknownTickets, rep.AdmittedAtCheck = room.Joined-q.joined, room.Admitted
+	return err
+}

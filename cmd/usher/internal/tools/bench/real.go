@@ -1,0 +1,136 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// realStage has events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
+// per-holder limit and the orphan rule. Call Open, then pairs, then admit; each buyer can then make one claim.
+type realStage struct {
+	*stage
+	buyers int // so far; numbers the holders
+}
+
+// realBuyer has what one real claim needs. The claim is the first use of the buyer's admission.
+type realBuyer struct {
+	event     *Event
+	holder    string // unique on the stage, as is key
+	key       string // idempotency key
+	admission string // set by admit
+	seats     []string
+	best      *engine.BestRequest    // instead of seats
+	tickets   []engine.TicketRequest // one ChildTicket: the first of seats, or one of the best
+}
+
+// newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
+func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int) (*realStage, error) {
+	s, err := newStage(ctx, e, c, RealSpec(c), series, 0)
+	return &realStage{stage: s}, err
+}
+
+// isFull reports whether more events would take too much memory.
+func (s *realStage) isFull() bool {
+	return len(s.Events) >= maxEvents || len(s.Events)*len(s.SeatIDs) >= maxRealSeats
+}
+
+// minSeats returns the size of the smallest event.
+func minSeats(real bool) int {
+	if real {
+		return StadiumRow
+	}
+	return 1
+}
+
+// pairsPerEvent is how many buyers of a pair an event gets: enough for four fifths of its seats, so that every claim can win.
+func (s *realStage) pairsPerEvent() int { return len(s.SeatIDs) / 2 * 4 / 5 }
+
+// pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
+// Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
+func (s *realStage) pairs(first int, best bool) []realBuyer {
+	each, stride := s.pairsPerEvent(), Coprime(len(s.SeatIDs)/2)
+	buyers := make([]realBuyer, each*(len(s.Events)-first))
+	for i := range buyers {
+		event := s.Events[first+i/(s.Series*each)*s.Series+i%s.Series] // buyers take the events on sale in turns
+		if best {
+			buyers[i] = s.party(event, 2, "")
+			continue
+		}
+		seat := 2 * (i / s.Series % each * stride % (len(s.SeatIDs) / 2))
+		b := s.newBuyer(event)
+		b.seats, b.tickets[0].SeatID = s.SeatIDs[seat:seat+2], s.SeatIDs[seat]
+		buyers[i] = b
+	}
+	return buyers
+}
+
+// party returns a buyer who wants the best available seats of a category; "" means any.
+func (s *realStage) party(event *Event, size int, category string) realBuyer {
+	b := s.newBuyer(event)
+	b.best = &engine.BestRequest{Quantity: size, Category: category}
+	return b
+}
+
+func (s *realStage) newBuyer(event *Event) realBuyer {
+	s.buyers++
+	n := strconv.Itoa(s.buyers)
+	return realBuyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: ChildTicket}}}
+}
+
+// admit lets the buyers join their events' waiting rooms, and waits until each has an admission token. They must claim
+// within AdmissionTime.
+func (s *realStage) admit(ctx context.Context, buyers []realBuyer) error {
+	ctx, cancel := context.WithTimeout(ctx, AdmissionTime/2)
+	defer cancel()
+	byEvent := map[*Event][]*realBuyer{}
+	for i := range buyers {
+		byEvent[buyers[i].event] = append(byEvent[buyers[i].event], &buyers[i])
+	}
+	rooms, ctx := errgroup.WithContext(ctx)
+	for event, waiting := range byEvent {
+		rooms.Go(func() error { return s.admitTo(ctx, event.ID, waiting) })
+	}
+	if err := rooms.Wait(); err != nil {
+		return fmt.Errorf("admitting buyers: %w", err)
+	}
+	return nil
+}
+
+func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realBuyer) error {
+	joins := make([]engine.JoinRequest, len(buyers))
+	for i, b := range buyers {
+		joins[i].HolderID = b.holder
+	}
+	joined, err := s.Engine.JoinMany(ctx, eventID, joins)
+	if err != nil {
+		return err
+	}
+	for i := 0; i < len(buyers); {
+		place, err := s.Engine.QueuePlace(ctx, joined[i].Ticket)
+		switch {
+		case err != nil:
+			return err
+		case place.AdmissionToken == "":
+			time.Sleep(10 * time.Millisecond)
+		default:
+			buyers[i].admission = place.AdmissionToken
+			i++
+		}
+	}
+	return nil
+}
+
+// request returns the buyer's claim.
+func (s *realStage) request(b *realBuyer) engine.HoldRequest {
+	return engine.HoldRequest{
+		EventID: b.event.ID, HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
+		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: HoldTTL,
+	}
+}

@@ -1,0 +1,91 @@
+package crowd
+
+import (
+	"errors"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/engine"
+)
+
+// outcome has both sides of a finished sale: what people were told, and the nodes' state.
+type outcome struct {
+	records         []personRecord
+	maps, wrongMaps int
+	room            engine.Room
+	seats           engine.SeatMap
+}
+
+func (o *outcome) admitted() int { return o.room.Joined - o.room.Waiting }
+
+// checks is the part of a report that judges sales.
+type checks struct {
+	bench.Audit
+	Bookings   int `json:"bookings"`
+	Rechecked  int `json:"rechecked_places"`
+	LostPlaces int `json:"lost_places"`
+	Maps       int `json:"compared_maps"`
+	WrongMaps  int `json:"wrong_maps"`
+}
+
+func (c *checks) add(o *outcome) {
+	o.auditSeats(&c.Audit, engine.SeatBooked)
+	c.Maps, c.WrongMaps = c.Maps+o.maps, c.WrongMaps+o.wrongMaps
+	c.addPlaces(o)
+}
+
+func (c *checks) addPlaces(o *outcome) {
+	c.LostPlaces += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
+	taken := make([]bool, len(o.records)+1)
+	for _, r := range o.records {
+		if r.Drawn < 1 || r.Drawn >= len(taken) || taken[r.Drawn] || !keptPlace(r, o.admitted()) {
+			c.LostPlaces++
+		} else {
+			taken[r.Drawn] = true
+		}
+		if r.Rechecked {
+			c.Rechecked++
+		}
+		if r.Paid {
+			c.Bookings++
+		}
+	}
+}
+
+// keptPlace relies on a line with one lane that nobody leaves: exactly the first places have bought, and all others have moved
+// up by their number.
+func keptPlace(r personRecord, admitted int) bool {
+	return !r.Moved && r.Paid == (r.Drawn <= admitted) && (!r.Rechecked || r.Position == max(0, r.Drawn-admitted))
+}
+
+// auditSeats adds to sum the seats that were granted twice, that were granted but do not have the wanted status, and that are
+// held or booked without a buyer who knows it.
+func (o *outcome) auditSeats(sum *bench.Audit, want engine.SeatStatus) {
+	ledger := bench.NewEvent("", o.seats.Seats)
+	for _, r := range o.records {
+		for _, seat := range r.Seats {
+			ledger.Grant(seat)
+		}
+	}
+	exact := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == want })
+	claimed := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == engine.SeatHeld || s == engine.SeatBooked })
+	sum.DoubleAllocations += exact.DoubleAllocations
+	sum.LostGrants += max(exact.LostGrants, claimed.LostGrants)
+}
+
+// Verdict returns an error for any fault.
+func (c checks) Verdict() error {
+	return errors.Join(c.faults(), bench.Fault(c.Bookings == 0, "nothing was sold"))
+}
+
+func (c checks) faults() error {
+	return errors.Join(c.Audit.Verdict(),
+		bench.Fault(c.LostPlaces > 0, "%s lost", cli.Counted(c.LostPlaces, "place")),
+		bench.Fault(c.WrongMaps > 0, "%s wrong at the end", cli.Counted(c.WrongMaps, "seat map")),
+	)
+}
+
+func (c checks) print(t *cli.Term) {
+	t.Printf("  %d bookings; lost places %d (%d fetched again); wrong maps %d of %d\n", c.Bookings, c.LostPlaces, c.Rechecked, c.WrongMaps, c.Maps)
+	c.PrintAudit(t, false)
+}

@@ -1,0 +1,89 @@
+package crowd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/internal/process"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/engine"
+)
+
+// claimRounds is how often the ways to claim take turns.
+const claimRounds = 3
+
+type claimsReport struct {
+	heading
+	HTTP      comparison `json:"http"`
+	Websocket comparison `json:"websocket"`
+	bench.Audit
+}
+
+// comparison has the costs of one protocol. Its ratios are claims per CPU second of the nodes, through gateways to direct.
+type comparison struct {
+	Direct         claimCost `json:"direct"`
+	Gateway        claimCost `json:"gateway"`
+	Ratio          float64   `json:"ratio"`
+	WithConnecting float64   `json:"ratio_with_connecting"`
+}
+
+// claimCost has CPU time per buyer, in microseconds.
+type claimCost struct {
+	Nodes      float64 `json:"node_cpu_us"`
+	Gateways   float64 `json:"gateway_cpu_us"`
+	Connecting float64 `json:"connecting_node_cpu_us"` // opening the connection, and fetching the admission token
+}
+
+func (s *site) claims(ctx context.Context) (bench.Report, error) {
+	r := &claimsReport{heading: s.heading()}
+	leader, err := s.leader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ways := []struct {
+		name      string
+		servers   process.Tier
+		websocket bool
+		cost      *claimCost
+	}{
+		{"HTTP to the leader", process.Tier{leader}, false, &r.HTTP.Direct},
+		{"HTTP to gateways", s.gateways, false, &r.HTTP.Gateway},
+		{"websockets to the leader", process.Tier{leader}, true, &r.Websocket.Direct},
+		{"websockets to gateways", s.gateways, true, &r.Websocket.Gateway},
+	}
+	for i := range claimRounds * len(ways) {
+		way := ways[i%len(ways)]
+		x := s.admitAll(ctx, size{people: s.Connected}, way.servers)
+		enter := x.measure(way.name, "connections", &x.tally.Connections, func() { x.order(order{Step: stepEnter, Websocket: way.websocket}) })
+		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.tell(stepClaim, 0) })
+		x.readSeats()
+		if x.leave(); x.err != nil {
+			return nil, x.err
+		}
+		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
+		way.cost.Nodes += claim.each(1e6*claim.NodeCPU) / claimRounds
+		way.cost.Gateways += claim.each(1e6*claim.GatewayCPU) / claimRounds
+		way.cost.Connecting += enter.each(1e6*enter.NodeCPU) / claimRounds
+	}
+	for _, c := range []*comparison{&r.HTTP, &r.Websocket} {
+		c.Ratio = ratio(c.Direct.Nodes, c.Gateway.Nodes)
+		c.WithConnecting = ratio(c.Direct.Nodes+c.Direct.Connecting, c.Gateway.Nodes+c.Gateway.Connecting)
+	}
+	return r, nil
+}
+
+func (r *claimsReport) Print(t *cli.Term) {
+	t.Printf("%d rounds of %d buyers, %d claims in flight; %s\n", claimRounds, r.Connected, r.Callers, r.setup())
+	table := cli.Table{Header: "NODES' CPU PER BUYER\tDIRECT\tTHROUGH GATEWAYS\tRATIO\tGATEWAYS' CPU", Indent: "  "}
+	micros := func(n float64) string { return fmt.Sprintf("%.1f µs", n) }
+	add := func(name string, c comparison) {
+		table.Add(name+", claim", micros(c.Direct.Nodes), micros(c.Gateway.Nodes), fmt.Sprintf("%.2f", c.Ratio), micros(c.Gateway.Gateways))
+		table.Add(name+", with connecting", micros(c.Direct.Nodes+c.Direct.Connecting), micros(c.Gateway.Nodes+c.Gateway.Connecting),
+			fmt.Sprintf("%.2f", c.WithConnecting), "")
+	}
+	add("HTTP", r.HTTP)
+	add("websocket", r.Websocket)
+	table.Print(t)
+	r.PrintAudit(t, false)
+}

@@ -1,0 +1,57 @@
+package crowd
+
+import (
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// loads are the load processes.
+type loads struct {
+	process.Tier
+	orders  []*gob.Encoder
+	tallies []*gob.Decoder
+}
+
+// start starts n processes. When ctx ends, so does any wait for them.
+func (l *loads) start(ctx context.Context, f *process.Fleet, n int) error {
+	for i := range n {
+		name := fmt.Sprint("load-", i+1)
+		ours, theirs, err := process.SocketPair(name)
+		if err != nil {
+			return err
+		}
+		// theirs stays open too, so that a crash is reported by the fleet, with the log, and not as an EOF.
+		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
+		p, err := f.Start("", name, theirs, "bench", "crowd-load")
+		if err != nil {
+			return err
+		}
+		l.Tier, l.orders, l.tallies = append(l.Tier, p), append(l.orders, gob.NewEncoder(ours)), append(l.tallies, gob.NewDecoder(ours))
+	}
+	return nil
+}
+
+// order lets all processes carry out an order at the same time, and adds their tallies to sum.
+func (l *loads) order(o order, sum *tally) error {
+	for i, to := range l.orders {
+		o.Plan.Process, o.Plan.Processes = i, len(l.orders)
+		if err := to.Encode(o); err != nil {
+			return err
+		}
+	}
+	for _, from := range l.tallies {
+		var t tally
+		if err := from.Decode(&t); err != nil {
+			return err
+		}
+		if t.Error != "" {
+			return errors.New(t.Error)
+		}
+		sum.Add(t)
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package crowd
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+)
+
+// claimant is an admitted buyer who does nothing but claim, over a connection of its own.
+type claimant struct {
+	do        func(call) ([]byte, error)
+	admission string
+}
+
+func (s *share) enter(p *person, overWebsocket bool) error {
+	p.claimant = &claimant{}
+	if overWebsocket {
+		ws, err := s.openSocket(p, true)
+		if err != nil {
+			return err
+		}
+		context.AfterFunc(s.ctx, func() { ws.Close() })
+		send(ws, []byte(p.authRequest()))
+		p.claimant.do = func(c call) ([]byte, error) { return callAndWait(ws, c) }
+	} else {
+		conn := &httpConn{share: s}
+		context.AfterFunc(s.ctx, conn.close)
+		p.claimant.do = func(c call) ([]byte, error) { return conn.do(p.token, c) }
+	}
+	place, err := p.claimant.do(p.placeCall())
+	p.claimant.admission = string(field(place, `"admission_token":`))
+	s.record(func(t *tally) { t.Connections++ })
+	return err
+}
+
+// keepClaiming keeps its pace however slow the responses are, up to Callers calls in flight.
+func (s *share) keepClaiming(perSecond, seconds int) error {
+	start, first := time.Now(), s.Connected+s.paced
+	s.paced += perSecond * seconds
+	return s.each(s.first(s.Connected + s.paced)[s.portion(first):], func(p *person) error {
+		cli.Sleep(s.ctx, time.Duration(p.No-first+1)*time.Second/time.Duration(perSecond)-time.Since(start))
+		return s.claim(p)
+	})
+}
+
+// claim asks for a pair that nobody else wants, far from that of the buyer before.
+func (s *share) claim(p *person) error {
+	pairs := s.Seats / 2
+	hold, err := p.claimant.do(s.claimCall(p, p.claimant.admission, 2*(p.No*bench.Coprime(pairs)%pairs), 1))
+	if err == nil {
+		_, err = s.granted(p, hold)
+	}
+	return err
+}
+
+func callAndWait(ws *websocket.Conn, c call) ([]byte, error) {
+	send(ws, c.frame(callID))
+	if err := ws.SetReadDeadline(time.Now().Add(bench.CallTimeout)); err != nil {
+		return nil, err
+	}
+	for {
+		var r reply
+		switch err := ws.ReadJSON(&r); {
+		case err != nil:
+			return nil, err
+		case r.Error != nil:
+			return nil, fmt.Errorf("request %d on a websocket: %s", r.ID, r.Error.Code)
+		case r.ID == callID && r.Status/100 != 2:
+			return nil, c.rejected(r.Status, r.Body)
+		case r.ID == callID:
+			return r.Body, nil
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package crowd
+
+import (
+	"cmp"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+// step is what an order asks for.
+type step int
+
+const (
+	stepBegin        step = iota // replace the people with those of Plan
+	stepDial                     // open the connections for the next step over HTTP
+	stepJoin                     // everybody joins the queue
+	stepConnect                  // the first Plan.Connected open a websocket, and subscribe to their tickets
+	stepFollowTopics             // those and all later websockets also subscribe to the settings and their holder
+	stepAwaitDraw                // wait until those know their drawn places
+	stepAwaitLine                // wait until the progress document shows the draw
+	stepFetchPlaces              // the others fetch their places, as the page does
+	stepFetchTickets             // they fetch them by ticket
+	stepApproach                 // wait until those of them whose turn is near have connected
+	stepPoll                     // fetch the progress document N times
+	stepKeepPolling              // from now on, fetch it N times a second
+	stepAwaitBuyers              // wait until the first N in line have paid, and stop polling
+	stepWatch                    // the first N subscribe to the seats
+	stepTimeMaps                 // about N of the connected report their Arrivals from now on
+	stepCompareMaps              // count those of the first N whose seats do not become Map
+	stepRecheck                  // the first N fetch their places again
+	stepVerifyPlaces             // about N of all do so at the nodes
+	stepEnter                    // everybody but the connected opens a connection, and fetches an admission token over it
+	stepClaim                    // they claim a pair over that connection
+	stepKeepClaiming             // the next of them do, N a second for Seconds
+	stepLeave                    // close all connections, and report the Records
+	stepReport                   // only respond
+)
+
+// order goes to all load processes. Its numbers count the whole crowd.
+type order struct {
+	Step      step
+	Plan      crowdPlan
+	N         int
+	Seconds   int
+	Map       []byte // packed
+	Websocket bool   // Enter by websocket instead of HTTP
+}
+
+// crowdPlan describes the crowd at one event. People are numbered from 0, and dealt to the processes in turn.
+type crowdPlan struct {
+	Process, Processes int
+	Servers            []string       // HOST:PORT
+	Certificate        []byte         // of the servers, if they have TLS
+	Nodes              []string       // HOST:PORT
+	Browsing           bool           // people with a websocket never buy
+	Shop               access.Created // signs the buyers' tokens
+	EventID            string
+	Seats              int
+	People, Connected  int
+	Callers            int // calls in flight in this process
+}
+
+// personRecord is what one person was told.
+type personRecord struct {
+	No    int
+	Drawn int   // the place in the draw
+	Moved bool  // a later response had another one
+	Seats []int // granted, by index in the chart
+	Paid  bool
+
+	Rechecked bool
+	Position  int // at the recheck; 0 if not in line
+}
+
+// Counts says what people have done.
+type Counts struct {
+	Joins        int64 `json:"joins"`
+	Connections  int64 `json:"connections"`    // those of single people, including reconnections
+	OneStepOpens int64 `json:"one_step_opens"` // websockets whose first frame had all requests
+	Drops        int64 `json:"dropped_connections"`
+	PlaceFetches int64 `json:"place_fetches"` // over HTTP
+	ChunkFetches int64 `json:"chunk_fetches"` // those of them that read a chunk of the draw
+	Polls        int64 `json:"polls"`
+	QueueFrames  int64 `json:"queue_frames"`
+	TopicFrames  int64 `json:"topic_frames"` // of settings and holders
+	Snapshots    int64 `json:"snapshots"`
+	Deltas       int64 `json:"deltas"`
+	Claims       int64 `json:"claims"`    // granted
+	Conflicts    int64 `json:"conflicts"` // claims for seats that another buyer had
+	Bookings     int64 `json:"bookings"`
+	Retries      int64 `json:"retries"`    // of calls and of connection attempts
+	Bytes        int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
+}
+
+// seatChange is a granted claim: the version of the seats that it made, and the node's time.
+type seatChange struct {
+	Version uint64
+	At      time.Time
+}
+
+// frameArrival is a frame that took a watcher's map from one version to another.
+type frameArrival struct {
+	From, To uint64
+	At       time.Time
+}
+
+// tally is what has happened since the previous order.
+type tally struct {
+	Counts
+	Delays     []time.Duration // from each admission until its holder knew, if the holder was connected before it
+	AwayDelays []time.Duration // the same for the others
+	Changes    []seatChange
+	Arrivals   []frameArrival
+	WrongMaps  int
+	Records    []personRecord
+	Error      string // the first
+}
+
+// Add adds the tally of another process or order.
+func (t *tally) Add(o tally) {
+	t.Joins += o.Joins
+	t.Connections += o.Connections
+	t.Drops += o.Drops
+	t.PlaceFetches += o.PlaceFetches
+	t.ChunkFetches += o.ChunkFetches
+	t.TopicFrames += o.TopicFrames
+	t.OneStepOpens += o.OneStepOpens
+	t.Polls += o.Polls
+	t.QueueFrames += o.QueueFrames
+	t.Snapshots += o.Snapshots
+	t.Deltas += o.Deltas
+	t.Claims += o.Claims
+	t.Conflicts += o.Conflicts
+	t.Bookings += o.Bookings
+	t.Retries += o.Retries
+	t.Bytes += o.Bytes
+	t.WrongMaps += o.WrongMaps
+	t.Delays, t.AwayDelays = append(t.Delays, o.Delays...), append(t.AwayDelays, o.AwayDelays...)
+	t.Changes, t.Arrivals = append(t.Changes, o.Changes...), append(t.Arrivals, o.Arrivals...)
+	t.Records, t.Error = append(t.Records, o.Records...), cmp.Or(t.Error, o.Error)
+}
+
+// recorder collects a Tally from many goroutines.
+type recorder struct {
+	mu       sync.Mutex
+	tally    tally
+	received atomic.Int64 // bytes
+}
+
+func (r *recorder) record(change func(*tally)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.tally)
+}
+
+// fail makes the run fail, unless err is nil.
+func (r *recorder) fail(err error) {
+	if err != nil {
+		r.record(func(t *tally) { t.Error = cmp.Or(t.Error, err.Error()) })
+	}
+}
+
+func (r *recorder) takeTally() (taken tally) {
+	r.record(func(t *tally) { taken, *t = *t, tally{} })
+	taken.Bytes = r.received.Swap(0)
+	return taken
+}

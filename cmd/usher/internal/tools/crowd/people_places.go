@@ -1,0 +1,66 @@
+package crowd
+
+import (
+	"encoding/binary"
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connected)):] }
+
+// fetchPlaces lets each of the people without a connection fetch their drawn place: from a chunk of the draw if the servers
+// publish it, and otherwise by ticket. No CDN is in between.
+func (s *share) fetchPlaces() error {
+	drawID := string(field(s.away.document, `"draw_id":`))
+	err := s.eachOverHTTP(s.unconnected(), func(c *httpConn, p *person) error {
+		if drawID == "" {
+			return s.readTicket(c, p)
+		}
+		return s.readChunk(c, p, drawID)
+	})
+	s.away.fill(s.unconnected())
+	return err
+}
+
+func (s *share) readTicket(c *httpConn, p *person) error {
+	place, err := s.fetchPlace(c, p)
+	if p.notePlace(place); err == nil && number(place, `"drawn_place":`) == 0 {
+		return fmt.Errorf("no drawn place in %s", place)
+	}
+	return err
+}
+
+// readChunk follows the API's description and shares no code with the servers, so that verifyPlaces checks the format too.
+func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
+	const perChunk = 1024
+	var digits uint64
+	for _, digit := range p.ticket[11:18] {
+		digits = digits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
+	}
+	index := int(uint32(digits>>1) - 1)
+	chunk, err := c.do("", call{method: http.MethodGet, path: fmt.Sprintf("/v1/events/%s/room/draw/%s/%d", s.EventID, drawID, index/perChunk)})
+	if err != nil {
+		return err
+	}
+	if at := 4 * (index % perChunk); at+4 <= len(chunk) {
+		p.Drawn = int(binary.BigEndian.Uint32(chunk[at:]))
+	}
+	if p.Drawn == 0 {
+		return fmt.Errorf("the chunk of ticket number %d has no place for it", index+1)
+	}
+	s.record(func(t *tally) { t.PlaceFetches++; t.ChunkFetches++ })
+	return nil
+}
+
+// verifyPlaces asks the nodes themselves for the places of about n people, evenly spread.
+func (s *share) verifyPlaces(n int) error {
+	var sample []*person
+	for i := 0; i < len(s.people); i += max(1, s.People/n) {
+		sample = append(sample, s.people[i])
+	}
+	return s.eachOverHTTP(sample, func(c *httpConn, p *person) error {
+		c.toNodes = true
+		return s.recheck(c, p)
+	})
+}

@@ -1,0 +1,107 @@
+package crowd
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine/progress"
+)
+
+// maxPollers is how many connections of a process poll during a sale.
+const maxPollers = 32
+
+// away has the people who wait without a connection. The process acts as their CDN: they all see each progress document
+// that it fetches, and only those fetches count as polls.
+type away struct {
+	mu       sync.Mutex
+	people   []*person          // by drawn place
+	document []byte             // the latest
+	stop     context.CancelFunc // ends keepPolling
+}
+
+func (a *away) fill(people []*person) {
+	a.document = nil // they have not seen it
+	a.people = slices.SortedFunc(slices.Values(people), func(p, q *person) int { return p.Drawn - q.Drawn })
+}
+
+// poll fetches the progress document, and connects the people whose turn is near according to it.
+func (s *share) poll(c *httpConn) error {
+	text, err := c.do("", call{method: http.MethodGet, path: "/v1/events/" + s.EventID + "/room/progress"})
+	if err != nil {
+		return err
+	}
+	s.record(func(t *tally) { t.Polls++ })
+	a := &s.away
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if bytes.Equal(text, a.document) {
+		return nil
+	}
+	a.document = append(a.document[:0], text...)
+	var d progress.Document
+	if err := json.Unmarshal(text, &d); err != nil {
+		return err
+	}
+	for len(a.people) > 0 {
+		ticket := progress.Ticket{Drawn: a.people[0].Drawn, Events: []string{s.EventID}}
+		if !d.IsNear(ticket) {
+			break
+		}
+		s.open(a.people[0], d.Position(ticket))
+		a.people = a.people[1:]
+	}
+	return nil
+}
+
+// awaitLine polls until the document shows the line.
+func (s *share) awaitLine() error {
+	c := &httpConn{share: s}
+	defer c.close()
+	for start := time.Now(); string(field(s.away.document, `"phase":`)) != "line"; {
+		if time.Since(start) > maxWait || !cli.Sleep(s.ctx, 50*time.Millisecond) {
+			return fmt.Errorf("the progress document does not show the draw: %.300s", s.away.document)
+		}
+		if err := s.poll(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// approach waits for the people whom the document makes connect.
+func (s *share) approach() error {
+	before := s.away.people
+	if err := s.awaitLine(); err != nil {
+		return err
+	}
+	return s.await(before[:len(before)-len(s.away.people)], "a connection", (*browser).isConnected)
+}
+
+// keepPolling polls in the background. Polls that slow responses have delayed are not made up for.
+func (s *share) keepPolling(perSecond int) {
+	var ctx context.Context
+	ctx, s.away.stop = context.WithCancel(s.ctx)
+	perSecond = max(1, s.portion(perSecond))
+	pollers := min(perSecond, maxPollers)
+	interval := time.Duration(pollers) * time.Second / time.Duration(perSecond)
+	for range pollers {
+		s.running.Go(func() {
+			c := &httpConn{share: s}
+			defer c.close()
+			for next := time.Now().Add(rand.N(interval)); cli.Sleep(ctx, time.Until(next)); {
+				next = time.Now().Add(interval)
+				if err := s.poll(c); ctx.Err() == nil {
+					s.fail(err)
+				}
+			}
+		})
+	}
+}

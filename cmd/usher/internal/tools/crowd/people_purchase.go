@@ -1,0 +1,152 @@
+package crowd
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+)
+
+// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think.
+type purchase struct {
+	admission string // the token; "" while waiting
+	attempts  int    // claims so far
+	pending   *call  // the claim or payment whose outcome is not known yet
+}
+
+func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
+
+func (b *browser) onAdmission(frame []byte) error {
+	if b.admission = string(field(frame, `"admission_token":`)); !b.isBuying() {
+		return nil
+	}
+	expires, err := time.Parse(time.RFC3339, string(field(frame, `"expires_at":`)))
+	if err != nil {
+		return err
+	}
+	admitted := expires.Add(-bench.AdmissionTime) // by the leader's clock, which is this machine's
+	b.share.record(func(t *tally) {
+		if b.following.Before(admitted) {
+			t.Delays = append(t.Delays, time.Since(admitted))
+		} else {
+			t.AwayDelays = append(t.AwayDelays, time.Since(admitted))
+		}
+	})
+	if b.watcher {
+		b.prioritize()
+		return b.claimPair()
+	}
+	b.request(b.seatsRequest()) // the snapshot leads to the claim
+	return nil
+}
+
+func (b *browser) claimPair() error {
+	seat := b.seats.freePair(wantedPairs << min(b.attempts, 10)) // less choosy after each conflict
+	if seat < 0 {
+		return fmt.Errorf("the map of %s shows no free seats", b.holder())
+	}
+	b.attempts++
+	b.start(b.share.claimCall(b.person, b.admission, seat, b.attempts))
+	return nil
+}
+
+func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
+	return call{
+		method: http.MethodPost, path: "/v1/reservations", key: fmt.Sprint("order-", p.No, "-", attempt), admission: admission,
+		body: bench.RealClaim(s.EventID, p.holder(), s.chart.ID(uint32(seat)), s.chart.ID(uint32(seat+1))),
+	}
+}
+
+func (b *browser) start(c call) {
+	b.pending = &c
+	send(b.ws, c.frame(callID))
+}
+
+func (b *browser) onResponse(status int, body []byte) error {
+	s := b.share
+	switch {
+	case b.pending == nil:
+		return fmt.Errorf("%s got a response without a call: %.300s", b.holder(), body)
+	case status == http.StatusServiceUnavailable, status == http.StatusAccepted:
+		b.retryAfter(retryDelay(), func() { // with the same idempotency key
+			if b.pending != nil {
+				send(b.ws, b.pending.frame(callID))
+			}
+		})
+	case string(field(body, `"code":`)) == "seats_unavailable":
+		s.record(func(t *tally) { t.Conflicts++ })
+		return b.claimPair()
+	case status != http.StatusCreated:
+		return b.pending.rejected(status, body)
+	case b.Seats == nil:
+		holdID, err := s.granted(b.person, body)
+		if err != nil {
+			return err
+		}
+		b.prioritize()
+		b.start(call{method: http.MethodPost, path: "/v1/bookings", key: "pay-" + holdID, body: `{"hold_id":"` + holdID + `","payment":{"method":"sandbox"}}`})
+	default:
+		b.Paid, b.pending = true, nil
+		s.record(func(t *tally) { t.Bookings++ })
+		if !b.watcher {
+			b.low = false
+			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
+		}
+	}
+	return nil
+}
+
+// retryAfter calls retry after a delay, unless a new connection has sent everything again by then.
+func (b *browser) retryAfter(delay time.Duration, retry func()) {
+	ws := b.ws
+	b.share.record(func(t *tally) { t.Retries++ })
+	time.AfterFunc(delay, func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.ws == ws {
+			retry()
+		}
+	})
+}
+
+// granted records the seats that the response to a claim names.
+func (s *share) granted(p *person, body []byte) (holdID string, err error) {
+	var hold struct {
+		HoldID     string    `json:"hold_id"`
+		HolderID   string    `json:"holder_id"`
+		SeatIDs    []string  `json:"seat_ids"`
+		Version    uint64    `json:"version"`
+		ServerTime time.Time `json:"server_time"`
+	}
+	if err := json.Unmarshal(body, &hold); err != nil {
+		return "", err
+	}
+	if hold.HolderID != p.holder() || len(hold.SeatIDs) != 2 {
+		return "", fmt.Errorf("%s got the response to another claim: %.300s", p.holder(), body)
+	}
+	for _, id := range hold.SeatIDs {
+		seat, ok := s.chart.Find(id)
+		if !ok {
+			return "", fmt.Errorf("the chart has no seat %q", id)
+		}
+		p.Seats = append(p.Seats, int(seat))
+	}
+	s.record(func(t *tally) {
+		t.Claims++
+		t.Changes = append(t.Changes, seatChange{hold.Version, hold.ServerTime})
+	})
+	return hold.HoldID, nil
+}
+
+// awaitBuyers only observes: people must find out about their turn by themselves.
+func (s *share) awaitBuyers(admitted int) error {
+	defer s.away.stop()
+	buyers := slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool { return p.Drawn > admitted })
+	if err := s.await(buyers, "a booking", func(b *browser) bool { return b.Paid }); err != nil {
+		return err
+	}
+	return s.await(s.first(s.Connected), "a connection", (*browser).isConnected)
+}

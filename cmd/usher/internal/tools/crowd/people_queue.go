@@ -1,0 +1,63 @@
+package crowd
+
+import (
+	"bytes"
+	"net/http"
+	"strconv"
+
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+)
+
+func (s *share) join(c *httpConn, p *person) (err error) {
+	if p.token, err = bench.BuyerToken(&s.Shop, p.holder(), s.EventID); err != nil {
+		return err
+	}
+	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: `{"holder_id":"` + p.holder() + `"}`})
+	if err != nil {
+		return err
+	}
+	p.ticket = string(field(place, `"ticket":`))
+	s.record(func(t *tally) { t.Joins++ })
+	return nil
+}
+
+func (p *person) placeCall() call { return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket} }
+
+func (s *share) fetchPlace(c *httpConn, p *person) ([]byte, error) {
+	s.record(func(t *tally) { t.PlaceFetches++ })
+	return c.do(p.token, p.placeCall())
+}
+
+func (s *share) recheck(c *httpConn, p *person) error {
+	place, err := s.fetchPlace(c, p)
+	if b := p.browser.Load(); b != nil {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+	}
+	p.notePlace(place)
+	p.Rechecked, p.Position = true, number(place, `"position":`)
+	return err
+}
+
+// notePlace records the drawn place in a response or frame, if it has one.
+func (r *personRecord) notePlace(place []byte) {
+	if drawn := number(place, `"drawn_place":`); r.Drawn == 0 {
+		r.Drawn = drawn
+	} else if drawn != 0 && drawn != r.Drawn {
+		r.Moved = true
+	}
+}
+
+// field returns the value after a key in compact JSON, or nothing. The value must be a number or an identifier. Decoding
+// millions of places in full would cost as much as serving them.
+func field(text []byte, key string) []byte {
+	_, value, _ := bytes.Cut(text, []byte(key))
+	value = bytes.TrimPrefix(value, []byte(`"`))
+	return value[:max(0, bytes.IndexAny(value, `",}`))]
+}
+
+// number is field for a number, and returns 0 if there is none.
+func number(text []byte, key string) int {
+	n, _ := strconv.Atoi(string(field(text, key)))
+	return n
+}

@@ -1,0 +1,109 @@
+package crowd
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// protocol says how a process's browsers subscribe. What one of them learns about older servers holds for all, since such
+// servers have a page that never asks.
+type protocol struct {
+	pages      atomic.Bool // websockets also follow the event's settings and their holder, as those of the page do
+	noBatch    atomic.Bool
+	noPriority atomic.Bool
+}
+
+func (p *person) authRequest() string {
+	return fmt.Sprintf(`{"id":%d,"auth":{"token":"%s"}}`, authID, p.token)
+}
+
+// topicRequest returns the subscription that has settingsID or holderID.
+func (b *browser) topicRequest(id int) string {
+	if id == settingsID {
+		return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s","topic":"settings"}}`, id, b.share.EventID)
+	}
+	return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s","topic":"holder","holder_id":"%s"}}`, id, b.share.EventID, b.holder())
+}
+
+// greet sends the token and all subscriptions of a new connection, without waiting for a response.
+func (b *browser) greet() {
+	requests := []string{b.authRequest(), fmt.Sprintf(`{"id":%d,"subscribe":{"ticket":"%s"}}`, ticketID, b.ticket)}
+	if b.share.pages.Load() {
+		requests = append(requests, b.topicRequest(settingsID), b.topicRequest(holderID))
+	}
+	if b.followsSeats() {
+		requests = append(requests, b.seatsRequest())
+	}
+	b.low, b.hasSettings, b.hasHolder = false, false, false
+	b.request(requests...)
+	b.prioritize()
+}
+
+// request sends requests in one frame if the servers take that.
+func (b *browser) request(requests ...string) {
+	if len(requests) > 1 && !b.share.noBatch.Load() {
+		send(b.ws, fmt.Appendf(nil, `{"id":%d,"batch":[%s]}`, batchID, strings.Join(requests, ",")))
+		return
+	}
+	for _, r := range requests {
+		send(b.ws, []byte(r))
+	}
+}
+
+// prioritize tells the server when a watcher begins or ceases to choose seats.
+func (b *browser) prioritize() {
+	low, level := b.admission == "" || b.Seats != nil, "normal"
+	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
+		return
+	}
+	if b.low = low; low {
+		level = "low"
+	}
+	b.request(fmt.Sprintf(`{"id":%d,"priority":{"event_id":"%s","level":"%s"}}`, priorityID, b.share.EventID, level))
+}
+
+// onRefusal handles a rejected request. An error ends the connection.
+func (b *browser) onRefusal(id int, code string, frame []byte) error {
+	switch invalid := code == "bad_request"; {
+	case invalid && id == batchID:
+		b.share.noBatch.Store(true)
+		b.greet()
+	case invalid && id == priorityID:
+		b.share.noPriority.Store(true)
+	case invalid, code == "unknown_ticket":
+		err := fmt.Errorf("%s was rejected: %s", b.holder(), frame)
+		b.share.fail(err)
+		return err
+	case id == settingsID, id == holderID: // as when a gateway loses its node
+		b.retryAfter(200*time.Millisecond+rand.N(8*time.Second), func() { b.request(b.topicRequest(id)) })
+	default:
+		return fmt.Errorf("%s", frame)
+	}
+	return nil
+}
+
+// followTopics makes pages of the open websockets, and of all later ones.
+func (s *share) followTopics() error {
+	s.pages.Store(true)
+	connected := slices.DeleteFunc(slices.Clone(s.first(s.Connected)), func(p *person) bool { return p.browser.Load() == nil })
+	if err := s.each(connected, s.addTopics); err != nil { // as many at a time as when they connected
+		return err
+	}
+	return s.awaitTopics(connected)
+}
+
+func (s *share) addTopics(p *person) error {
+	b := p.browser.Load()
+	b.mu.Lock()
+	b.request(b.topicRequest(settingsID), b.topicRequest(holderID))
+	b.mu.Unlock()
+	return s.await([]*person{p}, "the settings", func(b *browser) bool { return b.hasSettings })
+}
+
+func (s *share) awaitTopics(people []*person) error {
+	return s.await(people, "the settings and the holder", func(b *browser) bool { return !s.pages.Load() || b.hasSettings && b.hasHolder })
+}

@@ -1,0 +1,60 @@
+package crowd
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+)
+
+// scale is how many times the large crowd is larger than the small one.
+const scale = 100
+
+type scalingReport struct {
+	heading
+	Phases []phase `json:"phases"`
+	Ratio  float64 `json:"node_cpu_ratio"` // per booking: the large crowd's to the mean of the small ones'
+	checks
+}
+
+// scaling sells to the small crowd before and after the large one, so that a drift of the machine's speed cancels out.
+func (s *site) scaling(ctx context.Context) (bench.Report, error) {
+	r := &scalingReport{heading: s.heading()}
+	var cost [3]float64
+	for i, crowd := range []struct {
+		name string
+		part int
+	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
+		x := s.newSale(ctx, size{s.People / crowd.part, s.Connected / crowd.part, s.Watchers / crowd.part, s.Polls / crowd.part}, s.front(), true)
+		x.tell(stepJoin, 0)
+		x.tell(stepFollowTopics, 0)
+		x.tell(stepConnect, 0)
+		x.draw()
+		x.tell(stepAwaitLine, 0)
+		x.tell(stepFetchPlaces, 0)
+		x.tell(stepApproach, 0)
+		x.tell(stepWatch, x.watchers)
+		x.read(s.nodes.LiveMemory) // collects the garbage of the joins, which is no cost of the sale
+		p := x.measure(crowd.name, "bookings", &x.tally.Bookings, func() {
+			x.open()
+			x.wait()
+			x.close()
+		})
+		x.compareMaps(x.watchers)
+		x.recheck()
+		if x.leave(); x.err != nil {
+			return nil, x.err
+		}
+		r.add(&x.outcome)
+		r.Phases, cost[i] = append(r.Phases, p), p.each(p.NodeCPU)
+	}
+	r.Ratio = ratio(cost[1], (cost[0]+cost[2])/2)
+	return r, nil
+}
+
+func (r *scalingReport) Print(t *cli.Term) {
+	r.printCrowd(t)
+	printPhases(t, r.Phases)
+	t.Printf("  nodes' CPU with %d times the crowd: %.2f times\n", scale, r.Ratio)
+	r.checks.print(t)
+}

@@ -1,0 +1,245 @@
+package demo
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/charts/sample"
+)
+
+// The stadium's price categories.
+const (
+	categoryClub     = "premium"
+	categoryLongSide = "side"
+	categoryCorner   = "corner"
+	categoryEnd      = "end"
+)
+
+const (
+	standDepth = 720.0 // from the first row to the last
+	aisle      = 44.0  // between the outermost seats of neighbouring sections
+	margin     = 12.0  // between a section's seats and its outline
+	// A short row is stretched up to this distance between its seats. If it is shorter still, it is split by a stairway.
+	widestPitch = 1.45 * chart.SeatPitch
+	// The front of the stands, for a pitch that is 1 long.
+	longFront, shortFront, cornerRadius = 0.78, 0.42, 0.19
+	pitchShape                          = 68.0 / 105
+)
+
+// block is a section with the distance of each of its rows from the front of the stands.
+type block struct {
+	*chart.Section
+	depths []float64
+}
+
+// wedge is the part of the stands between two aisles. Its blocks stand one behind another.
+type wedge struct {
+	blocks   []block
+	from, to float64 // as s of a ring
+}
+
+// stadiumChart returns the sample stadium with the same seats, rows and ids, which have no coordinates there. It places them around a
+// football pitch, with the west stand at the bottom, and sets the categories by the view.
+func stadiumChart() (*chart.Chart, error) {
+	c, err := charts.Import(sample.Metalist, "csv", "")
+	if err != nil {
+		return nil, fmt.Errorf("the sample stadium: %w", err)
+	}
+	c.Name, c.FocalPoints = "Metalist Stadium", []chart.Point{{}}
+	c.Categories = []chart.Category{
+		{Name: categoryClub, DisplayName: "Club and boxes", Color: "#e69f00"},
+		{Name: categoryLongSide, DisplayName: "Long side", Color: "#2f5fd0"},
+		{Name: categoryCorner, DisplayName: "Corner", Color: "#56b4e9"},
+		{Name: categoryEnd, DisplayName: "Behind the goal", Color: "#1fa38f"},
+	}
+	stands := standsOf(c)
+	wedges := stands.wedges()
+	front, pitch := fit(wedges)
+	c.Drawings = surroundings(front, pitch)
+	for _, w := range wedges {
+		category := categoryAt(front.point(front.project((w.from+w.to)/2, 0, standDepth/2), standDepth/2), pitch)
+		for _, b := range w.blocks {
+			c.Drawings = append(c.Drawings, b.place(front, w.from, w.to, category))
+		}
+	}
+	// The boxes overlook the middle of the west stand, in two storeys.
+	from, to := wedges[len(wedges)-1].from-front.around(0), wedges[1].to
+	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 22, "1", "2", "3_5", "6", "7")...)
+	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 27, "8", "9", "10", "11")...)
+	return c, nil
+}
+
+// categoryAt returns the category of a wedge with this middle.
+func categoryAt(middle chart.Point, pitch float64) string {
+	switch {
+	case math.Abs(middle.Y) < pitch*pitchShape/2:
+		return categoryEnd
+	case math.Abs(middle.X) < 0.4*pitch:
+		return categoryLongSide
+	}
+	return categoryCorner
+}
+
+// stands has the sections by name.
+type stands map[string]*chart.Section
+
+func standsOf(c *chart.Chart) stands {
+	all := stands{}
+	for i := range c.Sections {
+		s := &c.Sections[i]
+		s.DisplayName, s.X, s.Y = displayName(s.Name), nil, nil
+		all[s.Name] = s
+	}
+	return all
+}
+
+// displayName turns north-12 into North 12, west-VIP_AR into Club AR, and west-SB_3_5 into Box 3–5.
+func displayName(section string) string {
+	stand, number, _ := strings.Cut(section, "-")
+	if box, ok := strings.CutPrefix(number, "SB_"); ok {
+		return "Box " + strings.ReplaceAll(box, "_", "–")
+	}
+	if club, ok := strings.CutPrefix(number, "VIP_"); ok {
+		return "Club " + club
+	}
+	return strings.ToUpper(stand[:1]) + stand[1:] + " " + number
+}
+
+// block returns a section whose row number n is the row n + behind of its stand.
+func (s stands) block(name string, behind int) block {
+	rows := 41.0 // the north and west stands have more rows than the others, in the same depth
+	if strings.HasPrefix(name, "east") || strings.HasPrefix(name, "south") {
+		rows = 33
+	}
+	b := block{Section: s[name]}
+	for _, row := range b.Rows {
+		n, _ := strconv.Atoi(row.Name) // the sample's rows are numbered
+		b.depths = append(b.depths, float64(n+behind-1)*standDepth/(rows-1))
+	}
+	return b
+}
+
+// wedges returns all wedges, clockwise from the middle of the west stand.
+func (s stands) wedges() (all []wedge) {
+	upper := map[int]block{
+		3: s.block("west-VIP_BR", 2), 4: s.block("west-VIP_AR", 2), 5: s.block("west-VIP_B", 8), 6: s.block("west-VIP_AL", 2), 7: s.block("west-VIP_BL", 2),
+	}
+	const sectors, middle = 44, 5
+	for i := range sectors {
+		n := (middle-1+i)%sectors + 1
+		var w wedge
+		for _, stand := range []string{"west", "north", "east", "south"} {
+			if name := fmt.Sprint(stand, "-", n); s[name] != nil {
+				w.blocks = append(w.blocks, s.block(name, 0))
+			}
+		}
+		if b, ok := upper[n]; ok {
+			w.blocks = append(w.blocks, b)
+		}
+		all = append(all, w)
+	}
+	return all
+}
+
+// fit returns the smallest ring that the wedges fit on, and the length of its pitch. It sets the wedges' from and to.
+func fit(wedges []wedge) (front ring, pitch float64) {
+	// run places the wedges side by side, and reports whether the last one ends before the first begins.
+	run := func(pitch float64) bool {
+		front = ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
+		start := -wedges[0].end(front, 0) / 2
+		s := start
+		for i := range wedges {
+			w := &wedges[i]
+			w.from, w.to = s, w.end(front, s)
+			s = w.to
+		}
+		return s <= start+front.around(0)
+	}
+	small, large := 1000.0, 10_000.0
+	for large-small > 0.1 {
+		if middle := (small + large) / 2; run(middle) {
+			large = middle
+		} else {
+			small = middle
+		}
+	}
+	run(large)
+	return front, large
+}
+
+// end returns where a wedge that begins at s must end, so that each of its rows has room.
+func (w *wedge) end(front ring, s float64) float64 {
+	end := s
+	for _, b := range w.blocks {
+		for i, d := range b.depths {
+			width := chart.SeatPitch*float64(len(b.Rows[i].Seats)-1) + aisle
+			end = max(end, front.project(front.project(s, 0, d)+width, d, 0))
+		}
+	}
+	return end
+}
+
+// place puts the block's seats between the aisles at from and to, and returns its outline.
+func (b block) place(front ring, from, to float64, category string) chart.Drawing {
+	if strings.HasPrefix(b.Name, "west-VIP_") || slices.Contains([]string{"west-4", "west-5", "west-6"}, b.Name) {
+		category = categoryClub
+	}
+	for i, d := range b.depths {
+		seats := b.Rows[i].Seats
+		left, right := front.project(from, 0, d)+aisle/2, front.project(to, 0, d)-aisle/2
+		step := min((right-left)/float64(len(seats)-1), widestPitch)
+		for k := range seats {
+			length := left + step*float64(k)
+			if k >= len(seats)/2 {
+				length = right - step*float64(len(seats)-1-k)
+			}
+			putSeat(&seats[k], front.point(length, d))
+			seats[k].Category = category
+		}
+	}
+	edge := func(d float64) func(float64) chart.Point {
+		left, right := front.project(from, 0, d)+aisle/2-margin, front.project(to, 0, d)-aisle/2+margin
+		return func(t float64) chart.Point { return front.point(left+t*(right-left), d) }
+	}
+	pieces := 1
+	if front.legAt(from) == corner || front.legAt(to) == corner {
+		pieces = 8
+	}
+	return outline(b.Name, band(edge(b.depths[0]-margin), edge(b.depths[len(b.depths)-1]+margin), pieces))
+}
+
+// placeBoxes puts boxes side by side between from and to, on a straight side of the ring, and returns their outlines.
+func (s stands) placeBoxes(front ring, from, to float64, row int, numbers ...string) (outlines []chart.Drawing) {
+	var boxes []wedge
+	needed := 0.0
+	for _, n := range numbers {
+		box := wedge{blocks: []block{s.block("west-SB_"+n, row-1)}}
+		boxes, needed = append(boxes, box), needed+box.end(front, 0)
+	}
+	stretch := (to - from) / needed
+	for _, box := range boxes {
+		width := box.end(front, 0) * stretch
+		outlines = append(outlines, box.blocks[0].place(front, from, from+width, categoryClub))
+		from += width
+	}
+	return outlines
+}
+
+// surroundings returns what is drawn besides the sections: the pitch, and the names of the stands.
+func surroundings(front ring, pitch float64) []chart.Drawing {
+	const size = 110
+	x := math.Round(front.long/2 + front.radius + standDepth + 1.2*size)
+	y := math.Round(front.short/2 + front.radius + standDepth + 1.2*size)
+	return []chart.Drawing{
+		{Kind: chart.DrawRect, Role: chart.RolePitch, X: new(0.0), Y: new(0.0), Width: math.Round(pitch), Height: math.Round(pitch * pitchShape)},
+		textShape("WEST STAND", chart.Point{Y: y - 0.3*standDepth}, size, 0),
+		textShape("NORTH STAND", chart.Point{X: -x}, size, 270),
+		textShape("EAST STAND", chart.Point{Y: -y}, size, 0),
+		textShape("SOUTH STAND", chart.Point{X: x}, size, 90),
+	}
+}

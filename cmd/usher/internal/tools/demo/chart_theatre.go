@@ -1,0 +1,136 @@
+package demo
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// The theatre's price categories.
+const (
+	categoryFrontStalls = "front-stalls"
+	categoryRearStalls  = "rear-stalls"
+	categoryBalcony     = "balcony"
+	categoryBox         = "box"
+)
+
+// The theatre's rows are arcs about a point behind the stage. The front of the stage is at y = 0.
+const (
+	behindStage   = 420.0
+	theatreRows   = 15.0 // from one row to the next
+	stallsRadius  = behindStage + 50
+	balconyRadius = stallsRadius + 14*theatreRows + 26
+	theatreMargin = 10.0 // between a section's seats and its outline
+	labelMargin   = 21.0 // likewise, where the map writes the names of the section and its rows
+)
+
+// theatreChart returns an invented theatre with stalls, six boxes that are sold whole, a balcony and wheelchair places.
+func theatreChart() *chart.Chart {
+	c := &chart.Chart{
+		Name: "Riverside Theatre",
+		Categories: []chart.Category{
+			{Name: categoryBox, DisplayName: "Box", Color: "#e69f00"},
+			{Name: categoryFrontStalls, DisplayName: "Front stalls", Color: "#2f5fd0"},
+			{Name: categoryRearStalls, DisplayName: "Rear stalls", Color: "#56b4e9"},
+			{Name: categoryBalcony, DisplayName: "Balcony", Color: "#1fa38f"},
+		},
+		FocalPoints: []chart.Point{{Y: -20}},
+		Drawings: []chart.Drawing{
+			{Kind: chart.DrawRect, Role: chart.RoleStage, X: new(0.0), Y: new(-28.0), Width: 240, Height: 64, CornerRadius: 10},
+			iconShape("entrance", chart.Point{X: -224, Y: 218}, 18),
+			iconShape("entrance", chart.Point{X: 224, Y: 218}, 18),
+		},
+	}
+	addStalls(c)
+	for i, name := range []string{"A", "B", "C", "D", "E", "F"} {
+		side := float64(i/3*2 - 1)
+		addBox(c, name, chart.Point{X: side * (184 + 16*float64(i%3)), Y: 44 + 56*float64(i%3)})
+	}
+	addBalcony(c)
+	return c
+}
+
+// onArc returns the position at the given length to the right of the middle of a row.
+func onArc(radius, length float64) chart.Point {
+	sin, cos := math.Sincos(length / radius)
+	return chart.Point{X: radius * sin, Y: radius*cos - behindStage}
+}
+
+// arcRow returns a row whose seats stand at these lengths from its middle.
+func arcRow(section, name, category string, radius float64, lengths []float64) chart.Row {
+	row := chart.Row{Name: name, Seats: make([]chart.Seat, len(lengths))}
+	for k, length := range lengths {
+		row.Seats[k] = chart.Seat{SeatID: fmt.Sprint(section, "-", name, "-", k+1), Number: strconv.Itoa(k + 1), Category: category}
+		putSeat(&row.Seats[k], onArc(radius, length))
+	}
+	return row
+}
+
+// centred returns the lengths of n seats side by side around middle.
+func centred(n int, middle float64) (lengths []float64) {
+	for k := range n {
+		lengths = append(lengths, middle+chart.SeatPitch*(float64(k)-float64(n-1)/2))
+	}
+	return lengths
+}
+
+// arcOutline returns the outline of rows between two radii, whose outermost seats are these lengths from the middle.
+func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf float64) chart.Drawing {
+	edge := func(radius, half float64) func(float64) chart.Point {
+		return func(t float64) chart.Point { return onArc(radius, (2*t-1)*(half+labelMargin)) }
+	}
+	return outline(section, band(edge(frontRadius-labelMargin, frontHalf), edge(backRadius+theatreMargin, backHalf), 24))
+}
+
+func addStalls(c *chart.Chart) {
+	const names, frontRows, firstWidth = "ABCDEFGHJKLMN", 6, 22 // theatres leave out row I, which reads like 1
+	stalls := chart.Section{Name: "stalls", DisplayName: "Stalls"}
+	for i, name := range names {
+		category := categoryFrontStalls
+		if i >= frontRows {
+			category = categoryRearStalls
+		}
+		row := arcRow(stalls.Name, string(name), category, stallsRadius+theatreRows*float64(i), centred(firstWidth+i, 0))
+		if last := len(row.Seats) - 1; i == 0 || i == len(names)-1 { // the rows that have no steps
+			row.Seats[0].Accessible, row.Seats[1].Companion = true, true
+			row.Seats[last].Accessible, row.Seats[last-1].Companion = true, true
+		}
+		stalls.Rows = append(stalls.Rows, row)
+	}
+	const last = len(names) - 1
+	c.Sections = append(c.Sections, stalls)
+	c.Drawings = append(c.Drawings, arcOutline(stalls.Name,
+		stallsRadius, chart.SeatPitch*(firstWidth-1)/2, stallsRadius+theatreRows*float64(last), chart.SeatPitch*float64(firstWidth+last-1)/2))
+}
+
+// addBox adds a box of four chairs in two lines.
+func addBox(c *chart.Chart, name string, at chart.Point) {
+	box := chart.Section{Name: "box-" + name, DisplayName: "Box " + name, Rows: []chart.Row{{Name: name, Kind: chart.RowBox, Whole: true, Seats: make([]chart.Seat, 4)}}}
+	corners := []chart.Point{{X: -1, Y: -1}, {X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}}
+	for k, p := range corners {
+		seat := &box.Rows[0].Seats[k]
+		*seat = chart.Seat{SeatID: fmt.Sprint(box.Name, "-", k+1), Number: strconv.Itoa(k + 1), Category: categoryBox}
+		putSeat(seat, chart.Point{X: at.X + 6*p.X, Y: at.Y + 6*p.Y})
+	}
+	const side = 30
+	c.Sections = append(c.Sections, box)
+	c.Drawings = append(c.Drawings, chart.Drawing{Kind: chart.DrawRect, Role: chart.RoleSection, Section: box.Name, X: &at.X, Y: &at.Y, Width: side, Height: side, CornerRadius: 8})
+}
+
+// addBalcony adds rows in three parts, with two aisles. The ends of the last row are behind pillars.
+func addBalcony(c *chart.Chart) {
+	const names, middle, wing, gangway = "ABCDE", 18, 9, 12.0
+	const wingAt = chart.SeatPitch*(middle+wing)/2 + gangway
+	balcony := chart.Section{Name: "balcony", DisplayName: "Balcony"}
+	for i, name := range names {
+		lengths := append(append(centred(wing, -wingAt), centred(middle, 0)...), centred(wing, wingAt)...)
+		balcony.Rows = append(balcony.Rows, arcRow(balcony.Name, string(name), categoryBalcony, balconyRadius+theatreRows*float64(i), lengths))
+	}
+	seats := balcony.Rows[len(names)-1].Seats
+	seats[0].RestrictedView, seats[len(seats)-1].RestrictedView = true, true
+	const half = wingAt + chart.SeatPitch*(wing-1)/2
+	c.Sections = append(c.Sections, balcony)
+	c.Drawings = append(c.Drawings, arcOutline(balcony.Name, balconyRadius, half, balconyRadius+theatreRows*float64(len(names)-1), half))
+}

@@ -1,0 +1,231 @@
+package demo
+
+import (
+	"context"
+	"math"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	maxBuyers = 4096 // in the shop at once
+	// When a share of returnsFrom is sold, people start to cancel bookings, the more the fuller
+	// the hall is, so that there is something to see for hours.
+	returnsFrom = 0.65
+	returnsSpan = 0.1
+	maxBookings = 1 << 17 // remembered for cancellations
+)
+
+// crowd simulates the buyers.
+type crowd struct {
+	engine *engine.Engine
+	shows  []*show
+	tastes []*buyer.Taste
+	rate   float64 // a second, on average
+	begun  time.Time
+	limit  *rate.Limiter // limits all writes of the crowd
+	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
+	busy   chan struct{} // one place for each buyer
+	wg     sync.WaitGroup
+
+	mu       sync.Mutex
+	bookings [][]string // by show
+	tally    crowdCounts
+}
+
+// crowdCounts counts what the buyers did.
+type crowdCounts struct {
+	Buyers    int64  `json:"buyers"`
+	Held      int64  `json:"held"`
+	Booked    int64  `json:"booked"`
+	Released  int64  `json:"released"`
+	Declined  int64  `json:"declined"` // by the sandbox, as the buyer asked it to; the seats are free again
+	Slow      int64  `json:"slow_payments"`
+	Abandoned int64  `json:"abandoned"` // left to expire
+	TooLate   int64  `json:"too_late"`  // another buyer was quicker
+	NoSeats   int64  `json:"no_seats"`  // no seats were left that they liked
+	Cancelled int64  `json:"cancelled"`
+	GivenBack int64  `json:"given_back"` // tickets of the sold-out night
+	Joined    int64  `json:"joined"`     // the line of the show with a waiting room
+	Admitted  int64  `json:"admitted"`   // from there
+	Errors    int64  `json:"errors"`
+	LastError string `json:"last_error,omitempty"`
+}
+
+func newCrowd(e *engine.Engine, shows []*show, perSecond float64) *crowd {
+	c := &crowd{
+		engine: e, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
+		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.Taste, len(shows)),
+	}
+	c.setPace(1)
+	return c
+}
+
+func (c *crowd) setPace(p float64) { c.pace.Store(math.Float64bits(p)) }
+
+func (c *crowd) currentPace() float64 { return math.Float64frombits(c.pace.Load()) }
+
+// run lets buyers in until ctx ends, and waits for the last to leave.
+func (c *crowd) run(ctx context.Context) {
+	defer c.wg.Wait()
+	for i, s := range c.shows {
+		m, err := s.look(ctx)
+		if err != nil {
+			c.failed(ctx, err)
+			return
+		}
+		c.tastes[i] = buyer.New(m.Chart)
+		if err := c.startRegulars(ctx, i); err != nil {
+			c.failed(ctx, err)
+			return
+		}
+	}
+	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
+	for next := time.Now(); ; {
+		next = c.nextArrival(rng, next, time.Now())
+		if !cli.Sleep(ctx, time.Until(next)) {
+			return
+		}
+		select {
+		case c.busy <- struct{}{}:
+			c.wg.Go(func() {
+				defer func() { <-c.busy }()
+				c.shop(ctx)
+			})
+		default: // the shop is full: this buyer does not come in
+		}
+	}
+}
+
+// startRegulars starts the buyers that a show has of its own: the people in its waiting room, or on its waiting list.
+func (c *crowd) startRegulars(ctx context.Context, no int) error {
+	switch s := c.shows[no]; {
+	case s.gated:
+		line, err := newDemoLine(ctx, c, no)
+		if err != nil {
+			return err
+		}
+		c.wg.Go(func() { line.run(ctx) })
+	case s.soldOut():
+		night, err := newSoldOut(ctx, c, s.id)
+		if err != nil {
+			return err
+		}
+		c.wg.Go(func() { night.run(ctx, c.failed) })
+	}
+	return nil
+}
+
+// currentRate returns how many buyers come a second, on average.
+func (c *crowd) currentRate() float64 { return c.rate * c.currentPace() }
+
+// nextArrival returns when the next buyer comes. It counts from when the last one was due, so that late timers do not lower the
+// rate, but makes up for at most a second.
+func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
+	if earliest := now.Add(-time.Second); last.Before(earliest) {
+		last = earliest
+	}
+	return last.Add(time.Duration(rng.ExpFloat64() / c.currentRate() * float64(time.Second)))
+}
+
+// shop runs one buyer's visit.
+func (c *crowd) shop(ctx context.Context) {
+	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
+	no := c.pickShow(rng)
+	c.add(func(t *crowdCounts) { t.Buyers++ })
+	c.maybeReturn(ctx, rng, no)
+	b := &shopper{crowd: c, show: c.shows[no], no: no, rng: rng, name: buyerName(rng)}
+	b.visit(ctx)
+}
+
+func (c *crowd) pickShow(rng *rand.Rand) int {
+	at := rng.Float64()
+	for i, s := range c.shows {
+		if at -= s.share; at < 0 {
+			return i
+		}
+	}
+	return 0
+}
+
+// maybeReturn cancels an earlier booking if the hall is full enough.
+func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
+	m, err := c.shows[no].look(ctx)
+	if err != nil {
+		c.failed(ctx, err)
+		return
+	}
+	if rng.Float64() >= (soldShare(m)-returnsFrom)/returnsSpan {
+		return
+	}
+	id := c.takeBooking(rng, no)
+	if id == "" || c.limit.Wait(ctx) != nil {
+		return
+	}
+	if _, err := c.engine.CancelBooking(ctx, engine.CancelRequest{BookingID: id}); err != nil {
+		c.failed(ctx, err)
+		return
+	}
+	c.add(func(t *crowdCounts) { t.Cancelled++ })
+}
+
+func (c *crowd) remember(no int, bookingID string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.bookings[no]) < maxBookings {
+		c.bookings[no] = append(c.bookings[no], bookingID)
+	}
+}
+
+// takeBooking removes a random one of the remembered bookings and returns its id, or "" if there is none.
+func (c *crowd) takeBooking(rng *rand.Rand, no int) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	list := c.bookings[no]
+	if len(list) == 0 {
+		return ""
+	}
+	i, last := rng.IntN(len(list)), len(list)-1
+	id := list[i]
+	list[i] = list[last]
+	c.bookings[no] = list[:last]
+	return id
+}
+
+func (c *crowd) add(f func(*crowdCounts)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	f(&c.tally)
+}
+
+// failed counts an error, unless the demo has ended.
+func (c *crowd) failed(ctx context.Context, err error) {
+	if ctx.Err() == nil {
+		c.add(func(t *crowdCounts) { t.Errors, t.LastError = t.Errors+1, err.Error() })
+	}
+}
+
+func (c *crowd) counts() crowdCounts {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.tally
+}
+
+// soldShare returns the share of seats that are booked.
+func soldShare(m *engine.SeatMap) float64 {
+	n := 0
+	for i := range m.Seats {
+		if m.Status(i) == engine.SeatBooked {
+			n++
+		}
+	}
+	return float64(n) / float64(m.Seats)
+}

@@ -1,0 +1,111 @@
+package demo
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+// demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
+type demoHall struct {
+	what     string // for messages, with its article
+	venue    string // id of the venue and of the chart
+	zone     string
+	chart    *chart.Chart
+	prices   map[string]engine.Money
+	fee      int64 // per ticket, in cents
+	students bool  // they pay less
+	voucher  string
+	checkout *engine.Checkout
+	billing  []billed
+}
+
+// minDemoSeats: the examples that the demo prints need two seats, and the buyers need some more.
+const minDemoSeats = 20
+
+// halls returns the demo's venues. The first show of the first one is the one that the page opens with.
+func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
+	if c.Chart == "" {
+		stadium, err := sampleStadium()
+		return []*demoHall{stadium, sampleTheatre()}, err
+	}
+	own, err := c.Chart.Chart(t)
+	if err != nil {
+		return nil, err
+	}
+	if n := own.Seats(); n < minDemoSeats {
+		return nil, fmt.Errorf("%s has %s: the demo's buyers need %d at least", c.Chart.Name(), cli.Counted(n, "seat"), minDemoSeats)
+	}
+	h := &demoHall{
+		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{}, fee: 250,
+		billing: []billed{
+			{name: "First night", tab: "First night", days: 7, time: "19:30", share: 0.8},
+			{name: "Second night", tab: "Second night", days: 8, time: "19:30", share: 0.2},
+			{name: "Gala, with a waiting room", tab: "Queue", days: 21, time: "20:00", gated: true},
+		},
+	}
+	for i, category := range own.Categories {
+		h.prices[category.Name] = euros(int64(max(10, 80-10*i)))
+	}
+	return []*demoHall{h}, nil
+}
+
+func euros(n int64) engine.Money { return engine.Money{Amount: 100 * n, Currency: "EUR"} }
+
+const (
+	childTicket    = "child"
+	studentTicket  = "student"
+	voucherPercent = 20
+)
+
+// priceSettings returns the hall's service fee, ticket types and voucher. Children pay half the price.
+func (h *demoHall) priceSettings() engine.PriceSettings {
+	s := engine.PriceSettings{
+		Fees:           map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}, DisplayName: "Service fee"}},
+		TicketTypes:    map[string]map[string]engine.Money{childTicket: h.pricesAt(50)},
+		TicketTypeInfo: map[string]engine.TicketTypeInfo{childTicket: {DisplayName: "Child"}},
+	}
+	if h.students {
+		s.TicketTypes[studentTicket], s.TicketTypeInfo[studentTicket] = h.pricesAt(75), engine.TicketTypeInfo{DisplayName: "Student"}
+	}
+	if h.voucher != "" {
+		s.Vouchers = map[string]pricing.Voucher{h.voucher: {Percent: 100 * voucherPercent}}
+	}
+	return s
+}
+
+// pricesAt returns a percentage of each category's price.
+func (h *demoHall) pricesAt(percent int64) map[string]engine.Money {
+	reduced := map[string]engine.Money{}
+	for category, price := range h.prices {
+		reduced[category] = engine.Money{Amount: price.Amount * percent / 100, Currency: price.Currency}
+	}
+	return reduced
+}
+
+func sampleStadium() (*demoHall, error) {
+	c, err := stadiumChart()
+	return &demoHall{
+		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
+		prices: map[string]engine.Money{categoryClub: euros(118), categoryLongSide: euros(63), categoryCorner: euros(42), categoryEnd: euros(26)},
+		billing: []billed{
+			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.99},
+			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
+		},
+	}, err
+}
+
+func sampleTheatre() *demoHall {
+	return &demoHall{
+		what: "a theatre", venue: "riverside", zone: "Europe/Dublin", chart: theatreChart(), fee: 200, students: true, voucher: "WELCOME",
+		prices:   map[string]engine.Money{categoryBox: euros(76), categoryFrontStalls: euros(56), categoryRearStalls: euros(40), categoryBalcony: euros(24)},
+		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
+		billing: []billed{
+			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3},
+			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
+		},
+	}
+}

@@ -1,0 +1,62 @@
+package demo
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Payments end in different ways, to show all results of a checkout.
+const (
+	declines   = 0.05 // of all payments
+	slows      = 0.1  // take from slowFrom to slowTo; the seats stay held meanwhile
+	slowFrom   = time.Second
+	slowTo     = 8 * time.Second // less than the 10 s that Book waits
+	demoMethod = "sandbox"
+)
+
+var (
+	demoPayment = json.RawMessage(`{"method":"sandbox"}`)
+	demoDecline = json.RawMessage(`{"method":"sandbox","outcome":"decline"}`)
+)
+
+// card is how one buyer pays.
+type card struct {
+	options json.RawMessage
+	slow    bool
+}
+
+func drawCard(rng *rand.Rand) card {
+	switch at := rng.Float64(); {
+	case at < declines:
+		return card{options: demoDecline}
+	case at < declines+slows:
+		delay := slowFrom + time.Duration(rng.Int64N(int64(slowTo-slowFrom)))
+		return card{json.RawMessage(fmt.Sprintf(`{"method":%q,"delay_ms":%d}`, demoMethod, delay.Milliseconds())), true}
+	}
+	return card{options: demoPayment}
+}
+
+// book pays for a hold.
+func (b *shopper) book(ctx context.Context, h engine.Hold, pay card) {
+	if pay.slow {
+		b.crowd.add(func(t *crowdCounts) { t.Slow++ })
+	}
+	bk, err := b.crowd.engine.Book(ctx, engine.BookRequest{
+		HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: demoMethod, PaymentOptions: pay.options,
+	})
+	switch {
+	case err == nil:
+		b.crowd.remember(b.no, bk.BookingID)
+		b.crowd.add(func(t *crowdCounts) { t.Booked++ })
+	case errors.Is(err, engine.ErrPaymentDeclined):
+		b.crowd.add(func(t *crowdCounts) { t.Declined++ })
+	default:
+		b.crowd.failed(ctx, err)
+	}
+}

@@ -1,0 +1,156 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// freeShare: a demo with data of an earlier run skips a night with a smaller share of free
+	// seats, because this run does not cancel the bookings of earlier ones.
+	freeShare = 0.4
+	maxNights = 200
+	perHolder = 10 // seats of one show
+	mapAge    = 300 * time.Millisecond
+)
+
+// billed is one show on the demo's programme.
+type billed struct {
+	name    string
+	tab     string // its name in the page's banner
+	days    int    // from today
+	time    string
+	share   float64 // of the buyers
+	gated   bool    // it has a waiting room, with a crowd of its own
+	presold float64 // share of the seats that are sold at the start
+}
+
+// soldOut reports whether the show sells only through its waiting list.
+func (b *billed) soldOut() bool { return b.presold >= 1 }
+
+// show is one event on sale, as the buyers see it.
+type show struct {
+	billed
+	engine  *engine.Engine
+	id      string
+	voucher string    // a code that visitors can try; empty if there is none
+	child   bool      // it has the childTicket; a show from the data of an earlier release may not
+	opens   time.Time // if it has a waiting room
+	spare   [2]string // two seats that buyers leave alone, for the examples
+
+	mu   sync.Mutex
+	seen *engine.SeatMap
+	at   time.Time
+}
+
+// openHalls opens the shows of all halls at once, and returns them in the halls' order.
+func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*show, error) {
+	shows := make([][]*show, len(halls))
+	var opening errgroup.Group
+	for i, h := range halls {
+		opening.Go(func() (err error) {
+			shows[i], err = openShows(ctx, e, h)
+			return err
+		})
+	}
+	err := opening.Wait()
+	return slices.Concat(shows...), err
+}
+
+// openShows stores the hall's chart, and puts those events on sale that are not on sale yet.
+func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, error) {
+	if _, _, err := e.PutChart(ctx, h.venue, h.chart); err != nil {
+		return nil, err
+	}
+	var shows []*show
+	for _, b := range h.billing {
+		ev, err := h.openNight(ctx, e, &b)
+		if err != nil {
+			return nil, err
+		}
+		s := &show{billed: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
+		if ev.OnsaleAt != nil {
+			s.opens = *ev.OnsaleAt
+		}
+		m, err := s.look(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s.spare = spareSeats(m)
+		if b.presold > 0 && ev.Seats.Booked == 0 {
+			if err := presell(ctx, e, m, b.presold); err != nil {
+				return nil, err
+			}
+		}
+		shows = append(shows, s)
+	}
+	return shows, nil
+}
+
+// openNight returns the first night from a show's date on that has enough free seats. It creates the night if necessary.
+func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (engine.Event, error) {
+	first := time.Now().AddDate(0, 0, b.days)
+	for i := range maxNights {
+		spec := engine.EventSpec{
+			VenueID: h.venue, EventDate: first.AddDate(0, 0, i).Format(time.DateOnly), ShowTime: b.time,
+			Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
+			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout,
+		}
+		if h.checkout != nil {
+			spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
+		}
+		end := first.AddDate(1, 0, 0) // a demo may be left running beyond its nights
+		spec.OffsaleAt = &end
+		if b.gated {
+			opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
+			spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
+			spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
+		}
+		ev, err := e.CreateEvent(ctx, spec)
+		if errors.Is(err, engine.ErrEventExists) {
+			id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
+			ev, err = e.Event(ctx, id)
+		}
+		if err != nil || b.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
+			return ev, err
+		}
+	}
+	return engine.Event{}, fmt.Errorf("%d nights are sold out: use a new --data directory", maxNights)
+}
+
+// spareSeats returns two free neighbours in the last row, where buyers do not go. If there
+// are none, it returns the last two seats of the row.
+func spareSeats(m *engine.SeatMap) [2]string {
+	from, to := m.Chart.RowRange(uint32(m.Seats - 1))
+	at := int(to) - 2
+	for i := at; i >= int(from); i-- {
+		if buyer.Free(m, i, 2) {
+			at = i
+			break
+		}
+	}
+	return [2]string{m.Chart.ID(uint32(at)), m.Chart.ID(uint32(at + 1))}
+}
+
+// look returns the seat map as buyers see it: up to mapAge old, as on every page.
+func (s *show) look(ctx context.Context) (*engine.SeatMap, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.seen != nil && time.Since(s.at) < mapAge {
+		return s.seen, nil
+	}
+	m, err := s.engine.SeatMap(ctx, s.id, 0)
+	if err == nil {
+		s.seen, s.at = m, time.Now()
+	}
+	return m, err
+}

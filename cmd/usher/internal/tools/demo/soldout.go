@@ -1,0 +1,220 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+const (
+	returnEvery = 4 * time.Second // tickets come back for one party of the waiting list
+	fansWaiting = 2               // simulated parties on the waiting list, so a visitor's offer is the third
+)
+
+// soldOut simulates the buyers of the sold-out night: some give tickets back, and others wait for them. Only one goroutine uses it.
+type soldOut struct {
+	engine *engine.Engine
+	event  string
+	rng    *rand.Rand
+	owners map[string]string // seat id → booking id, for the seats of simulated buyers
+	count  func(func(*crowdCounts))
+}
+
+func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
+	s := &soldOut{engine: c.engine, event: event, rng: rand.New(rand.NewPCG(rand.Uint64(), 2)), owners: map[string]string{}, count: c.add}
+	q := engine.BookingQuery{EventID: event, Status: engine.BookingBooked, Limit: 1000}
+	for {
+		page, err := s.engine.Bookings(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Items {
+			s.own(&page.Items[i])
+		}
+		if q.After = page.Next; q.After == "" {
+			return s, nil
+		}
+	}
+}
+
+func (s *soldOut) own(b *engine.Booking) {
+	if isSimulated(b.HolderID) {
+		for _, id := range b.SeatIDs {
+			s.owners[id] = b.BookingID
+		}
+	}
+}
+
+// run takes steps until ctx ends.
+func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) {
+	for {
+		if err := s.step(ctx); err != nil {
+			failed(ctx, err)
+		}
+		if !cli.Sleep(ctx, returnEvery) {
+			return
+		}
+	}
+}
+
+// step sells what came back in the last step, and gives back tickets for the next party.
+func (s *soldOut) step(ctx context.Context) error {
+	if err := errors.Join(s.takeOffers(ctx), s.buyLeftovers(ctx)); err != nil {
+		return err
+	}
+	waiting, err := s.entries(ctx, engine.WaitWaiting)
+	if err != nil {
+		return err
+	}
+	if err := s.giveBack(ctx, waiting); err != nil {
+		return err
+	}
+	// Nobody joins behind a visitor, because a smaller party would take the first of the seats that come back for them.
+	if slices.ContainsFunc(waiting, func(e engine.WaitlistEntry) bool { return !isSimulated(e.HolderID) }) {
+		return nil
+	}
+	for range fansWaiting - max(len(waiting)-1, 0) {
+		_, err := s.engine.JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
+		if err != nil && !errors.Is(err, engine.ErrSeatsLeft) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *soldOut) entries(ctx context.Context, status engine.WaitStatus) ([]engine.WaitlistEntry, error) {
+	page, err := s.engine.Waitlist(ctx, engine.WaitlistQuery{EventID: s.event, Status: status})
+	return page.Items, err
+}
+
+// takeOffers pays for the offers that simulated parties have.
+func (s *soldOut) takeOffers(ctx context.Context) error {
+	offered, err := s.entries(ctx, engine.WaitOffered)
+	for _, e := range offered {
+		if isSimulated(e.HolderID) {
+			err = errors.Join(err, s.book(ctx, e.HoldID))
+		}
+	}
+	return err
+}
+
+// buyLeftovers keeps the night sold out: it buys the seats that suit nobody on the waiting list.
+func (s *soldOut) buyLeftovers(ctx context.Context) error {
+	m, err := s.engine.SeatMap(ctx, s.event, 0)
+	if err != nil {
+		return err
+	}
+	for _, party := range freeParties(s.rng, m) {
+		h, err := s.engine.Hold(ctx, engine.HoldRequest{EventID: s.event, HolderID: buyerName(s.rng), SeatIDs: seatIDs(m, party)})
+		if err == nil {
+			err = s.book(ctx, h.HoldID)
+		}
+		if err != nil && !errors.Is(err, engine.ErrSeatsUnavailable) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *soldOut) book(ctx context.Context, holdID string) error {
+	b, err := s.engine.Book(ctx, engine.BookRequest{HoldID: holdID, PaymentMethod: demoMethod, PaymentOptions: demoPayment})
+	if err == nil {
+		s.own(&b)
+	}
+	return err
+}
+
+// giveBack lists seats for resale that suit the first party for whom simulated buyers have any. Usher makes the offer.
+func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) error {
+	m, err := s.engine.SeatMap(ctx, s.event, 0)
+	if err != nil {
+		return err
+	}
+	for i := range waiting {
+		byBooking := map[string][]string{}
+		for _, id := range s.seatsFor(m, &waiting[i]) {
+			byBooking[s.owners[id]] = append(byBooking[s.owners[id]], id)
+			delete(s.owners, id)
+		}
+		for booking, seats := range byBooking {
+			if _, err := s.engine.GiveBack(ctx, engine.ResaleRequest{BookingID: booking, SeatIDs: seats}); err != nil {
+				return err
+			}
+			s.count(func(t *crowdCounts) { t.GivenBack += int64(len(seats)) })
+		}
+		if len(byBooking) > 0 {
+			break
+		}
+	}
+	return nil
+}
+
+// seatsFor returns seats of simulated buyers that suit a party, or nil. They are side by side, and as many as the party has
+// people. If there are no such seats, for example for a party that may sit apart, they are whole rows for Usher to choose from.
+func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
+	suits := func(i int) bool {
+		return s.owners[m.Chart.ID(uint32(i))] != "" && (party.Category == "" || party.Category == m.Chart.Category(uint32(i)))
+	}
+	for _, first := range s.rng.Perm(m.Seats) {
+		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, func(i int) bool { return !suits(i) }) {
+			return seatIDs(m, seats)
+		}
+	}
+	if !party.Apart && party.Accessible == 0 {
+		return nil
+	}
+	var seats []int
+	accessible := 0
+	for i := 0; i < m.Seats && (len(seats) < 2*party.Quantity || accessible < party.Accessible); {
+		_, end := m.Chart.RowRange(uint32(i))
+		for ; i < int(end); i++ {
+			if suits(i) {
+				seats = append(seats, i)
+				if m.Chart.Seat(uint32(i)).Accessible {
+					accessible++
+				}
+			}
+		}
+	}
+	if len(seats) < party.Quantity || accessible < party.Accessible {
+		return nil
+	}
+	return seatIDs(m, seats)
+}
+
+// sideBySide returns the party's seats from first on, if they are neighbours of the kinds that it asks for.
+func sideBySide(m *engine.SeatMap, first int, party *engine.WaitlistEntry) (seats []int) {
+	from, to := m.Chart.RowRange(uint32(first))
+	whole := m.Chart.SoldWhole(uint32(first))
+	if first+party.Quantity > int(to) || whole && int(to-from) != party.Quantity {
+		return nil
+	}
+	accessible, companion := party.Accessible, party.Companion
+	for i := first; i < first+party.Quantity; i++ {
+		seat := m.Chart.Seat(uint32(i))
+		if i > first && !whole && isAisle(m.Chart.Seat(uint32(i-1)), seat) {
+			return nil
+		}
+		if seat.Accessible {
+			accessible--
+		}
+		if seat.Companion {
+			companion--
+		}
+		seats = append(seats, i)
+	}
+	if accessible != 0 || companion != 0 {
+		return nil
+	}
+	return seats
+}
+
+// isAisle reports whether there is a gap between two seats of a row.
+func isAisle(a, b *chart.Seat) bool { return math.Hypot(*a.X-*b.X, *a.Y-*b.Y) > 1.5*chart.SeatPitch }
