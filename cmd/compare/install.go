@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // packages have the programs, by the names of Debian and of conda-forge.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/compare/internal/load"
-	"github.com/usherhq/usher/cmd/compare/internal/process"
 	"github.com/usherhq/usher/cmd/compare/internal/report"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // timedLoad is a load, and how long it is measured.

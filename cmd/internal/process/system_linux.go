@@ -2,21 +2,57 @@ package process
 
 import (
 	"cmp"
+	"fmt"
 	"os"
-	"os/exec"
+	"os/user"
+	"strconv"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-// Supported is whether a fleet runs on this system. It needs /proc, and all of 127.0.0.0/8 as loopback addresses.
+// Supported is whether a lab works on this system. It needs /proc, and all of 127.0.0.0/8 as loopback addresses.
 const Supported = true
 
-// tie lets a child die with this process. In a group of its own, it does not get the terminal's Ctrl-C, which would look like a
-// crash.
-func tie(cmd *exec.Cmd) {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+// childAttributes lets a child get the signal stop when this process dies. In a group of its own, the child does not get the
+// terminal's Ctrl-C, which would look like a crash.
+func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr, err error) {
+	a = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: stop}
+	if dropRoot {
+		a.Credential, err = unprivileged()
+	}
+	return a, err
+}
+
+// unprivileged returns the user for programs that refuse to run as root, or nil if this process is not root's.
+func unprivileged() (*syscall.Credential, error) {
+	if os.Geteuid() != 0 {
+		return nil, nil
+	}
+	who, err := user.Lookup("postgres")
+	if err != nil {
+		who, err = user.Lookup("nobody")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("PostgreSQL refuses to run as root, and there is no other user for it: %w", err)
+	}
+	uid, _ := strconv.ParseUint(who.Uid, 10, 32)
+	gid, _ := strconv.ParseUint(who.Gid, 10, 32)
+	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
+}
+
+func chownUnprivileged(dir string) error {
+	who, err := unprivileged()
+	if who == nil {
+		return err
+	}
+	return os.Chown(dir, int(who.Uid), int(who.Gid))
+}
+
+func isInMemory(dir string) bool {
+	var fs unix.Statfs_t
+	return unix.Statfs(dir, &fs) == nil && (uint32(fs.Type) == unix.TMPFS_MAGIC || uint32(fs.Type) == unix.RAMFS_MAGIC)
 }
 
 // cpuTime reads the clock of clock_getcpuclockid(3), which counts nanoseconds, where /proc counts hundredths of a second.
@@ -26,7 +62,7 @@ func cpuTime(pid int) (time.Duration, error) {
 	return time.Duration(used.Nano()), err
 }
 
-// SocketPair returns the two ends of a connection, of which one is for [Fleet.Start].
+// SocketPair returns the two ends of a connection, of which one is for [Options].Stdio.
 func SocketPair(name string) (ours, theirs *os.File, err error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {

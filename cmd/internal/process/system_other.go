@@ -5,7 +5,6 @@ package process
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"syscall"
 	"time"
 )
@@ -13,7 +12,10 @@ import (
 // Supported is false, so none of the functions below is called. system_linux.go explains them.
 const Supported = false
 
-func tie(*exec.Cmd)                                        {}
+func childAttributes(syscall.Signal, bool) (*syscall.SysProcAttr, error) { return nil, nil }
+
+func chownUnprivileged(string) error                       { return errors.ErrUnsupported }
+func isInMemory(string) bool                               { return false }
 func cpuTime(int) (time.Duration, error)                   { return 0, errors.ErrUnsupported }
 func SocketPair(string) (ours, theirs *os.File, err error) { return nil, nil, errors.ErrUnsupported }
 func ChoosePortLate(_, _ string, _ syscall.RawConn) error  { return errors.ErrUnsupported }

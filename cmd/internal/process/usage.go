@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// CPU returns the user and system time that the processes have used, including those that were killed.
+// CPU returns the user and system time that the processes have used, including those that were stopped.
 func (t Tier) CPU() (sum time.Duration) {
 	for _, p := range t {
-		if used, err := cpuTime(p.cmd.Process.Pid); err == nil && !p.killed.Load() {
+		if used, err := cpuTime(p.cmd.Process.Pid); err == nil && !p.stopped.Load() {
 			sum += used
 			continue
 		}
@@ -22,13 +22,18 @@ func (t Tier) CPU() (sum time.Duration) {
 }
 
 // PeakMemory returns the most resident memory that any of the living processes has had, in bytes.
-func (t Tier) PeakMemory() (peak int64, err error) {
+func (t Tier) PeakMemory() (int64, error) { return t.mostMemory("VmHWM:") }
+
+// Memory is PeakMemory for this moment.
+func (t Tier) Memory() (int64, error) { return t.mostMemory("VmRSS:") }
+
+func (t Tier) mostMemory(field string) (peak int64, err error) {
 	for _, p := range t.Alive() {
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
 		if err != nil {
 			return 0, err
 		}
-		kib, err := valueOf(status, "VmHWM:")
+		kib, err := valueOf(status, field)
 		if err != nil {
 			return 0, err
 		}

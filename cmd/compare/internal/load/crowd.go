@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // UsherCrowd measures what a crowd costs a gateway and three nodes of a binary; "" is the lab's. The people are always those of
 // the lab's. The rate is that of joins, and the latency is the age of live maps. Costs are named "PHASE, gateway" and
 // "PHASE, nodes", and are in microseconds each, or in cores for phases that last a fixed time.
 func UsherCrowd(name, binary string, flags ...string) *Load {
-	return &Load{Name: name, Programs: []string{"usher"}, Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+	return &Load{Name: name, Programs: []string{"usher"}, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		args := []string{"bench", "crowd", "--scenario", "costs", "--gateways", "1", "--duration", d.String(), "--json"}
 		if binary != "" {
 			args = append(args, "--node-binary", binary, "--gateway-binary", binary)

@@ -6,16 +6,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // etcdConnections are those that all callers share.
@@ -26,7 +26,7 @@ const etcdConnections = 8
 func EtcdClaims(name string, nodes, callers int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"etcd"},
-		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 			return etcd(ctx, lab, nodes, callers, d)
 		},
 	}
@@ -36,7 +36,7 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 	var clients, peers, members []string
 	for i := range nodes {
 		for _, list := range []*[]string{&clients, &peers} {
-			port, err := process.Port()
+			port, err := lab.Port()
 			if err != nil {
 				return Figures{}, err
 			}
@@ -50,15 +50,13 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 			return Figures{}, err
 		}
 		// The nodes respond once all are there, so only the clients wait for them.
-		started := func(context.Context) error { return nil }
-		server, startErr := lab.Start(ctx, syscall.SIGTERM, started, "etcd", "--name", fmt.Sprint("n", i), "--data-dir", dir,
+		_, err = lab.Start(ctx, process.Options{Name: fmt.Sprint("etcd-", i)}, "etcd", "--name", fmt.Sprint("n", i), "--data-dir", dir,
 			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
 			"--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
 			"--initial-cluster", strings.Join(members, ","), "--logger", "zap", "--log-level", "error")
-		if startErr != nil {
-			return Figures{}, startErr
+		if err != nil {
+			return Figures{}, err
 		}
-		defer func() { err = errors.Join(err, server.Stop()) }()
 	}
 	c := etcdCallers{clients: make([]*clientv3.Client, min(callers, etcdConnections))}
 	for i := range c.clients {
@@ -67,8 +65,9 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 			return Figures{}, err
 		}
 		defer c.clients[i].Close()
-		if err := c.await(ctx, i); err != nil {
-			return Figures{}, fmt.Errorf("etcd does not respond: %w", err)
+		writes := func(ctx context.Context) error { _, err := c.clients[i].Put(ctx, "ready", ""); return err }
+		if err := process.Await(ctx, "etcd", writes); err != nil {
+			return Figures{}, err
 		}
 	}
 	return c.run(ctx, callers, d)
@@ -77,18 +76,6 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 type etcdCallers struct {
 	clients []*clientv3.Client
 	next    atomic.Int64 // number of the next free seat
-}
-
-// await waits until a write through the client succeeds.
-func (c *etcdCallers) await(ctx context.Context, i int) error {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	_, err := c.clients[i].Put(ctx, "ready", "")
-	for err != nil && ctx.Err() == nil {
-		time.Sleep(50 * time.Millisecond)
-		_, err = c.clients[i].Put(ctx, "ready", "")
-	}
-	return err
 }
 
 // run lets the callers claim for d. Each seat is claimed once, so every claim must win.
@@ -109,10 +96,7 @@ func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Fi
 	}
 	wg.Wait()
 	elapsed := time.Since(start)
-	var all []time.Duration
-	for _, t := range took {
-		all = append(all, t...)
-	}
+	all := slices.Concat(took...)
 	f := Figures{PerSecond: float64(len(all)) / elapsed.Seconds()}
 	f.latencies(all)
 	return f, errors.Join(errs...)

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"sync"
@@ -17,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 const (
@@ -30,7 +29,7 @@ const (
 // fanOut has watchers who each get every change in a frame of its own. The next change is made only when all have the last
 // one, so no server can merge two. Its rate is frames received for each CPU second of the server.
 type fanOut struct {
-	server   *process.Server
+	server   process.Tier // one process
 	url      string
 	watchers int
 	// greeting has the requests with which a watcher authenticates and subscribes. Each has one response.
@@ -67,7 +66,7 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
-	empty, err0 := f.server.Usage()
+	empty, err0 := f.server.Memory()
 	var dials errgroup.Group
 	dials.SetLimit(dialsAtOnce)
 	for i := range f.watchers {
@@ -85,13 +84,14 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 		return Figures{}, err
 	}
 	time.Sleep(500 * time.Millisecond) // lets a garbage collection end that the handshakes have caused
-	before, err1 := f.server.Usage()
+	full, err1 := f.server.Memory()
+	before := f.server.CPU()
 	for n := range changes {
 		if err := f.deliver(ctx, n, &changes[n]); err != nil {
 			return Figures{}, err
 		}
 	}
-	after, err2 := f.server.Usage()
+	used := f.server.CPU() - before
 
 	var took []time.Duration
 	for n := range changes {
@@ -100,11 +100,11 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 		}
 	}
 	found := Figures{
-		PerSecond: float64(len(took)) / (after.CPU - before.CPU).Seconds(),
-		Bytes:     float64(before.Resident-empty.Resident) / float64(f.watchers),
+		PerSecond: float64(len(took)) / used.Seconds(),
+		Bytes:     float64(full-empty) / float64(f.watchers),
 	}
 	found.latencies(took)
-	return found, errors.Join(err0, err1, err2)
+	return found, errors.Join(err0, err1)
 }
 
 // subscribe opens a websocket, which is closed when ctx ends. Each watcher claims an address of its own, from the range for
@@ -166,26 +166,4 @@ func (f fanOut) deliver(ctx context.Context, n int, c *delivery) error {
 	case <-ctx.Done():
 		return fmt.Errorf("%d of %d watchers got change %d: %w", c.count.Load(), f.watchers, n, context.Cause(ctx))
 	}
-}
-
-// callJSON makes a request that must get 200. secret may be "".
-func callJSON(ctx context.Context, method, url, secret, body string) error {
-	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
-	if err != nil {
-		return err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	if secret != "" {
-		req.Header.Set("Authorization", "Bearer "+secret)
-	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	text, err := io.ReadAll(res.Body)
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: %s: %s", method, url, res.Status, text)
-	}
-	return err
 }

@@ -7,43 +7,44 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // CentrifugeFanOut has watchers of one channel of centrifugal/centrifuge, with its JSON protocol. lean sets its options for many
 // idle connections. The server is built from this module, so the working directory must be in it.
 func CentrifugeFanOut(name string, watchers int, lean bool) *Load {
-	return &Load{Name: name, Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-		return centrifugeFanOut(ctx, *lab, watchers, lean, d)
+	return &Load{Name: name, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		return centrifugeFanOut(ctx, lab, watchers, lean, d)
 	}}
 }
 
-func centrifugeFanOut(ctx context.Context, lab process.Lab, watchers int, lean bool, d time.Duration) (Figures, error) {
+func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean bool, d time.Duration) (Figures, error) {
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", lab.Dir, "github.com/usherhq/usher/cmd/compare/internal/centrifuged")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		return Figures{}, fmt.Errorf("building centrifuged: %w\n%s", err, out)
 	}
 	lab.Folders = []string{lab.Dir}
-	port, err := process.Port()
+	port, err := lab.Port()
 	if err != nil {
 		return Figures{}, err
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", port)
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "centrifuged", "-listen", address, fmt.Sprint("-lean=", lean))
-	return with(server, err, func() (Figures, error) {
-		const channel = "arena:2099-05-01" // stands where Usher's frames have the event's id
-		return fanOut{
-			server: server, url: "ws://" + address + "/live", watchers: watchers,
-			greeting: func(watcher int) []string {
-				return []string{fmt.Sprintf(`{"id":1,"connect":{"token":"h%d"}}`, watcher), `{"id":2,"subscribe":{"channel":"` + channel + `"}}`}
-			},
-			change: func(ctx context.Context, n int) error {
-				return callJSON(ctx, "POST", "http://"+address+"/publish/"+channel, "", fmt.Sprintf(`{"from":%d,"to":%d,%s}`, n, n+1, seatsChanged(n)))
-			},
-		}.measure(ctx, d)
-	})
+	server, err := lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "centrifuged", "-listen", address, fmt.Sprint("-lean=", lean))
+	if err != nil {
+		return Figures{}, err
+	}
+	const channel = "arena:2099-05-01" // stands where Usher's frames have the event's id
+	return fanOut{
+		server: process.Tier{server}, url: "ws://" + address + "/live", watchers: watchers,
+		greeting: func(watcher int) []string {
+			return []string{fmt.Sprintf(`{"id":1,"connect":{"token":"h%d"}}`, watcher), `{"id":2,"subscribe":{"channel":"` + channel + `"}}`}
+		},
+		change: func(ctx context.Context, n int) error {
+			_, err := process.Call(ctx, "POST", "http://"+address+"/publish/"+channel, "", fmt.Sprintf(`{"from":%d,"to":%d,%s}`, n, n+1, seatsChanged(n)))
+			return err
+		},
+	}.measure(ctx, d)
 }

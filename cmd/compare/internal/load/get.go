@@ -3,15 +3,15 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"regexp"
 	"strconv"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // readers are the clients of a map, each with one request at a time.
@@ -22,34 +22,14 @@ func packedBytes(seats int) int { return (seats + 3) / 4 }
 
 // get has clients who get a URL, whose response must have so many bytes.
 func get(ctx context.Context, lab *process.Lab, url string, size int, d time.Duration) (Figures, error) {
-	if err := checkSize(ctx, url, size); err != nil {
-		return Figures{}, err
+	if body, err := process.Call(ctx, http.MethodGet, url, "", ""); err != nil || len(body) != size {
+		return Figures{}, cmp.Or(err, fmt.Errorf("GET %s: %d bytes, want %d", url, len(body), size))
 	}
 	out, err := lab.Output(ctx, "wrk", "--latency", "-t", "2", "-c", strconv.Itoa(readers), "-d", fmt.Sprint(max(1, int(d.Seconds())))+"s", url)
 	if err != nil {
 		return Figures{}, err
 	}
 	return parseWrk(out)
-}
-
-func checkSize(ctx context.Context, url string, size int) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	body, err := io.ReadAll(res.Body)
-	if err != nil {
-		return err
-	}
-	if res.StatusCode != http.StatusOK || len(body) != size {
-		return fmt.Errorf("GET %s: %s with %d bytes, want %d", url, res.Status, len(body), size)
-	}
-	return nil
 }
 
 var (

@@ -7,12 +7,11 @@ package load
 
 import (
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // Load is a measurement that can be repeated.
@@ -21,8 +20,17 @@ type Load struct {
 	Name string
 	// Programs are those that must be installed.
 	Programs []string
-	// Measure runs the load for about d. It fails if a server or a client does, or if a seat was sold twice.
-	Measure func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error)
+
+	measure func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error)
+}
+
+// Measure runs the load for about d, and stops its servers. It fails if a server or a client does, or if a seat was sold twice.
+func (l *Load) Measure(ctx context.Context, lab *process.Lab, d time.Duration) (f Figures, err error) {
+	err = lab.Run(ctx, func(ctx context.Context, lab *process.Lab) (err error) {
+		f, err = l.measure(ctx, lab, d)
+		return err
+	})
+	return f, err
 }
 
 // Figures are what one measurement found.
@@ -56,12 +64,3 @@ func quantile(sorted []time.Duration, q float64) float64 {
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
-
-// with runs measure while the server is up, and stops the server.
-func with(s *process.Server, err error, measure func() (Figures, error)) (Figures, error) {
-	if err != nil {
-		return Figures{}, err
-	}
-	f, err := measure()
-	return f, errors.Join(err, s.Stop())
-}

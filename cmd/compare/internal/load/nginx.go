@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // nginxConfig keeps connections forever, as Usher does, and writes no access log.
@@ -50,7 +49,7 @@ func nginxSettings(tuned bool, size int) (directives, listen string) {
 func NginxFile(name string, seats int, tuned bool) *Load {
 	return &Load{
 		Name: name, Programs: []string{"nginx", "wrk"},
-		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 			return nginx(ctx, lab, seats, tuned, d)
 		},
 	}
@@ -61,7 +60,7 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.
 	if err != nil {
 		return Figures{}, err
 	}
-	port, err := process.Port()
+	port, err := lab.Port()
 	if err != nil {
 		return Figures{}, err
 	}
@@ -76,8 +75,9 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.
 	if err := os.Chmod(dir, 0o755); err != nil { // nginx reads files as another user than root
 		return Figures{}, err
 	}
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "nginx", "-e", "stderr", "-p", dir, "-c", config)
-	return with(server, err, func() (Figures, error) {
-		return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
-	})
+	_, err = lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "nginx", "-e", "stderr", "-p", dir, "-c", config)
+	if err != nil {
+		return Figures{}, err
+	}
+	return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
 }

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // postgresSeats are so many that nearly every claim wins.
@@ -32,23 +32,23 @@ UPDATE seats SET holder = 12, until = now() + interval '10 minutes' WHERE seat =
 func PostgresClaims(name string, clients int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "psql", "pgbench"},
-		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 			return postgres(ctx, lab, clients, d)
 		},
 	}
 }
 
 // startPostgres starts a server with an empty database. Each setting is name=value.
-func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (server *process.Server, port int, err error) {
+func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (port int, err error) {
 	dir, err := lab.Folder("postgres")
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
-	if port, err = process.Port(); err != nil {
-		return nil, 0, err
+	if port, err = lab.Port(); err != nil {
+		return 0, err
 	}
-	if _, err := lab.OutputUnprivileged(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
-		return nil, 0, err
+	if _, err := lab.Output(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
+		return 0, err
 	}
 	ready := func(ctx context.Context) error {
 		_, err := lab.Output(ctx, "pg_isready", postgresFlags(port)...)
@@ -59,8 +59,8 @@ func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (s
 		args = append(args, "-c", setting)
 	}
 	// SIGINT ends it at once, without waiting for clients.
-	server, err = lab.Start(ctx, syscall.SIGINT, ready, "postgres", args...)
-	return server, port, err
+	_, err = lab.Start(ctx, process.Options{Stop: syscall.SIGINT, Ready: ready}, "postgres", args...)
+	return port, err
 }
 
 // postgresFlags tell PostgreSQL's clients where to connect.
@@ -69,19 +69,20 @@ func postgresFlags(port int) []string {
 }
 
 func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
-	server, port, err := startPostgres(ctx, lab)
+	port, err := startPostgres(ctx, lab)
+	if err != nil {
+		return Figures{}, err
+	}
 	to := postgresFlags(port)
-	return with(server, err, func() (Figures, error) {
-		create := fmt.Sprintf(`CREATE TABLE seats (seat int, holder int, until timestamptz);
+	create := fmt.Sprintf(`CREATE TABLE seats (seat int, holder int, until timestamptz);
 			INSERT INTO seats SELECT generate_series(1, %d);
 			ALTER TABLE seats ADD PRIMARY KEY (seat);`, postgresSeats)
-		for _, sql := range []string{create, "VACUUM ANALYZE seats", "CHECKPOINT"} {
-			if _, err := lab.Output(ctx, "psql", append(to, "-v", "ON_ERROR_STOP=1", "-qc", sql, "postgres")...); err != nil {
-				return Figures{}, err
-			}
+	for _, sql := range []string{create, "VACUUM ANALYZE seats", "CHECKPOINT"} {
+		if _, err := lab.Output(ctx, "psql", append(to, "-v", "ON_ERROR_STOP=1", "-qc", sql, "postgres")...); err != nil {
+			return Figures{}, err
 		}
-		return pgbench(ctx, lab, to, clients, d)
-	})
+	}
+	return pgbench(ctx, lab, to, clients, d)
 }
 
 func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d time.Duration) (Figures, error) {

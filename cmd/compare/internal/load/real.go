@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // The settings of a real on-sale, as in usher bench claims --real. real.lua and real.sql repeat those that they need.
@@ -81,11 +81,11 @@ type inventory interface {
 	free(ctx context.Context, event int) ([]int, error)
 }
 
-// system starts a server with empty data, calls use, and stops the server.
+// system starts a server with empty data, and calls use with connections to it.
 type system func(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error)
 
 func (r Real) load(name string, start system, programs ...string) *Load {
-	return &Load{Name: name, Programs: programs, Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+	return &Load{Name: name, Programs: programs, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		return start(ctx, lab, r, func(inv inventory) (Figures, error) { return r.sell(ctx, inv, d) })
 	}}
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 //go:embed real.sql
@@ -29,28 +29,29 @@ type postgresInventory struct {
 
 func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	// All data stays in memory, no checkpoint falls into a run, and each statement is planned once, for its index.
-	server, port, err := startPostgres(ctx, lab, "shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
+	port, err := startPostgres(ctx, lab, "shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
 		"plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off", "enable_bitmapscan=off")
-	return with(server, err, func() (Figures, error) {
-		inv := &postgresInventory{Real: r}
-		for range r.Connections {
-			conn, err := pgx.Connect(ctx, fmt.Sprintf("host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=disable", port))
-			if err != nil {
-				return Figures{}, err
-			}
-			defer conn.Close(ctx)
-			inv.conns = append(inv.conns, conn)
-		}
-		if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
+	if err != nil {
+		return Figures{}, err
+	}
+	inv := &postgresInventory{Real: r}
+	for range r.Connections {
+		conn, err := pgx.Connect(ctx, fmt.Sprintf("host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=disable", port))
+		if err != nil {
 			return Figures{}, err
 		}
-		for c := range inv.conns { // a refused claim, so that each connection has compiled the function
-			if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
-				return Figures{}, err
-			}
+		defer conn.Close(ctx)
+		inv.conns = append(inv.conns, conn)
+	}
+	if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
+		return Figures{}, err
+	}
+	for c := range inv.conns { // a refused claim, so that each connection has compiled the function
+		if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
+			return Figures{}, err
 		}
-		return use(inv)
-	})
+	}
+	return use(inv)
 }
 
 func (p *postgresInventory) open(ctx context.Context, event int) (err error) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/rueidis"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 //go:embed real.lua
@@ -29,26 +29,27 @@ type redisInventory struct {
 
 func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	// Without rewrites of the AOF, which a team would put off until after the on-sale.
-	server, port, err := startRedis(ctx, lab, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")
-	return with(server, err, func() (f Figures, err error) {
-		inv := &redisInventory{Real: r}
-		for range r.Connections {
-			c, err := rueidis.NewClient(rueidis.ClientOption{
-				InitAddress: []string{fmt.Sprintf("127.0.0.1:%d", port)}, ForceSingleClient: true, PipelineMultiplex: -1,
-				DisableCache: true, DisableRetry: true, DisableAutoPipelining: true, BlockingPoolSize: 1,
-			})
-			if err != nil {
-				return Figures{}, err
-			}
-			defer c.Close()
-			inv.clients = append(inv.clients, c)
-		}
-		c := inv.clients[0]
-		if inv.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString(); err != nil {
+	port, err := startRedis(ctx, lab, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")
+	if err != nil {
+		return Figures{}, err
+	}
+	inv := &redisInventory{Real: r}
+	for range r.Connections {
+		c, err := rueidis.NewClient(rueidis.ClientOption{
+			InitAddress: []string{fmt.Sprintf("127.0.0.1:%d", port)}, ForceSingleClient: true, PipelineMultiplex: -1,
+			DisableCache: true, DisableRetry: true, DisableAutoPipelining: true, BlockingPoolSize: 1,
+		})
+		if err != nil {
 			return Figures{}, err
 		}
-		return use(inv)
-	})
+		defer c.Close()
+		inv.clients = append(inv.clients, c)
+	}
+	c := inv.clients[0]
+	if inv.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString(); err != nil {
+		return Figures{}, err
+	}
+	return use(inv)
 }
 
 func freeKey(event int) string       { return "free:" + strconv.Itoa(event) }

@@ -3,12 +3,15 @@
 package load
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 	"slices"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // The other systems must really make the checks for which the comparison gives them credit.
@@ -17,13 +20,17 @@ func TestRealChecks(t *testing.T) {
 		for _, best := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, best %v", name, best), func(t *testing.T) {
 				r := Real{Seats: 2 * rowSeats, Best: best, Connections: 8, Batch: 1}
-				_, err := start(t.Context(), newLab(t), r, func(inv inventory) (Figures, error) {
+				check := func(inv inventory) (Figures, error) {
 					for event, test := range []func(*sale){testAdmission, testLimit, testIdempotency, testAllOrNone, testRace} {
 						s := &sale{T: t, Real: r, inv: inv, event: event}
 						s.must(inv.open(t.Context(), event))
 						test(s)
 					}
 					return Figures{}, nil
+				}
+				err := newLab(t).Run(t.Context(), func(ctx context.Context, lab *process.Lab) error {
+					_, err := start(ctx, lab, r, check)
+					return err
 				})
 				if err != nil {
 					t.Fatal(err)

@@ -10,10 +10,9 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // lease is the script that shops use for seats in Redis: it takes a free seat and gives a token that grows. KEYS[1] is the
@@ -36,38 +35,39 @@ const ManySeats = 1_000_000_000
 
 // Load returns the measurement.
 func (r RedisLease) Load(name string) *Load {
-	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, Measure: r.measure}
+	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, measure: r.measure}
 }
 
 // startRedis starts a server that has every write on disk before it responds.
-func startRedis(ctx context.Context, lab *process.Lab, flags ...string) (server *process.Server, port int, err error) {
+func startRedis(ctx context.Context, lab *process.Lab, flags ...string) (port int, err error) {
 	dir, err := lab.Folder("redis")
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
-	if port, err = process.Port(); err != nil {
-		return nil, 0, err
+	if port, err = lab.Port(); err != nil {
+		return 0, err
 	}
 	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
-	server, err = lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "redis-server", append(args, flags...)...)
-	return server, port, err
+	_, err = lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "redis-server", append(args, flags...)...)
+	return port, err
 }
 
 func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-	server, port, err := startRedis(ctx, lab)
-	return with(server, err, func() (Figures, error) {
-		out, err := lab.Output(ctx, "redis-cli", "-p", strconv.Itoa(port), "script", "load", lease)
-		if err != nil {
-			return Figures{}, err
-		}
-		script := strings.TrimSpace(string(out))
-		// redis-benchmark runs for a number of requests, so a short run finds how many fill the time.
-		f, err := r.run(ctx, lab, port, script, max(2000, 8*r.Callers))
-		if err == nil && d > 0 {
-			f, err = r.run(ctx, lab, port, script, int(f.PerSecond*d.Seconds()))
-		}
-		return f, err
-	})
+	port, err := startRedis(ctx, lab)
+	if err != nil {
+		return Figures{}, err
+	}
+	out, err := lab.Output(ctx, "redis-cli", "-p", strconv.Itoa(port), "script", "load", lease)
+	if err != nil {
+		return Figures{}, err
+	}
+	script := strings.TrimSpace(string(out))
+	// redis-benchmark runs for a number of requests, so a short run finds how many fill the time.
+	f, err := r.run(ctx, lab, port, script, max(2000, 8*r.Callers))
+	if err == nil && d > 0 {
+		f, err = r.run(ctx, lab, port, script, int(f.PerSecond*d.Seconds()))
+	}
+	return f, err
 }
 
 // run sends n requests.

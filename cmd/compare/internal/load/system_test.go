@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 func newLab(t *testing.T) *process.Lab {

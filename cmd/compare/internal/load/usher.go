@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/usherhq/usher/cmd/compare/internal/process"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // UsherBench is a benchmark of the usher binary. It checks by itself that no seat was sold twice, and that its ledger agrees
@@ -35,7 +35,7 @@ const CPU = "cpu"
 
 // Load returns the measurement.
 func (u UsherBench) Load(name string) *Load {
-	return &Load{Name: name, Programs: []string{"usher"}, Measure: u.measure}
+	return &Load{Name: name, Programs: []string{"usher"}, measure: u.measure}
 }
 
 func (u UsherBench) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
@@ -90,39 +90,51 @@ const unreachedLimit = "--limit=address-calls=10000000"
 func UsherMap(name string, seats int, from MapPort) *Load {
 	return &Load{
 		Name: name, Programs: []string{"usher", "wrk"},
-		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 			return usherMap(ctx, lab, seats, from, d)
 		},
 	}
 }
 
 func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d time.Duration) (Figures, error) {
-	port, err := process.Port()
+	addrs, err := lab.Addresses(1)
 	if err != nil {
 		return Figures{}, err
 	}
-	apiPort, keyFile := fmt.Sprintf("127.0.0.1:%d", port), filepath.Join(lab.Dir, "gateway.key")
-	node, err := startListening(ctx, lab, "serve", "--data", filepath.Join(lab.Dir, "data"), "--api-listen", apiPort, unreachedLimit)
-	return with(node.Server, err, func() (Figures, error) {
-		event, err := createEvent(ctx, lab, "http://"+node.public, seats)
+	node, event, err := startNode(ctx, lab, seats, "--api-listen", addrs[0], unreachedLimit)
+	if err != nil {
+		return Figures{}, err
+	}
+	switch from {
+	case MainPort:
+		addrs[0] = node.Addr
+	case GatewayPort:
+		gateway, err := startGateway(ctx, lab, node, unreachedLimit)
 		if err != nil {
 			return Figures{}, err
 		}
-		if _, err := lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", keyFile, "--admin", node.admin); err != nil {
-			return Figures{}, err
-		}
-		read := func(address string) (Figures, error) {
-			return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", address, event), packedBytes(seats), d)
-		}
-		switch from {
-		case MainPort:
-			return read(node.public)
-		case APIPort:
-			return read(apiPort)
-		}
-		gateway, err := startListening(ctx, lab, "gateway", "--upstream", "http://"+node.public, "--key-file", keyFile, unreachedLimit)
-		return with(gateway.Server, err, func() (Figures, error) { return read(gateway.public) })
-	})
+		addrs = gateway.Addrs()
+	}
+	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addrs[0], event), packedBytes(seats), d)
+}
+
+// gatewayKey is the file in the lab's directory that has the gateway's key.
+const gatewayKey = "gateway.key"
+
+// startNode starts a single node with an event of so many seats, and with a key for a gateway.
+func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string) (node *process.Process, event string, err error) {
+	nodes, err := lab.Servers(ctx, "usher", "node", 1, func(_ int, name string) []string { return append([]string{"serve", "--data", name}, flags...) })
+	if err != nil {
+		return nil, "", err
+	}
+	if event, err = createEvent(ctx, lab, "http://"+nodes[0].Addr, seats); err == nil {
+		_, err = lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", gatewayKey, "--admin", nodes[0].Admin)
+	}
+	return nodes[0], event, err
+}
+
+func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, flags ...string) (process.Tier, error) {
+	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
 }
 
 // createEvent puts an event with so many seats on sale, and returns its id.

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path/filepath"
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/process"
@@ -70,15 +71,19 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	defer remove()
-	f, ctx := process.New(ctx, dir)
-	defer f.Close()
-	s := &site{Cmd: c, term: t, dir: dir}
-	var report bench.Report
-	if err = s.start(ctx, f); err == nil {
-		scenarios := map[string]func(context.Context) (bench.Report, error){"onsale": s.onsale, "scaling": s.scaling, "claims": s.claims, "costs": s.costs}
-		report, err = scenarios[c.Scenario](ctx)
+	s := &site{Cmd: c, term: t}
+	if s.dir, err = filepath.Abs(dir); err != nil {
+		return err
 	}
-	if err := cmp.Or(context.Cause(ctx), err); err != nil {
+	var report bench.Report
+	err = process.Lab{Dir: s.dir}.Run(ctx, func(ctx context.Context, lab *process.Lab) (err error) {
+		if err = s.start(ctx, lab); err == nil {
+			scenarios := map[string]func(context.Context) (bench.Report, error){"onsale": s.onsale, "scaling": s.scaling, "claims": s.claims, "costs": s.costs}
+			report, err = scenarios[c.Scenario](ctx)
+		}
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	return bench.Conclude(t, c.JSON, report)

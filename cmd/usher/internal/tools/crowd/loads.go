@@ -5,6 +5,7 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"syscall"
 
 	"github.com/usherhq/usher/cmd/internal/process"
 )
@@ -17,16 +18,16 @@ type loads struct {
 }
 
 // start starts n processes. When ctx ends, so does any wait for them.
-func (l *loads) start(ctx context.Context, f *process.Fleet, n int) error {
+func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n int) error {
 	for i := range n {
 		name := fmt.Sprint("load-", i+1)
 		ours, theirs, err := process.SocketPair(name)
 		if err != nil {
 			return err
 		}
-		// theirs stays open too, so that a crash is reported by the fleet, with the log, and not as an EOF.
+		// theirs stays open too, so that a crash is reported by the lab, with the log, and not as an EOF.
 		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
-		p, err := f.Start("", name, theirs, "bench", "crowd-load")
+		p, err := lab.Start(ctx, process.Options{Name: name, Stop: syscall.SIGKILL, Stdio: theirs}, binary, "bench", "crowd-load")
 		if err != nil {
 			return err
 		}

@@ -87,7 +87,7 @@ func (x *sale) kill() (names []string) {
 		victims = append(victims, leader)
 	}
 	for _, p := range victims {
-		p.Kill()
+		p.Stop()
 		names = append(names, p.Name)
 	}
 	x.request(client.Get(x.path+"/room?consistency=linearizable"), nil)

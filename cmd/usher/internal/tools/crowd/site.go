@@ -1,6 +1,7 @@
 package crowd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,11 +20,15 @@ import (
 
 const venue = "bench" // also the chart's id
 
+// On loopback, the whole crowd counts as one address. The limits of each holder stay in force.
+const noAddressLimits = "--limit=address-calls=off,address-joins=off,address-holds=off,address-sockets=off"
+
 // site is a running installation with its load processes.
 type site struct {
 	*Cmd
 	term *cli.Term
 	dir  string
+	self string // this binary
 
 	nodes, gateways  process.Tier
 	loads            loads
@@ -32,8 +37,12 @@ type site struct {
 	events, profiles int    // so far
 }
 
-func (s *site) start(ctx context.Context, f *process.Fleet) (err error) {
-	if s.nodes, err = f.Nodes(ctx, s.NodeBinary, s.Nodes); err != nil {
+func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
+	s.self, err = os.Executable()
+	if err := cmp.Or(err, os.MkdirAll(s.dir, 0o700)); err != nil {
+		return err
+	}
+	if s.nodes, err = lab.Nodes(ctx, cmp.Or(s.NodeBinary, s.self), s.Nodes, noAddressLimits); err != nil {
 		return err
 	}
 	if s.shop, err = s.createKey(ctx, "shop"); err != nil {
@@ -43,15 +52,15 @@ func (s *site) start(ctx context.Context, f *process.Fleet) (err error) {
 		return err
 	}
 	if s.Gateways > 0 {
-		if err := s.startGateways(ctx, f); err != nil {
+		if err := s.startGateways(ctx, lab); err != nil {
 			return err
 		}
 	}
 	sockets := max(s.Connected, s.Watchers) + 60*s.Admissions // people connect a minute before their turn
-	return s.loads.start(ctx, f, max(2, (sockets+socketsPerProcess-1)/socketsPerProcess))
+	return s.loads.start(ctx, lab, s.self, max(2, (sockets+socketsPerProcess-1)/socketsPerProcess))
 }
 
-func (s *site) startGateways(ctx context.Context, f *process.Fleet) (err error) {
+func (s *site) startGateways(ctx context.Context, lab *process.Lab) (err error) {
 	if _, err := s.createKey(ctx, "gateway"); err != nil {
 		return err
 	}
@@ -63,7 +72,7 @@ func (s *site) startGateways(ctx context.Context, f *process.Fleet) (err error) 
 		}
 		upstreams = process.Tier{leader}
 	}
-	flags := []string{"--key-file", s.keyFile("gateway")}
+	flags := []string{"--key-file", s.keyFile("gateway"), noAddressLimits}
 	if s.TLS {
 		var key []byte
 		if s.certificate, key, err = bench.Certificate(); err != nil {
@@ -75,7 +84,7 @@ func (s *site) startGateways(ctx context.Context, f *process.Fleet) (err error) 
 		}
 		flags = append(flags, "--tls-cert", certFile, "--tls-key", keyFile)
 	}
-	s.gateways, err = f.Gateways(ctx, s.GatewayBinary, s.Gateways, upstreams, flags...)
+	s.gateways, err = lab.Gateways(ctx, cmp.Or(s.GatewayBinary, s.self), s.Gateways, upstreams, flags...)
 	return err
 }
 

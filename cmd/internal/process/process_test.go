@@ -9,22 +9,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 )
 
-func newLab(t *testing.T) *Lab {
-	lab, remove, err := NewLab(os.TempDir()) // other users may not enter t.TempDir
-	if err != nil {
-		t.Skip(err) // the temporary directory is in memory
-	}
-	t.Cleanup(func() {
-		if err := remove(); err != nil {
-			t.Error(err)
-		}
-	})
-	return lab
-}
+func newLab(t *testing.T) *Lab { return &Lab{Dir: t.TempDir()} }
 
 func TestFind(t *testing.T) {
 	lab := newLab(t)
@@ -56,24 +44,23 @@ func TestServer(t *testing.T) {
 	lab := newLab(t)
 	pid := filepath.Join(lab.Dir, "pid")
 	ready := func(context.Context) error { _, err := os.Stat(pid); return err }
-	s, err := lab.Start(t.Context(), syscall.SIGTERM, ready, "sh", "-c", "echo $$ >pid; exec sleep 60")
-	if err != nil {
-		t.Fatal(err)
+	var p *Process
+	run := func(ready func(context.Context) error, script string, then func()) error {
+		return lab.Run(t.Context(), func(ctx context.Context, lab *Lab) (err error) {
+			if p, err = lab.Start(ctx, Options{Ready: ready}, "sh", "-c", script); err == nil {
+				then()
+			}
+			return err
+		})
 	}
-	if err := s.Stop(); err != nil {
-		t.Error(err)
+	if err := run(ready, "echo $$ >pid; exec sleep 60", func() {}); err != nil || p.cmd.ProcessState == nil {
+		t.Fatalf("the server has not ended cleanly with its run: %v", err)
 	}
 	never := func(context.Context) error { return errors.New("no answer") }
-	_, err = lab.Start(t.Context(), syscall.SIGTERM, never, "sh", "-c", "echo the reason >&2; exit 3")
-	if err == nil || !strings.HasSuffix(err.Error(), "(exit status 3): the reason") {
+	if err := run(never, "echo the reason >&2; exit 3", func() {}); err == nil || !strings.HasSuffix(err.Error(), "(exit status 3): the reason") {
 		t.Errorf("got %v", err)
 	}
-	s, err = lab.Start(t.Context(), syscall.SIGTERM, ready, "sh", "-c", "exit 3")
-	if err != nil {
-		t.Fatal(err)
-	}
-	<-s.ended
-	if err := s.Stop(); err == nil {
+	if run(ready, "exit 3", func() { <-p.exited }) == nil {
 		t.Error("a server that had ended was stopped without an error")
 	}
 }

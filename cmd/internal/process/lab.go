@@ -1,0 +1,144 @@
+// Package process runs servers and their clients on loopback for usher bench crowd and cmd/compare, and measures what they use. It
+// needs Linux.
+//
+// Start at [Lab.Run], which no process outlives. process.go starts any program, usher.go nodes and gateways, and usage.go and
+// profile.go measure them.
+package process
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+)
+
+// Lab is where programs are found, and where they keep their data and logs. It is not safe for concurrent use.
+type Lab struct {
+	Dir     string   // on the disk to measure
+	Usher   string   // the binary that the program "usher" stands for; "": it is searched like any other
+	Folders []string // are searched for programs before PATH
+
+	// These are set within Run.
+	fail      context.CancelCauseFunc
+	processes []*Process
+	ports     []int
+}
+
+// Run calls use with a lab in which it can start processes, and stops them afterwards. If one exits by itself, what was measured is
+// worth nothing: the context of use ends, and Run returns the end of that process's log as its error.
+func (l Lab) Run(ctx context.Context, use func(context.Context, *Lab) error) error {
+	ctx, l.fail = context.WithCancelCause(ctx)
+	defer l.fail(nil)
+	err := use(ctx, &l)
+	err = cmp.Or(context.Cause(ctx), err)
+	for _, p := range slices.Backward(l.processes) { // clients before their servers
+		p.Stop()
+	}
+	return err
+}
+
+// NewLab makes a temporary directory below parent, which must be on a real disk. remove deletes it.
+func NewLab(parent string) (lab *Lab, remove func() error, err error) {
+	if isInMemory(parent) {
+		return nil, nil, fmt.Errorf("%s is in memory, and durable writes need a disk: name another directory with --data", parent)
+	}
+	return (&Lab{Dir: parent}).Room()
+}
+
+// Room returns a lab with the same programs and a new directory below this one's. remove deletes the directory.
+func (l *Lab) Room() (room *Lab, remove func() error, err error) {
+	dir, err := os.MkdirTemp(l.Dir, "usher-compare-")
+	if err != nil {
+		return nil, nil, err
+	}
+	remove = func() error { return os.RemoveAll(dir) }
+	// Servers that run as another user reach their directories in it.
+	if err := os.Chmod(dir, 0o755); err != nil {
+		return nil, nil, errors.Join(err, remove())
+	}
+	part := *l
+	part.Dir = dir
+	return &part, remove, nil
+}
+
+// Folder makes a new directory. If this process is root's, the directory belongs to the user of programs that refuse to run as
+// root.
+func (l *Lab) Folder(name string) (string, error) {
+	dir, err := os.MkdirTemp(l.Dir, name+"-")
+	if err != nil {
+		return "", err
+	}
+	return dir, chownUnprivileged(dir)
+}
+
+// Find returns the path of a program. Debian keeps PostgreSQL's servers and nginx where only root's PATH leads, or none.
+func (l *Lab) Find(program string) (string, error) {
+	if program == "usher" && l.Usher != "" {
+		return l.Usher, nil
+	}
+	if filepath.Base(program) != program { // a path
+		return filepath.Abs(program)
+	}
+	for _, dir := range l.Folders {
+		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil {
+			return filepath.Abs(path)
+		}
+	}
+	if path, err := exec.LookPath(program); err == nil {
+		return filepath.Abs(path)
+	}
+	others, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // the newest version is the last
+	for _, dir := range append(others, "/usr/sbin", "/usr/local/sbin") {
+		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil {
+			return path, nil
+		}
+	}
+	return "", fmt.Errorf("%s: %w", program, exec.ErrNotFound)
+}
+
+// Version returns what a program prints about its version.
+func (l *Lab) Version(program, flag string) (string, error) {
+	path, err := l.Find(program)
+	if err != nil {
+		return "", err
+	}
+	out, err := exec.Command(path, flag).CombinedOutput()
+	return string(out), err
+}
+
+// Port returns a port of 127.0.0.1 that is free now, and that the lab has not returned before.
+func (l *Lab) Port() (int, error) { return l.freePort(net.IPv4(127, 0, 0, 1)) }
+
+// Addresses returns n addresses to listen on. Their host is a loopback address that is derived from the process id, so
+// that no other program or outgoing connection takes a port before its server has started, or after it was killed.
+func (l *Lab) Addresses(n int) (addrs []string, err error) {
+	pid := os.Getpid()
+	host := net.IPv4(127, byte(64+pid>>16), byte(pid>>8), byte(pid))
+	for range n {
+		port, err := l.freePort(host)
+		if err != nil {
+			return nil, err
+		}
+		addrs = append(addrs, fmt.Sprintf("%s:%d", host, port))
+	}
+	return addrs, nil
+}
+
+func (l *Lab) freePort(host net.IP) (int, error) {
+	for {
+		ln, err := net.ListenTCP("tcp", &net.TCPAddr{IP: host})
+		if err != nil {
+			return 0, err
+		}
+		ln.Close()
+		if port := ln.Addr().(*net.TCPAddr).Port; !slices.Contains(l.ports, port) {
+			l.ports = append(l.ports, port)
+			return port, nil
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package process
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// Tier is the processes of one kind.
+type Tier []*Process
+
+// Alive returns the processes that were not stopped.
+func (t Tier) Alive() Tier {
+	return slices.DeleteFunc(slices.Clone(t), func(p *Process) bool { return p.stopped.Load() })
+}
+
+// Addrs returns the addresses of the API.
+func (t Tier) Addrs() (addrs []string) {
+	for _, p := range t {
+		addrs = append(addrs, p.Addr)
+	}
+	return addrs
+}
+
+// Nodes starts a cluster, and waits until it is ready. It has one group for events, since the heartbeats of idle groups would
+// hide what a sale costs.
+func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) (Tier, error) {
+	peers, err := l.Addresses(n)
+	if err != nil {
+		return nil, err
+	}
+	return l.Servers(ctx, binary, "node", n, func(i int, name string) []string {
+		return append([]string{
+			"serve", "--data", filepath.Join(l.Dir, name), "--groups", "1", "--node-id", name, "--raft-listen", peers[i],
+			"--bootstrap-expect", fmt.Sprint(n), "--voters", fmt.Sprint(n), "--join", strings.Join(peers, ","), "--insecure-peers",
+		}, flags...)
+	})
+}
+
+// Gateways starts n gateways, and waits until each has reached an upstream.
+func (l *Lab) Gateways(ctx context.Context, binary string, n int, upstreams Tier, flags ...string) (Tier, error) {
+	return l.Servers(ctx, binary, "gateway", n, func(int, string) []string {
+		return append([]string{"gateway", "--upstream", "http://" + strings.Join(upstreams.Addrs(), ",http://")}, flags...)
+	})
+}
+
+// Servers starts n processes of usher serve or usher gateway on free addresses, and waits until all are ready. They are stopped
+// with SIGKILL, so that stopping one simulates a crash.
+func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func(i int, name string) []string) (Tier, error) {
+	addrs, err := l.Addresses(2 * n)
+	if err != nil {
+		return nil, err
+	}
+	tier := make(Tier, n)
+	for i := range tier {
+		name, addr, admin := fmt.Sprint(kind, "-", i+1), addrs[2*i], addrs[2*i+1]
+		tier[i], err = l.Start(ctx, Options{Name: name, Stop: syscall.SIGKILL}, binary, append(args(i, name), "--listen", addr, "--admin-listen", admin)...)
+		if err != nil {
+			return nil, err
+		}
+		tier[i].Addr, tier[i].Admin = addr, admin
+	}
+	for _, p := range tier {
+		ready := func(ctx context.Context) error { _, err := p.get(ctx, "/readyz"); return err }
+		if err := Await(ctx, p.Name, ready); err != nil {
+			return nil, err
+		}
+	}
+	return tier, nil
+}
+
+// get reads from the operations listener.
+func (p *Process) get(ctx context.Context, path string) ([]byte, error) {
+	return Call(ctx, http.MethodGet, "http://"+p.Admin+path, "", "")
+}
+
+// Call makes a request that must get 200, and returns the response's body. The key's secret and the JSON body may be "".
+func Call(ctx context.Context, method, url, secret, body string) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	if secret != "" {
+		req.Header.Set("Authorization", "Bearer "+secret)
+	}
+	res, err := (&http.Client{Timeout: startTimeout}).Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	text, err := io.ReadAll(res.Body)
+	if res.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s %s: %s: %.300s", method, url, res.Status, text)
+	}
+	return text, err
+}
