@@ -1,18 +1,18 @@
-// Package buyer models which sections, rows and seats simulated buyers like. The demo and the benchmark of patterns share
-// it.
 package buyer
 
 import (
+	"cmp"
+	"math"
 	"math/rand/v2"
+	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// Taste describes where buyers like to sit: some sections more than others, near the front,
+// SectionTaste describes where buyers like to sit: some sections more than others, near the front,
 // near the middle of a row, and all of a party side by side.
-type Taste struct {
+type SectionTaste struct {
 	sections []likedSection
 	sum      float64
 }
@@ -22,23 +22,22 @@ type likedSection struct {
 	rows   []Row // front first
 }
 
-// Row has the seats From ≤ i < To.
-type Row struct{ From, To int }
-
 // fashionFor is how long one section stays in fashion.
 const fashionFor = 45 * time.Second
 
-var CategoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
+// categoryPull says how much buyers like the categories of the sample stadium.
+var categoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
 
-func New(x *chart.Index) *Taste {
-	t := &Taste{}
+// NewSectionTaste weighs the sections of a chart by their size and category.
+func NewSectionTaste(x *chart.Index) *SectionTaste {
+	t := &SectionTaste{}
 	for i := 0; i < x.Len(); {
 		name := x.Section(uint32(i))
 		_, end, ok := x.SectionRange(name)
 		if !ok {
 			break
 		}
-		s := likedSection{weight: float64(int(end)-i) * max(CategoryPull[x.Category(uint32(i))], 0.5)}
+		s := likedSection{weight: float64(int(end)-i) * max(categoryPull[x.Category(uint32(i))], 0.5)}
 		for i < int(end) {
 			_, to := x.RowRange(uint32(i))
 			s.rows = append(s.rows, Row{i, int(to)})
@@ -58,7 +57,7 @@ func New(x *chart.Index) *Taste {
 }
 
 // section draws a section. The one in fashion is drawn more often.
-func (t *Taste) section(rng *rand.Rand, now time.Time) *likedSection {
+func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 	if rng.Float64() < 0.15 {
 		turn := uint64(now.UnixNano() / int64(fashionFor))
 		return &t.sections[turn*2654435761%uint64(len(t.sections))]
@@ -73,7 +72,7 @@ func (t *Taste) section(rng *rand.Rand, now time.Time) *likedSection {
 }
 
 // Choose finds free seats side by side for a party. It returns nil if no seats that the buyers like are free.
-func (t *Taste) Choose(rng *rand.Rand, now time.Time, m *engine.SeatMap, party int) []int {
+func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) []int {
 	for range 6 {
 		s := t.section(rng, now)
 		for range 5 {
@@ -81,7 +80,7 @@ func (t *Taste) Choose(rng *rand.Rand, now time.Time, m *engine.SeatMap, party i
 				break
 			}
 			front := min(rng.Float64(), rng.Float64()) // front rows go first
-			if seats := SideBySide(rng, m, s.rows[int(front*float64(len(s.rows)))], party); seats != nil {
+			if seats := m.sideBySide(rng, s.rows[int(front*float64(len(s.rows)))], party); seats != nil {
 				return seats
 			}
 		}
@@ -89,31 +88,86 @@ func (t *Taste) Choose(rng *rand.Rand, now time.Time, m *engine.SeatMap, party i
 	return nil
 }
 
-// SideBySide finds free seats side by side in a row, starting near its middle.
-func SideBySide(rng *rand.Rand, m *engine.SeatMap, r Row, party int) []int {
-	places := r.To - r.From - party + 1
-	if places < 1 {
-		return nil
+// RowTaste describes buyers who agree on which rows are best: those near the chart's focal point, and in expensive categories.
+type RowTaste struct {
+	Rows   []Row    // by rank, the most wanted first
+	RankOf []uint16 // of each seat, the rank of its row
+}
+
+// ZipfShift flattens Zipf's law: rank r is drawn with a probability of 1/(r + ZipfShift), so that not everybody wants the
+// first row.
+const ZipfShift = 20
+
+// NewRowTaste ranks the rows of a chart.
+func NewRowTaste(x *chart.Index) RowTaste {
+	t := RowTaste{RankOf: make([]uint16, x.Len())}
+	for at := uint32(0); int(at) < x.Len(); {
+		_, to := x.RowRange(at)
+		t.Rows, at = append(t.Rows, Row{int(at), int(to)}), to
 	}
-	start := int((rng.Float64() + rng.Float64()) / 2 * float64(places))
-	for d := range places {
-		at := r.From + (start+d)%places
-		if Free(m, at, party) {
-			seats := make([]int, party)
-			for i := range seats {
-				seats[i] = at + i
-			}
-			return seats
+	var focus chart.Point
+	if points := x.Chart().FocalPoints; len(points) > 0 {
+		focus = points[0]
+	}
+	distance := func(r Row) float64 {
+		s := x.Seat(uint32((r.From + r.To) / 2))
+		if s.X == nil || s.Y == nil {
+			return float64(r.From)
+		}
+		return math.Hypot(*s.X-focus.X, *s.Y-focus.Y) / max(categoryPull[s.Category], 1)
+	}
+	slices.SortStableFunc(t.Rows, func(a, b Row) int { return cmp.Compare(distance(a), distance(b)) })
+	for rank, r := range t.Rows {
+		for i := r.From; i < r.To; i++ {
+			t.RankOf[i] = uint16(rank)
+		}
+	}
+	return t
+}
+
+// DrawRank draws the rank of a row.
+func (t *RowTaste) DrawRank(rng *rand.Rand) int {
+	n := float64(len(t.Rows))
+	r := ZipfShift*math.Pow((n+ZipfShift)/ZipfShift, rng.Float64()) - ZipfShift
+	return min(int(r), len(t.Rows)-1)
+}
+
+// Choose finds free seats side by side, preferably in a row that want accepts. room has the longest run of free seats in each row,
+// by rank. Choose returns nil if no row has room for the party.
+func (t *RowTaste) Choose(rng *rand.Rand, m Map, room []uint8, party int, want func(Row) bool) []int {
+	const draws = 8
+	rank := 0
+	for range draws {
+		if rank = t.DrawRank(rng); int(room[rank]) >= party && want(t.Rows[rank]) {
+			return m.sideBySide(rng, t.Rows[rank], party)
+		}
+	}
+	for d := range t.Rows {
+		if at := (rank + d) % len(t.Rows); int(room[at]) >= party {
+			return m.sideBySide(rng, t.Rows[at], party)
 		}
 	}
 	return nil
 }
 
-func Free(m *engine.SeatMap, at, n int) bool {
-	for i := at; i < at+n; i++ {
-		if m.Status(i) != engine.SeatAvailable {
-			return false
+// ChooseAnywhere finds free seats side by side for buyers who like all seats alike. It returns nil if a few random rows have none.
+func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []int) {
+	const draws = 16
+	for i := 0; i < draws && seats == nil; i++ {
+		from, to := x.RowRange(uint32(rng.IntN(x.Len())))
+		seats = m.firstFree(Row{int(from) + rng.IntN(int(to-from)), int(to)}, party)
+	}
+	return seats
+}
+
+// ChoosePair is for a crowd in which everybody wants a pair, and as early in the chart as possible. It returns the first seat of a
+// free pair, or -1 if there is none. A buyer chooses from few pairs, so that buyers compete, and from more after each refusal.
+func (b *Buyer) ChoosePair(m Map, seats int) int {
+	found := -1
+	for seat, skip := 0, rand.IntN(64<<min(b.Refusals, 10)); seat+1 < seats && skip >= 0; seat += 2 {
+		if m.Free(seat, 1) {
+			found, skip = seat, skip-1
 		}
 	}
-	return true
+	return found
 }

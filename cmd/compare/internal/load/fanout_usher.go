@@ -4,14 +4,12 @@ package load
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
@@ -46,7 +44,7 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 		server: gateway, url: "ws://" + gateway[0].Addr + "/v1/live", watchers: watchers,
 		greeting: func(watcher int) []string {
 			return []string{
-				fmt.Sprintf(`{"id":1,"auth":{"token":%q}}`, keys["shop"].buyerToken(fmt.Sprint("h", watcher), event)),
+				fmt.Sprintf(`{"id":1,"auth":{"token":%q}}`, buyer.Token(keys["shop"].ID, keys["shop"].SigningKey, fmt.Sprint("h", watcher), event)),
 				fmt.Sprintf(`{"id":2,"subscribe":{"event_id":%q}}`, event),
 			}
 		},
@@ -74,14 +72,4 @@ func createKey(ctx context.Context, lab *process.Lab, node *process.Process, rol
 		err = json.Unmarshal(out, &k)
 	}
 	return k, err
-}
-
-// buyerToken signs a JWT, as a shop does.
-func (k usherKey) buyerToken(holder, event string) string {
-	encode := base64.RawURLEncoding.EncodeToString
-	signed := encode(fmt.Appendf(nil, `{"alg":"HS256","typ":"JWT","kid":%q}`, k.ID)) + "." +
-		encode(fmt.Appendf(nil, `{"sub":%q,"events":[%q],"exp":%d}`, holder, event, time.Now().Add(time.Hour).Unix()))
-	mac := hmac.New(sha256.New, []byte(k.SigningKey))
-	mac.Write([]byte(signed))
-	return signed + "." + encode(mac.Sum(nil))
 }

@@ -12,15 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
-)
-
-// The settings of a real on-sale, as in usher bench claims --real. real.lua and real.sql repeat those that they need.
-const (
-	rowSeats      = 30 // seats are numbered from 0, row by row, the best row first
-	perHolder     = 6
-	admissionTime = 5 * time.Minute // to make the first claim
-	holdTime      = time.Hour       // of a hold, and of the session that the first claim begins
 )
 
 // Real is the load of usher bench claims --real for another system. Each claim comes from a new buyer, wants a pair of seats,
@@ -99,7 +92,7 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 		if err := inv.open(ctx, event); err != nil {
 			return Figures{}, err
 		}
-		if err := inv.admit(ctx, claims, time.Now().Add(admissionTime)); err != nil {
+		if err := inv.admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
 			return Figures{}, err
 		}
 		start := time.Now()
@@ -121,18 +114,15 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 	return f, nil
 }
 
-// claims returns the claims of an event's buyers. Named pairs do not overlap, and each is far from the one before.
+// claims returns the claims of an event's buyers. Seats are numbered from 0, row by row, the best row first.
 func (r Real) claims(event int) []claim {
-	const stride = 1_000_003 // a prime above any number of pairs, so no pair comes twice
-	pairs := r.Seats / 2
-	claims := make([]claim, pairs*4/5)
+	pairs := buyer.PairsOf(r.Seats)
+	claims := make([]claim, pairs.Buyers())
 	for i := range claims {
 		n := event*len(claims) + i
-		claims[i] = claim{
-			event: event, quantity: 2, holder: fmt.Sprint("buyer-", n), key: fmt.Sprint("order-", n),
-			admission: fmt.Sprintf("%032x", uint64(n)*0x9e3779b97f4a7c15),
-		}
-		if seat := 2 * (i * stride % pairs); !r.Best {
+		claims[i] = claim{event: event, quantity: 2, admission: fmt.Sprintf("%032x", uint64(n)*0x9e3779b97f4a7c15)}
+		claims[i].holder, claims[i].key = buyer.Names(n)
+		if seat := pairs.Seat(i); !r.Best {
 			claims[i].seats = []int{seat, seat + 1}
 		}
 	}
@@ -194,7 +184,7 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 
 func sideBySide(seats []int) bool {
 	for i, seat := range seats {
-		if seat != seats[0]+i || seat/rowSeats != seats[0]/rowSeats {
+		if seat != seats[0]+i || seat/buyer.RowSeats != seats[0]/buyer.RowSeats {
 			return false
 		}
 	}

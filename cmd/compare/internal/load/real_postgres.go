@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
@@ -56,7 +57,7 @@ func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(invent
 
 func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
 	if p.Best {
-		_, err = p.conns[0].Exec(ctx, `INSERT INTO runs SELECT $1, least(s + $3, $2), least($3, $2 - s) FROM generate_series(0, $2::int - 1, $3::int) s`, event, p.Seats, rowSeats)
+		_, err = p.conns[0].Exec(ctx, `INSERT INTO runs SELECT $1, least(s + $3, $2), least($3, $2 - s) FROM generate_series(0, $2::int - 1, $3::int) s`, event, p.Seats, buyer.RowSeats)
 	} else {
 		_, err = p.conns[0].Exec(ctx, `INSERT INTO seats SELECT $1, generate_series(0, $2::int - 1)`, event, p.Seats)
 	}

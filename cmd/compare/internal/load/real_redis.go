@@ -12,6 +12,7 @@ import (
 
 	"github.com/redis/rueidis"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
@@ -85,7 +86,7 @@ func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.T
 
 func (r *redisInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
 	client := r.clients[connection]
-	now, expires := millis(time.Now()), millis(time.Now().Add(holdTime))
+	now, expires := millis(time.Now()), millis(time.Now().Add(buyer.HoldTTL))
 	commands := make([]rueidis.Completed, len(claims))
 	for i := range claims {
 		c := &claims[i]

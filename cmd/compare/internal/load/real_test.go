@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
@@ -19,7 +20,7 @@ func TestRealChecks(t *testing.T) {
 	for name, start := range map[string]system{"Redis": realRedis, "PostgreSQL": realPostgres} {
 		for _, best := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, best %v", name, best), func(t *testing.T) {
-				r := Real{Seats: 2 * rowSeats, Best: best, Connections: 8, Batch: 1}
+				r := Real{Seats: 2 * buyer.RowSeats, Best: best, Connections: 8, Batch: 1}
 				check := func(inv inventory) (Figures, error) {
 					for event, test := range []func(*sale){testAdmission, testLimit, testIdempotency, testAllOrNone, testRace} {
 						s := &sale{T: t, Real: r, inv: inv, event: event}
@@ -105,11 +106,11 @@ func testAdmission(s *sale) {
 
 func testLimit(s *sale) {
 	b := s.buyer(time.Hour)
-	s.expect(s.wants(b, 0, perHolder+1), overLimit, 0)
-	s.expect(s.wants(b, 0, perHolder-1), "", perHolder-1)
-	s.expect(s.wants(b, 10, 2), overLimit, perHolder-1)
-	s.expect(s.wants(b, 10, 1), "", perHolder)
-	s.expect(s.wants(b, 20, 1), overLimit, perHolder)
+	s.expect(s.wants(b, 0, buyer.PerHolder+1), overLimit, 0)
+	s.expect(s.wants(b, 0, buyer.PerHolder-1), "", buyer.PerHolder-1)
+	s.expect(s.wants(b, 10, 2), overLimit, buyer.PerHolder-1)
+	s.expect(s.wants(b, 10, 1), "", buyer.PerHolder)
+	s.expect(s.wants(b, 20, 1), overLimit, buyer.PerHolder)
 }
 
 func testIdempotency(s *sale) {
@@ -129,8 +130,8 @@ func testIdempotency(s *sale) {
 // testAllOrNone leaves two seats free at the end of each row.
 func testAllOrNone(s *sale) {
 	sold := 0
-	for _, row := range []int{0, rowSeats} {
-		for seat := row; seat+4 <= row+rowSeats; seat += 4 {
+	for _, row := range []int{0, buyer.RowSeats} {
+		for seat := row; seat+4 <= row+buyer.RowSeats; seat += 4 {
 			sold += 4
 			if got := s.expect(s.wants(s.buyer(time.Hour), seat, 4), "", sold); !slices.Equal(got.seats, []int{seat, seat + 1, seat + 2, seat + 3}) {
 				s.Errorf("got seats %v, want four from %d", got.seats, seat)
@@ -138,9 +139,9 @@ func testAllOrNone(s *sale) {
 		}
 	}
 	b := s.buyer(time.Hour)
-	s.expect(s.wants(b, rowSeats-3, 3), unavailable, sold)
-	s.expect(s.wants(b, rowSeats-2, 3), unavailable, sold)
-	s.expect(s.wants(b, rowSeats-2, 2), "", sold+2) // the refusals did not count for the limit
+	s.expect(s.wants(b, buyer.RowSeats-3, 3), unavailable, sold)
+	s.expect(s.wants(b, buyer.RowSeats-2, 3), unavailable, sold)
+	s.expect(s.wants(b, buyer.RowSeats-2, 2), "", sold+2) // the refusals did not count for the limit
 }
 
 // testRace has all connections claim overlapping seats at once, each claim twice.

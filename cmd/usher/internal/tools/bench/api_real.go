@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -43,10 +44,7 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 			wave[i].fields = `,"idempotency_key":"` + b.key + `","headers":{"Admission-Token":"` + b.admission + `"}`
 			continue
 		}
-		token, err := BuyerToken(&s.shop, b.holder, b.event.ID)
-		if err != nil {
-			return nil, err
-		}
+		token := buyer.Token(s.shop.KeyID, s.shop.SigningKey, b.holder, b.event.ID)
 		wave[i].headers = "Authorization: Bearer " + token + "\r\nIdempotency-Key: " + b.key + "\r\nAdmission-Token: " + b.admission + "\r\n"
 	}
 	return wave, nil
@@ -54,10 +52,10 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 
 func claimBody(b *realBuyer) string {
 	if b.best == nil {
-		return RealClaim(b.event.ID, b.holder, b.seats[0], b.seats[1])
+		return buyer.ClaimBody(b.event.ID, b.holder, b.seats[0], b.seats[1])
 	}
 	return fmt.Sprintf(`{"event_id":"%s","best":{"quantity":%d},"ticket_types":{"%s":1},"holder_id":"%s","ttl_seconds":%d}`,
-		b.event.ID, b.best.Quantity, ChildTicket, b.holder, int(HoldTTL.Seconds()))
+		b.event.ID, b.best.Quantity, buyer.ChildTicket, b.holder, int(buyer.HoldTTL.Seconds()))
 }
 
 // record enters the seats that buyers got in the ledger. Each must have the named pair, or two seats side by side.
@@ -65,7 +63,7 @@ func (s *apiSale) record(buyers []apiBuyer) error {
 	for i := range buyers {
 		b := &buyers[i]
 		got, want := strings.Split(strings.Trim(b.got, `"`), `","`), b.seats
-		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%StadiumRow != 0 {
+		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%buyer.RowSeats != 0 {
 			want = s.SeatIDs[first:min(int(first)+2, len(s.SeatIDs))]
 		}
 		if len(got) != 2 || !slices.Equal(got, want) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -25,7 +26,7 @@ func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 		if event == nil {
 			break
 		}
-		h, err := l.Engine.Hold(ctx, engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: HoldTTL})
+		h, err := l.Engine.Hold(ctx, engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: buyer.HoldTTL})
 		if err != nil {
 			return err
 		}
@@ -40,11 +41,11 @@ func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 }
 
 // pay books a hold for the buyer with this number.
-func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error {
+func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, no int) error {
 	r := engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}
 	seat := h.SeatIDs[0]
 	if l.orders {
-		r.OrderDetails = orderOf(buyer, seat)
+		r.OrderDetails = orderOf(no, seat)
 	}
 	b, err := l.Engine.Book(ctx, r)
 	switch {
@@ -62,9 +63,9 @@ var firstNames = [...]string{"Ann", "Ben", "Chloé", "David", "Emma", "Farid", "
 
 // orderOf returns the order of a buyer. Orders are indexed by their words, so these repeat as real ones do: first names
 // often, surnames rarely, and addresses never.
-func orderOf(buyer int, seat string) engine.OrderDetails {
-	name := firstNames[buyer%len(firstNames)] + " Miller" + strconv.Itoa(buyer%20_000)
-	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(buyer) + "@example.org", Names: map[string]string{seat: name}}
+func orderOf(no int, seat string) engine.OrderDetails {
+	name := firstNames[no%len(firstNames)] + " Miller" + strconv.Itoa(no%20_000)
+	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(no) + "@example.org", Names: map[string]string{seat: name}}
 }
 
 // entries returns the number of entries in the log of the events, which are all in one group.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -62,7 +63,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		start := time.Now()
 		// No deadline: the engine limits the time of a claim by itself, and a context that can
 		// end slows a caller down by about a sixth.
-		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: HoldTTL})
+		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: buyer.HoldTTL})
 		if failed := w.Record(time.Since(start), err); failed != nil {
 			return failed
 		} else if err != nil {
@@ -80,7 +81,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
 	events, seats := make([]*Event, size), make([]int, size)
-	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: HoldTTL}}, size)
+	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: buyer.HoldTTL}}, size)
 	for l.Running() {
 		n := 0
 		for ; n < size; n++ {

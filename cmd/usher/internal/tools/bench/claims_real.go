@@ -9,6 +9,7 @@ import (
 	"runtime/pprof"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 )
@@ -18,14 +19,14 @@ const (
 	claimTimeout = 20 * time.Second
 	// maxWave is the most buyers that are admitted at once, unless the events on sale at a time have more.
 	maxWave = 300_000
-	// maxWaveTime keeps the last claim of a wave within AdmissionTime.
-	maxWaveTime = AdmissionTime / 3
+	// maxWaveTime keeps the last claim of a wave within buyer.AdmissionTime.
+	maxWaveTime = buyer.AdmissionTime / 3
 	// maxRealSeats bounds the memory of a run, over all its events.
 	maxRealSeats = 30_000_000
 )
 
-// partySizes are drawn with equal probability when a chart is sold out.
-var partySizes = []int{1, 1, 2, 2, 2, 2, 2, 3, 4, 4}
+// sellOutHabits is the crowd that buys all seats of --chart.
+var sellOutHabits = buyer.Habits{Parties: buyer.UsualParties}
 
 // realLoad makes real claims in waves: it admits buyers with the clock stopped, and then measures their claims. Admitting
 // all of them beforehand would need a guess of the rate, and admissions expire.
@@ -78,7 +79,7 @@ func (l *realLoad) eventsOfWave(d time.Duration) int {
 		return l.Series
 	}
 	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
-	events = min(events, float64(maxWave/l.sale.pairsPerEvent()), 64)
+	events = min(events, float64(maxWave/buyer.PairsOf(len(l.SeatIDs)).Buyers()), 64)
 	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
 }
 
@@ -115,7 +116,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 		from := map[*engine.BestRequest]*stock{}
 		for _, s := range stocks {
 			for left := s.free; left > 0 && s.largest > 0; {
-				size := min(partySizes[rng.IntN(len(partySizes))], s.largest, left)
+				size := min(int(sellOutHabits.New(rng).Party), s.largest, left)
 				b := l.sale.party(s.event, size, s.category)
 				wave, from[b.best], left = append(wave, b), s, left-size
 			}

@@ -17,8 +17,6 @@ const (
 	maxClients  = 1 << 16
 	MaxSeats    = 1_000_000 // of an event
 	MaxDuration = 10 * time.Minute
-	// HoldTTL is longer than any run, so that no hold expires during one.
-	HoldTTL = time.Hour
 	// CallTimeout is how long a call that is in flight at the end of a run may take.
 	CallTimeout = 30 * time.Second
 )

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 )
@@ -39,7 +40,7 @@ func newStage(ctx context.Context, e *engine.Engine, c *chart.Chart, spec engine
 	if _, _, err := e.PutChart(ctx, stageName, c); err != nil {
 		return nil, err
 	}
-	s := &stage{Engine: e, Spec: spec, Series: series, Index: chart.NewIndex(c), stride: Coprime(c.Seats()), firstDay: time.Now().UTC().AddDate(1, 0, 0)}
+	s := &stage{Engine: e, Spec: spec, Series: series, Index: chart.NewIndex(c), stride: buyer.Coprime(c.Seats()), firstDay: time.Now().UTC().AddDate(1, 0, 0)}
 	for i := range uint32(s.Index.Len()) {
 		s.SeatIDs = append(s.SeatIDs, s.Index.ID(i))
 	}
@@ -95,22 +96,6 @@ func (s *stage) Seat(n int) (e *Event, seat int) {
 
 // SoldOut reports whether a load has asked Seat for more seats than there are.
 func (s *stage) SoldOut(l *load) bool { return l.Take(0) > len(s.Events)*len(s.SeatIDs) }
-
-// Coprime returns a step that visits each of n seats once before it returns to the first.
-func Coprime(n int) int {
-	for s := n*618/1000 + 1; ; s++ {
-		if gcd(s, n) == 1 {
-			return s
-		}
-	}
-}
-
-func gcd(a, b int) int {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
-}
 
 // plainChart returns a chart with rows of a hundred seats, and sections of a hundred rows.
 func plainChart(seats int) *chart.Chart {

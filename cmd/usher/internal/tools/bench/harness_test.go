@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 )
@@ -57,7 +58,7 @@ func TestAuditFindsDifferences(t *testing.T) {
 // Every seat of every event is handed out once, and then no more.
 func TestSeats(t *testing.T) {
 	for i, seats := range []int{1, 2, 7, 100, 90_000} {
-		s := &stage{SeatIDs: make([]string, seats), Events: []*Event{NewEvent("a", seats), NewEvent("b", seats)}, Series: 1 + i%2, stride: Coprime(seats)}
+		s := &stage{SeatIDs: make([]string, seats), Events: []*Event{NewEvent("a", seats), NewEvent("b", seats)}, Series: 1 + i%2, stride: buyer.Coprime(seats)}
 		n := 0
 		for e, seat := s.Seat(0); e != nil; e, seat = s.Seat(n) {
 			e.Grant(seat)

@@ -3,6 +3,7 @@ package bench
 import (
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -74,9 +75,8 @@ func (s *onsale) arrive(who uint32, f *fan, now int64) {
 		s.pending = append(s.pending, who)
 		return
 	}
-	// Without a waiting room everybody has the page open at the opening, and chooses seats.
 	f.state = fanInside
-	s.schedule.add(max(now, 0)+exponential(s.rng, 3*second), who, toChoose)
+	s.advance(who, f, buyer.Entered, max(now, 0))
 }
 
 // sendJoins joins the queue for all who arrived since the last call.

@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
 // This file is the model of the crowd, which docs/internals/performance.md describes. All times are milliseconds of
@@ -30,20 +32,33 @@ const (
 	flexibleAll = 0.35 // would take any night
 	flexibleOne = 0.15 // would take one other night
 
-	picksOnMap = 0.5 // choose seats on the map; the others ask for the best
-	maxTries   = 5
-	smaller    = 0.5 // share that tries with one person less, after no seats were found
-	comesLate  = 0.10
+	picksOnMap = 0.5  // choose seats on the map; the others ask for the best
+	comesLate  = 0.10 // share of the admitted who are away for up to four minutes
 	neverComes = 0.03
 	rejoins    = 0.5 // share of those who came too late for their admission
-	booksHold  = 0.85
-	freesHold  = 0.07 // release it and leave; the others let it expire
 )
 
 // onsaleCrowd is the number of people whose first choice is night 1, 2 and 3, at scale 1.
 var onsaleCrowd = [onsaleNights]float64{2_100_000, 1_800_000, 1_600_000}
 
-var onsaleParties = []uint8{1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6}
+// onsaleHabits returns how people behave in the shop. Without a waiting room everybody has the page open at the opening, and
+// tries more often.
+func onsaleHabits(gated bool) *buyer.Habits {
+	h := &buyer.Habits{
+		Parties: []uint8{1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6},
+		Tries:   5, Shrinks: 0.5, Releases: 0.07, Abandons: 0.08,
+		Choosing: buyer.Thinking(25*time.Second, 3*time.Minute),
+		Retrying: buyer.Thinking(6*time.Second, time.Minute),
+		Deciding: buyer.Thinking(75*time.Second, 7*time.Minute),
+	}
+	if !gated {
+		h.Tries = 20
+		h.Choosing = func(rng *rand.Rand) time.Duration {
+			return time.Duration(exponential(rng, 3*second)) * time.Millisecond
+		}
+	}
+	return h
+}
 
 type fanState uint8
 
@@ -59,6 +74,7 @@ const (
 
 // fan is one person. It is kept small, because there may be millions.
 type fan struct {
+	buyer.Buyer
 	arrives     int32
 	placedAt    int32 // when the person learned their place
 	estimatedAt int32
@@ -66,26 +82,24 @@ type fan struct {
 	ticket      uint32
 	first       uint8 // night wanted most
 	otherNights uint8 // how many other nights they would take, in order after first
-	party       uint8
 	tier        uint8
-	tries       uint8
 	state       fanState
 }
 
 // newCrowdOf returns the people for a seed. Both sales get the same people.
 func newCrowdOf(scale float64, seed uint64) []fan {
-	rng := rand.New(rand.NewPCG(seed, 1))
+	rng, habits := rand.New(rand.NewPCG(seed, 1)), onsaleHabits(true)
 	var fans []fan
 	for night, n := range onsaleCrowd {
 		for range int(math.Ceil(n * scale)) {
-			fans = append(fans, newFan(rng, uint8(night)))
+			fans = append(fans, newFan(rng, habits.New(rng), uint8(night)))
 		}
 	}
 	return fans
 }
 
-func newFan(rng *rand.Rand, night uint8) fan {
-	f := fan{first: night, party: onsaleParties[rng.IntN(len(onsaleParties))], arrives: int32(arrival(rng))}
+func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
+	f := fan{Buyer: b, first: night, arrives: int32(arrival(rng))}
 	switch x := rng.Float64(); {
 	case x < flexibleAll:
 		f.otherNights = onsaleNights - 1
@@ -115,11 +129,6 @@ func arrival(rng *rand.Rand) int64 {
 
 func exponential(rng *rand.Rand, mean int64) int64 { return int64(rng.ExpFloat64() * float64(mean)) }
 
-// think returns a log-normal time around a median: most people decide soon, some take longer.
-func think(rng *rand.Rand, median, most int64) int64 {
-	return min(int64(float64(median)*math.Exp(0.6*rng.NormFloat64())), most)
-}
-
 // wants returns the i-th night that a person would take, and false if there are no more.
 func (f *fan) wants(i int) (night int, ok bool) {
 	return (int(f.first) + i) % onsaleNights, i <= int(f.otherNights)
@@ -140,5 +149,5 @@ func reaction(rng *rand.Rand) (after int64, ok bool) {
 	case x < neverComes+comesLate:
 		return rng.Int64N(240 * second), true
 	}
-	return think(rng, 8*second, minute), true
+	return buyer.Thinking(8*time.Second, time.Minute)(rng).Milliseconds(), true
 }

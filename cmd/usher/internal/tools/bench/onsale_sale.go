@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
@@ -38,6 +39,7 @@ type onsale struct {
 	line            *engine.Line // nil: there is no waiting room
 	index           *chart.Index
 	rng             *rand.Rand
+	habits          *buyer.Habits
 	fans            []fan
 	schedule        fanSchedule
 	byNo            []uint32 // ticket → person
@@ -67,7 +69,7 @@ type onsale struct {
 
 func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *OnsaleCmd, gated bool) (*onsale, error) {
 	s := &onsale{
-		engine: e, clock: clock, cmd: c, rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
+		engine: e, clock: clock, cmd: c, habits: onsaleHabits(gated), rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
 		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, byNo: make([]uint32, 1),
 	}
 	seats := c.seats()

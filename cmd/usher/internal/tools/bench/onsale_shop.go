@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
-
-const rowsSearched = 16
 
 // returned handles the response to a call.
 func (s *onsale) returned(x *engineCall) {
@@ -46,7 +45,7 @@ func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
 	case x.err == nil:
 		f.state = fanInside
 		s.tokens[who] = x.token
-		s.schedule.add(now+think(s.rng, 25*second, 3*minute), who, toChoose)
+		s.advance(who, f, buyer.Entered, now)
 	case isOver(x.err):
 		s.Lapsed++
 		f.state = fanGone
@@ -74,43 +73,21 @@ func (s *onsale) choose(who uint32, f *fan, now int64) {
 		}
 		x := &engineCall{what: claimCall, who: []uint32{who}, night: night}
 		x.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
-		if ids := s.pick(night, int(f.party)); ids != nil {
-			x.req.SeatIDs = ids
+		var seats []int
+		if m := s.maps[night]; m != nil && s.rng.Float64() < picksOnMap {
+			seats = buyer.ChooseAnywhere(s.rng, s.index, m.Packed, int(f.Party))
+		}
+		if seats != nil {
+			x.req.SeatIDs = buyer.SeatIDs(s.index, seats)
 		} else {
-			x.req.Best = &engine.BestRequest{Quantity: int(f.party), Apart: f.tries > 0}
+			x.req.Best = &engine.BestRequest{Quantity: int(f.Party), Apart: f.Refusals > 0}
 		}
 		s.Attempts++
 		s.send(x)
 		return
 	}
 	s.NoSeats++
-	s.Wasted++
-	s.quit(who, f)
-}
-
-// pick chooses free seats side by side on the map. It returns nil if the engine is to choose the best ones.
-func (s *onsale) pick(night, party int) []string {
-	m := s.maps[night]
-	if m == nil || s.rng.Float64() >= picksOnMap {
-		return nil
-	}
-	for range rowsSearched {
-		from, to := s.index.RowRange(uint32(s.rng.IntN(m.Seats)))
-		run := 0
-		for i := from + uint32(s.rng.IntN(int(to-from))); i < to; i++ {
-			if run++; m.Status(int(i)) != engine.SeatAvailable {
-				run = 0
-			}
-			if run == party {
-				ids := make([]string, party)
-				for k := range ids {
-					ids[k] = s.index.ID(i + 1 - uint32(party-k))
-				}
-				return ids
-			}
-		}
-	}
-	return nil
+	s.advance(who, f, buyer.Done, now)
 }
 
 // claimed handles the response to a claim.
@@ -120,10 +97,14 @@ func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 	case x.err == nil:
 		s.note(x)
 		s.holds[who] = x
-		s.schedule.add(now+think(s.rng, 75*second, 7*minute), who, toDecide)
+		s.advance(who, f, buyer.Held, now)
 	case errors.Is(x.err, engine.ErrSeatsUnavailable), errors.Is(x.err, engine.ErrNotOnSale):
 		s.Refused++
-		s.tryAgain(x, who, f, now)
+		outcome := buyer.Refused
+		if x.req.Best != nil && x.req.Best.Apart {
+			outcome = buyer.NoRoom
+		}
+		s.advance(who, f, outcome, now)
 	case isOver(x.err):
 		s.Refused++
 		s.Wasted++
@@ -155,18 +136,17 @@ func (s *onsale) mark(x *engineCall, until int64) {
 	}
 }
 
-// tryAgain lets a person who was refused try again: maxTries times in all with a waiting room, four times as often without one,
-// and only while the map shows free seats.
-func (s *onsale) tryAgain(x *engineCall, who uint32, f *fan, now int64) {
-	if f.tries++; f.tries >= maxTries && s.line != nil || f.tries >= 4*maxTries {
+// advance schedules the next step of a person in the shop.
+func (s *onsale) advance(who uint32, f *fan, last buyer.Outcome, now int64) {
+	switch step, pause := f.Next(s.habits, s.rng, last); step {
+	case buyer.Claim:
+		s.schedule.add(now+pause.Milliseconds(), who, toChoose)
+	case buyer.Leave:
 		s.Wasted++
 		s.quit(who, f)
-		return
+	default:
+		s.schedule.add(now+pause.Milliseconds(), who, toDecide)
 	}
-	if x.req.Best != nil && x.req.Best.Apart && f.party > 1 && s.rng.Float64() < smaller {
-		f.party--
-	}
-	s.schedule.add(now+think(s.rng, 6*second, minute), who, toChoose)
 }
 
 // decide pays for a hold, releases it, or lets it expire.
@@ -174,11 +154,11 @@ func (s *onsale) decide(who uint32, f *fan) {
 	x := s.holds[who]
 	delete(s.holds, who)
 	delete(s.tokens, who)
-	switch mood := s.rng.Float64(); {
-	case mood < booksHold:
+	switch f.Intent {
+	case buyer.Pay:
 		s.send(&engineCall{what: bookCall, who: x.who, night: x.night, hold: x.hold})
 		return
-	case mood < booksHold+freesHold:
+	case buyer.Release:
 		s.mark(x, 0) // before the release, because another buyer may get the seats right after it
 		s.send(&engineCall{what: releaseCall, who: x.who, night: x.night, hold: x.hold, ticket: f.ticket})
 	}

@@ -29,7 +29,7 @@ func TestOnsaleCrowd(t *testing.T) {
 		first[f.first]++
 		early += toInt(f.arrives < 0)
 		gold += toInt(f.tier == 1)
-		if int64(f.arrives) < -lobbyOpens || f.party < 1 || f.party > onsaleHolder || int(f.otherNights) >= onsaleNights {
+		if int64(f.arrives) < -lobbyOpens || f.Party < 1 || f.Party > onsaleHolder || int(f.otherNights) >= onsaleNights {
 			t.Fatalf("person %d: %+v", i, f)
 		}
 	}

@@ -68,14 +68,12 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	v := &boardView{seats: &seats, room: append([]uint8(nil), old.room...)}
 	touched := make(map[uint16]struct{}, 64)
 	for _, c := range changes.Deltas[0].Seats {
-		shift := 2 * (c.Seat & 3)
-		p := &seats.Packed[c.Seat>>2]
-		*p = *p&^(3<<shift) | byte(c.Status)<<shift
-		touched[b.house.rowOf[c.Seat]] = struct{}{}
+		buyer.Map(seats.Packed).Set(c.Seat, byte(c.Status))
+		touched[b.house.RankOf[c.Seat]] = struct{}{}
 	}
 	seats.Version = changes.Version
 	for rank := range touched {
-		v.room[rank] = longestRun(&seats, b.house.rows[rank])
+		v.room[rank] = longestRun(&seats, b.house.Rows[rank])
 	}
 	return v, nil
 }
@@ -85,8 +83,8 @@ func (b *board) first(ctx context.Context) (*boardView, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &boardView{seats: m, room: make([]uint8, len(b.house.rows))}
-	for rank, r := range b.house.rows {
+	v := &boardView{seats: m, room: make([]uint8, len(b.house.Rows))}
+	for rank, r := range b.house.Rows {
 		v.room[rank] = longestRun(m, r)
 	}
 	return v, nil

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -19,11 +20,12 @@ const (
 
 // flashBuyer is one buyer of one sale. What a buyer wants depends only on the buyer's number.
 type flashBuyer struct {
+	buyer.Buyer
 	*flashSale
 	ctx    context.Context
 	worker worker
 	holder string
-	party  int
+	hold   engine.Hold
 	rng    *rand.Rand
 	token  string // for the waiting room
 	viewer *engine.HeatViewer
@@ -32,7 +34,7 @@ type flashBuyer struct {
 
 func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
 	b := &flashBuyer{flashSale: s, ctx: ctx, worker: w, holder: fmt.Sprintf("buyer-%d", no), rng: rand.New(rand.NewPCG(uint64(no), 77))}
-	b.party = partyOf(b.rng)
+	b.Buyer = s.habits.New(b.rng)
 	return b
 }
 
@@ -53,25 +55,12 @@ func (b *flashBuyer) shop() (err error) {
 		}
 		defer b.viewer.Close()
 	}
-	for try := range b.cmd.Tries {
-		seats, version, err := b.pick()
-		if err != nil {
-			return err
+	return b.Visit(b.ctx, &b.habits, b.rng, func(step buyer.Step) (buyer.Outcome, error) {
+		if step == buyer.Pay {
+			return b.pay()
 		}
-		if seats == nil {
-			atomic.AddInt64(&b.visits.foundNothing, 1)
-			return nil
-		}
-		b.think()
-		seated, err := b.attempt(seats, version)
-		if seated && try == 0 {
-			atomic.AddInt64(&b.visits.firstTry, 1)
-		}
-		if seated || err != nil {
-			return err
-		}
-	}
-	return nil
+		return b.claim()
+	})
 }
 
 // pick chooses seats and returns the version of the map they were chosen from.
@@ -86,22 +75,14 @@ func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
 	}
 	if b.kind.heat {
 		seats, err = b.chooseByHeat(v)
-	} else if seats = b.choose(b.rng, v, b.party, anyRow); seats != nil && b.viewer != nil {
+	} else if seats = b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), anyRow); seats != nil && b.viewer != nil {
 		err = b.lookAt(seats)
 	}
 	return seats, v.seats.Version, err
 }
 
 func (b *flashBuyer) lookAt(seats []int) error {
-	return b.viewer.Look(engine.Sight{SeatIDs: b.names(seats)})
-}
-
-func (b *flashBuyer) names(seats []int) []string {
-	names := make([]string, len(seats))
-	for i, s := range seats {
-		names[i] = b.SeatIDs[s]
-	}
-	return names
+	return b.viewer.Look(engine.Sight{SeatIDs: buyer.SeatIDs(b.Index, seats)})
 }
 
 func (b *flashBuyer) think() {
@@ -114,9 +95,15 @@ func (b *flashBuyer) think() {
 	}
 }
 
-// attempt claims the seats and pays. After a refusal, or a lease that ended too early, it returns false and no error.
-func (b *flashBuyer) attempt(seats []int, version uint64) (seated bool, err error) {
-	r := engine.HoldRequest{EventID: b.event.ID, SeatIDs: b.names(seats), HolderID: b.holder, TTL: HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
+// claim chooses seats, thinks, and asks for them in the way of the sale's pattern.
+func (b *flashBuyer) claim() (buyer.Outcome, error) {
+	seats, version, err := b.pick()
+	if err != nil || seats == nil {
+		atomic.AddInt64(&b.visits.foundNothing, 1)
+		return buyer.Done, err
+	}
+	b.think()
+	r := engine.HoldRequest{EventID: b.event.ID, SeatIDs: buyer.SeatIDs(b.Index, seats), HolderID: b.holder, TTL: buyer.HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
 	switch b.kind.mode {
 	case engine.ModeLease:
 		r.TTL = leaseFor
@@ -126,40 +113,42 @@ func (b *flashBuyer) attempt(seats []int, version uint64) (seated bool, err erro
 		r.Accept = engine.AcceptSubstitute
 	}
 	start := time.Now()
-	h, err := b.Engine.Hold(context.Background(), r) // no deadline, as in bench's claimLoad.client
+	b.hold, err = b.Engine.Hold(context.Background(), r) // no deadline, as in claimLoad.client
 	took := time.Since(start)
 	var taken *engine.SeatsUnavailableError
 	var changed *engine.VersionConflictError
 	switch {
 	case err == nil:
 		b.worker.Count(took, 1, 0)
-		if err = b.pay(&h); b.kind.mode == engine.ModeLease && isLate(err) {
-			atomic.AddInt64(&b.visits.leasesLost, 1)
-			return false, nil
-		}
-		return err == nil, err
+		return buyer.Held, nil
 	case errors.As(err, &taken):
 		b.known = taken.Version
 	case errors.As(err, &changed):
 		b.known = changed.Version
 	default:
-		return false, err
+		return buyer.Done, err
 	}
 	b.worker.Count(took, 0, 1)
-	return false, nil
+	return buyer.Refused, nil
 }
 
 // pay books the seats. A lease is renewed first, and may have ended by then.
-func (b *flashBuyer) pay(h *engine.Hold) error {
-	if b.kind.mode == engine.ModeLease {
+func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
+	h, leased := &b.hold, b.kind.mode == engine.ModeLease
+	if leased {
 		b.think()
-		if _, err := b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err != nil {
-			return err
+		if _, err = b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err == nil {
+			b.think()
 		}
-		b.think()
 	}
-	if _, err := b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}); err != nil {
-		return err
+	if err == nil {
+		_, err = b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
+	}
+	if leased && isLate(err) {
+		atomic.AddInt64(&b.visits.leasesLost, 1)
+		return buyer.Refused, nil
+	} else if err != nil {
+		return buyer.Done, err
 	}
 	b.Grant(b.event, h.SeatIDs)
 	atomic.AddInt64(&b.visits.seated, 1)
@@ -167,5 +156,11 @@ func (b *flashBuyer) pay(h *engine.Hold) error {
 	if len(h.Substituted) > 0 {
 		atomic.AddInt64(&b.visits.substituted, 1)
 	}
-	return nil
+	if b.Refusals == 0 {
+		atomic.AddInt64(&b.visits.firstTry, 1)
+	}
+	return buyer.Done, nil
 }
+
+// anyRow accepts every row.
+func anyRow(buyer.Row) bool { return true }

@@ -75,7 +75,7 @@ func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	want := func(r buyer.Row) bool { return !poor[b.Index.Section(uint32(r.From))] }
 	highest := -1.0
 	for range heatPlaces {
-		seats := b.choose(b.rng, v, b.party, want)
+		seats := b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), want)
 		if seats == nil {
 			return best, nil
 		}

@@ -71,17 +71,16 @@ func share(n, of int64) float64 {
 	return float64(n) / float64(of)
 }
 
-// measured lists the results that are medians, with their number of decimals.
-func (l *patternLine) measured() []struct {
+// figure is a result of which the report has the median.
+type figure struct {
 	v        *float64
 	decimals int
-} {
-	return []struct {
-		v        *float64
-		decimals int
-	}{
-		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4}, {&l.AttemptsPerBuyer, 3}, {&l.Refused, 4}, {&l.SeatsSold, 0},
-		{&l.Substituted, 0}, {&l.GaveUp, 0}, {&l.FoundNothing, 0}, {&l.LeasesLost, 0}, {&l.Duration, 2},
+}
+
+func (l *patternLine) measured() []figure {
+	return []figure{
+		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},
+		{&l.AttemptsPerBuyer, 3}, {&l.Refused, 4}, {&l.SeatsSold, 0}, {&l.Substituted, 0}, {&l.GaveUp, 0}, {&l.FoundNothing, 0}, {&l.LeasesLost, 0}, {&l.Duration, 2},
 	}
 }
 

@@ -3,10 +3,14 @@ package bench
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/charts/sample"
 )
 
 // saleKind is an allocation pattern, and how buyers behave in the sale.
@@ -25,6 +29,7 @@ type flashSale struct {
 	load   load
 	cmd    *PatternsCmd
 	kind   saleKind
+	habits buyer.Habits
 	event  *Event
 	board  *board
 	first  *board // for first attempts
@@ -57,4 +62,44 @@ func (s *flashSale) run(ctx context.Context) (patternLine, error) {
 	var err error
 	l.Audit, err = s.Audit(ctx, MaxLag, seatBooked, s.event)
 	return l, cmp.Or(s.load.Err(), err)
+}
+
+// rankedStadium is the chart of usher demo, with its rows ranked by how much buyers want them.
+type rankedStadium struct {
+	*stage
+	buyer.RowTaste
+}
+
+// newStadium stores the stadium's chart.
+func newStadium(ctx context.Context, e *engine.Engine) (*rankedStadium, error) {
+	c, err := charts.Import(sample.Metalist, "csv", "")
+	if err != nil {
+		return nil, fmt.Errorf("the sample stadium: %w", err)
+	}
+	stage, err := newStage(ctx, e, c, engine.EventSpec{}, 1, 0)
+	if err != nil {
+		return nil, err
+	}
+	return &rankedStadium{stage, buyer.NewRowTaste(stage.Index)}, nil
+}
+
+// open creates an event, and returns its sale.
+func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, gate *admissions) (*flashSale, error) {
+	if h.Spec.WaitingRoom = nil; k.mode == engine.ModeQueue {
+		h.Spec.WaitingRoom = &engine.WaitingRoom{MaxActive: c.Inside, NewPerMinute: 1_000_000}
+	}
+	if err := h.Open(ctx, 1); err != nil {
+		return nil, err
+	}
+	event := h.Events[len(h.Events)-1]
+	s := &flashSale{
+		rankedStadium: h, cmd: c, kind: k, event: event, gate: gate, places: make(chan struct{}, c.Inside),
+		habits: buyer.Habits{Parties: buyer.UsualParties, Tries: c.Tries},
+		board:  &board{house: h, event: event.ID, stale: c.Stale},
+	}
+	if s.first = s.board; k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
+		s.first = &board{house: h, event: event.ID, stale: k.mapEvery}
+	}
+	_, err := s.board.look(ctx, 0)
+	return s, err
 }

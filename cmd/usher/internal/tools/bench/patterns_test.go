@@ -25,14 +25,15 @@ func testHouse(t *testing.T) *rankedStadium {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return layHouse(&stage{Index: chart.NewIndex(c)})
+	x := chart.NewIndex(c)
+	return &rankedStadium{&stage{Index: x}, buyer.NewRowTaste(x)}
 }
 
 // emptyView returns the map before the sale begins.
 func emptyView(h *rankedStadium) *boardView {
 	m := &engine.SeatMap{Seats: h.Index.Len(), Packed: make([]byte, (h.Index.Len()+3)/4), Chart: h.Index}
 	v := &boardView{seats: m}
-	for _, r := range h.rows {
+	for _, r := range h.Rows {
 		v.room = append(v.room, longestRun(m, r))
 	}
 	return v
@@ -41,7 +42,7 @@ func emptyView(h *rankedStadium) *boardView {
 func take(v *boardView, h *rankedStadium, seats ...int) {
 	for _, i := range seats {
 		v.seats.Packed[i/4] |= 2 << (2 * (i % 4))
-		v.room[h.rowOf[i]] = longestRun(v.seats, h.rows[h.rowOf[i]])
+		v.room[h.RankOf[i]] = longestRun(v.seats, h.Rows[h.RankOf[i]])
 	}
 }
 
@@ -50,6 +51,10 @@ func near(t *testing.T, what string, got, want, within float64) {
 	if math.Abs(got-want) > within {
 		t.Errorf("%s: %.4f, want %.4f ± %v", what, got, want, within)
 	}
+}
+
+func partyOf(rng *rand.Rand) int {
+	return int((&buyer.Habits{Parties: buyer.UsualParties}).New(rng).Party)
 }
 
 // Parties have the sizes that --help states.
@@ -70,37 +75,37 @@ func TestPatternParties(t *testing.T) {
 func TestPatternRows(t *testing.T) {
 	h := testHouse(t)
 	seen := 0
-	for rank, r := range h.rows {
+	for rank, r := range h.Rows {
 		for i := r.From; i < r.To; i++ {
-			if int(h.rowOf[i]) != rank {
-				t.Fatalf("seat %d of row %d is said to be in row %d", i, rank, h.rowOf[i])
+			if int(h.RankOf[i]) != rank {
+				t.Fatalf("seat %d of row %d is said to be in row %d", i, rank, h.RankOf[i])
 			}
 			seen++
 		}
 	}
-	if seen != 39_616 || len(h.rows) != 1_453 {
-		t.Fatalf("%d seats in %d rows", seen, len(h.rows))
+	if seen != 39_616 || len(h.Rows) != 1_453 {
+		t.Fatalf("%d seats in %d rows", seen, len(h.Rows))
 	}
-	for _, r := range h.rows[:20] {
+	for _, r := range h.Rows[:20] {
 		if c := h.Index.Category(uint32(r.From)); c != "premium" {
 			t.Errorf("one of the best rows is %s", c)
 		}
 	}
 	const n = 400_000
-	drawn := make([]float64, len(h.rows))
+	drawn := make([]float64, len(h.Rows))
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range n {
-		drawn[h.drawRow(rng)]++
+		drawn[h.DrawRank(rng)]++
 	}
 	sum, first := 0.0, 0.0
 	for rank := range drawn {
-		sum += 1 / float64(rank+zipfShift)
+		sum += 1 / float64(rank+buyer.ZipfShift)
 	}
 	for rank := range 100 {
 		first += drawn[rank] / n
 	}
 	near(t, "the first hundred", first, math.Log(120.0/20)/math.Log(1473.0/20), 0.005)
-	near(t, "the first row", drawn[0]/n, 1/float64(zipfShift)/sum, 0.002)
+	near(t, "the first row", drawn[0]/n, 1/float64(buyer.ZipfShift)/sum, 0.002)
 	if slices.Min(drawn) == 0 {
 		t.Error("a row is never drawn")
 	}
@@ -113,7 +118,7 @@ func TestPatternChoice(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	for seats, i := 0, 0; ; i++ {
 		party := partyOf(rng)
-		at := h.choose(rng, v, party, anyRow)
+		at := h.Choose(rng, v.seats.Packed, v.room, party, anyRow)
 		if at == nil {
 			if longest := slices.Max(v.room); int(longest) >= party {
 				t.Fatalf("no seats for %d, though a row has %d", party, longest)
@@ -124,7 +129,7 @@ func TestPatternChoice(t *testing.T) {
 			}
 			continue
 		}
-		if len(at) != party || at[len(at)-1]-at[0] != party-1 || h.rowOf[at[0]] != h.rowOf[at[party-1]] || !buyer.Free(v.seats, at[0], party) {
+		if len(at) != party || at[len(at)-1]-at[0] != party-1 || h.RankOf[at[0]] != h.RankOf[at[party-1]] || !buyer.Map(v.seats.Packed).Free(at[0], party) {
 			t.Fatalf("%v for %d", at, party)
 		}
 		take(v, h, at...)
@@ -140,14 +145,14 @@ func TestPatternChoiceWants(t *testing.T) {
 	dear := func(r buyer.Row) bool { return h.Index.Category(uint32(r.From)) == "premium" }
 	not := 0
 	for range 1000 {
-		if at := h.choose(rng, v, 2, dear); h.Index.Category(uint32(at[0])) != "premium" {
+		if at := h.Choose(rng, v.seats.Packed, v.room, 2, dear); h.Index.Category(uint32(at[0])) != "premium" {
 			not++
 		}
 	}
 	if not > 100 {
 		t.Errorf("%d of 1000 are where they would not go", not)
 	}
-	if h.choose(rng, v, 2, func(buyer.Row) bool { return false }) == nil {
+	if h.Choose(rng, v.seats.Packed, v.room, 2, func(buyer.Row) bool { return false }) == nil {
 		t.Error("whoever likes nothing stays without")
 	}
 }
@@ -178,9 +183,8 @@ func TestPatternBoard(t *testing.T) {
 		var version uint64
 		for range 30 {
 			v := s.board.view.Load()
-			at := h.choose(rng, v, 1+rng.IntN(4), anyRow)
-			b := &flashBuyer{flashSale: s}
-			held, err := e.Hold(ctx, engine.HoldRequest{EventID: s.event.ID, SeatIDs: b.names(at), HolderID: "x"})
+			at := h.Choose(rng, v.seats.Packed, v.room, 1+rng.IntN(4), anyRow)
+			held, err := e.Hold(ctx, engine.HoldRequest{EventID: s.event.ID, SeatIDs: buyer.SeatIDs(h.Index, at), HolderID: "x"})
 			if err == nil {
 				version = held.Version
 			} else if !errors.Is(err, engine.ErrSeatsUnavailable) {

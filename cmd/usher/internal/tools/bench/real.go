@@ -3,11 +3,11 @@ package bench
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 )
@@ -27,7 +27,7 @@ type realBuyer struct {
 	admission string // set by admit
 	seats     []string
 	best      *engine.BestRequest    // instead of seats
-	tickets   []engine.TicketRequest // one ChildTicket: the first of seats, or one of the best
+	tickets   []engine.TicketRequest // one buyer.ChildTicket: the first of seats, or one of the best
 }
 
 // newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
@@ -44,18 +44,16 @@ func (s *realStage) isFull() bool {
 // minSeats returns the size of the smallest event.
 func minSeats(real bool) int {
 	if real {
-		return StadiumRow
+		return buyer.RowSeats
 	}
 	return 1
 }
 
-// pairsPerEvent is how many buyers of a pair an event gets: enough for four fifths of its seats, so that every claim can win.
-func (s *realStage) pairsPerEvent() int { return len(s.SeatIDs) / 2 * 4 / 5 }
-
 // pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
 // Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
 func (s *realStage) pairs(first int, best bool) []realBuyer {
-	each, stride := s.pairsPerEvent(), Coprime(len(s.SeatIDs)/2)
+	pairs := buyer.PairsOf(len(s.SeatIDs))
+	each := pairs.Buyers()
 	buyers := make([]realBuyer, each*(len(s.Events)-first))
 	for i := range buyers {
 		event := s.Events[first+i/(s.Series*each)*s.Series+i%s.Series] // buyers take the events on sale in turns
@@ -63,7 +61,7 @@ func (s *realStage) pairs(first int, best bool) []realBuyer {
 			buyers[i] = s.party(event, 2, "")
 			continue
 		}
-		seat := 2 * (i / s.Series % each * stride % (len(s.SeatIDs) / 2))
+		seat := pairs.Seat(i / s.Series % each)
 		b := s.newBuyer(event)
 		b.seats, b.tickets[0].SeatID = s.SeatIDs[seat:seat+2], s.SeatIDs[seat]
 		buyers[i] = b
@@ -80,14 +78,14 @@ func (s *realStage) party(event *Event, size int, category string) realBuyer {
 
 func (s *realStage) newBuyer(event *Event) realBuyer {
 	s.buyers++
-	n := strconv.Itoa(s.buyers)
-	return realBuyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: ChildTicket}}}
+	holder, key := buyer.Names(s.buyers)
+	return realBuyer{event: event, holder: holder, key: key, tickets: []engine.TicketRequest{{Type: buyer.ChildTicket}}}
 }
 
 // admit lets the buyers join their events' waiting rooms, and waits until each has an admission token. They must claim
-// within AdmissionTime.
+// within buyer.AdmissionTime.
 func (s *realStage) admit(ctx context.Context, buyers []realBuyer) error {
-	ctx, cancel := context.WithTimeout(ctx, AdmissionTime/2)
+	ctx, cancel := context.WithTimeout(ctx, buyer.AdmissionTime/2)
 	defer cancel()
 	byEvent := map[*Event][]*realBuyer{}
 	for i := range buyers {
@@ -131,6 +129,6 @@ func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realB
 func (s *realStage) request(b *realBuyer) engine.HoldRequest {
 	return engine.HoldRequest{
 		EventID: b.event.ID, HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
-		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: HoldTTL,
+		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: buyer.HoldTTL,
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/internal/process"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
@@ -96,7 +97,7 @@ func (c *Cmd) validate() error {
 		bench.InRange("--polls", c.Polls, 1, 1_000_000),
 		bench.InRange("--admissions", c.Admissions, 1, 1000),
 		bench.InRange("--duration", c.Duration, time.Second, bench.MaxDuration),
-		bench.InRange("--seats", c.Seats, bench.StadiumRow, bench.MaxSeats),
+		bench.InRange("--seats", c.Seats, buyer.RowSeats, bench.MaxSeats),
 		bench.Fault(c.Seats%2 != 0, "--seats %d: want an even number, since everybody buys a pair", c.Seats),
 		bench.Fault(c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5, "--nodes %d: want 1, 3 or 5", c.Nodes),
 		bench.InRange("--gateways", c.Gateways, 0, 100),

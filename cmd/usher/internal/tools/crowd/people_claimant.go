@@ -7,6 +7,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
@@ -50,8 +51,7 @@ func (s *share) keepClaiming(perSecond, seconds int) error {
 
 // claim asks for a pair that nobody else wants, far from that of the buyer before.
 func (s *share) claim(p *person) error {
-	pairs := s.Seats / 2
-	hold, err := p.claimant.do(s.claimCall(p, p.claimant.admission, 2*(p.No*bench.Coprime(pairs)%pairs), 1))
+	hold, err := p.claimant.do(s.claimCall(p, p.claimant.admission, buyer.PairsOf(s.Seats).Seat(p.No), 1))
 	if err == nil {
 		_, err = s.granted(p, hold)
 	}

@@ -7,14 +7,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
 // purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think.
 type purchase struct {
+	buyer.Buyer
 	admission string // the token; "" while waiting
-	attempts  int    // claims so far
-	pending   *call  // the claim or payment whose outcome is not known yet
+	holdID    string
+	pending   *call // the claim or payment whose outcome is not known yet
 }
 
 func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
@@ -27,7 +28,7 @@ func (b *browser) onAdmission(frame []byte) error {
 	if err != nil {
 		return err
 	}
-	admitted := expires.Add(-bench.AdmissionTime) // by the leader's clock, which is this machine's
+	admitted := expires.Add(-buyer.AdmissionTime) // by the leader's clock, which is this machine's
 	b.share.record(func(t *tally) {
 		if b.following.Before(admitted) {
 			t.Delays = append(t.Delays, time.Since(admitted))
@@ -37,26 +38,31 @@ func (b *browser) onAdmission(frame []byte) error {
 	})
 	if b.watcher {
 		b.prioritize()
-		return b.claimPair()
+		return b.advance(buyer.Entered)
 	}
 	b.request(b.seatsRequest()) // the snapshot leads to the claim
 	return nil
 }
 
-func (b *browser) claimPair() error {
-	seat := b.seats.freePair(wantedPairs << min(b.attempts, 10)) // less choosy after each conflict
+// advance sends the call for the buyer's next step. With no habits, that is a claim or the payment, and comes at once.
+func (b *browser) advance(last buyer.Outcome) error {
+	if next, _ := b.Next(&buyer.Habits{}, nil, last); next == buyer.Pay {
+		b.prioritize()
+		b.start(call{method: http.MethodPost, path: "/v1/bookings", key: "pay-" + b.holdID, body: `{"hold_id":"` + b.holdID + `","payment":{"method":"sandbox"}}`})
+		return nil
+	}
+	seat := b.ChoosePair(b.seats.Packed, b.seats.Seats)
 	if seat < 0 {
 		return fmt.Errorf("the map of %s shows no free seats", b.holder())
 	}
-	b.attempts++
-	b.start(b.share.claimCall(b.person, b.admission, seat, b.attempts))
+	b.start(b.share.claimCall(b.person, b.admission, seat, int(b.Refusals)+1))
 	return nil
 }
 
 func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
 	return call{
 		method: http.MethodPost, path: "/v1/reservations", key: fmt.Sprint("order-", p.No, "-", attempt), admission: admission,
-		body: bench.RealClaim(s.EventID, p.holder(), s.chart.ID(uint32(seat)), s.chart.ID(uint32(seat+1))),
+		body: buyer.ClaimBody(s.EventID, p.holder(), s.chart.ID(uint32(seat)), s.chart.ID(uint32(seat+1))),
 	}
 }
 
@@ -65,7 +71,7 @@ func (b *browser) start(c call) {
 	send(b.ws, c.frame(callID))
 }
 
-func (b *browser) onResponse(status int, body []byte) error {
+func (b *browser) onResponse(status int, body []byte) (err error) {
 	s := b.share
 	switch {
 	case b.pending == nil:
@@ -78,16 +84,14 @@ func (b *browser) onResponse(status int, body []byte) error {
 		})
 	case string(field(body, `"code":`)) == "seats_unavailable":
 		s.record(func(t *tally) { t.Conflicts++ })
-		return b.claimPair()
+		return b.advance(buyer.Refused)
 	case status != http.StatusCreated:
 		return b.pending.rejected(status, body)
 	case b.Seats == nil:
-		holdID, err := s.granted(b.person, body)
-		if err != nil {
+		if b.holdID, err = s.granted(b.person, body); err != nil {
 			return err
 		}
-		b.prioritize()
-		b.start(call{method: http.MethodPost, path: "/v1/bookings", key: "pay-" + holdID, body: `{"hold_id":"` + holdID + `","payment":{"method":"sandbox"}}`})
+		return b.advance(buyer.Held)
 	default:
 		b.Paid, b.pending = true, nil
 		s.record(func(t *tally) { t.Bookings++ })

@@ -5,13 +5,11 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-func (s *share) join(c *httpConn, p *person) (err error) {
-	if p.token, err = bench.BuyerToken(&s.Shop, p.holder(), s.EventID); err != nil {
-		return err
-	}
+func (s *share) join(c *httpConn, p *person) error {
+	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
 	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: `{"holder_id":"` + p.holder() + `"}`})
 	if err != nil {
 		return err

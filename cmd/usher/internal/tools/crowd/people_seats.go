@@ -9,13 +9,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
-
-// wantedPairs is how many of the best free pairs a buyer chooses from. It is small, so that buyers compete for seats.
-const wantedPairs = 64
 
 // seatMap is a browser's own copy of the seats. Packed is nil before the first snapshot.
 type seatMap engine.SeatMap
@@ -32,22 +30,10 @@ func (m *seatMap) apply(f transport.BinFrame) error {
 		if int(c.Seat) >= m.Seats {
 			return fmt.Errorf("a delta has seat %d of %d", c.Seat, m.Seats)
 		}
-		shift := c.Seat % 4 * 2
-		m.Packed[c.Seat/4] = m.Packed[c.Seat/4]&^(3<<shift) | byte(c.Status)<<shift
+		buyer.Map(m.Packed).Set(c.Seat, byte(c.Status))
 	}
 	m.Version = f.Delta.To
 	return nil
-}
-
-// freePair returns the first seat of one of the first n free pairs, or -1 if the map shows none.
-func (m *seatMap) freePair(n int) int {
-	found := -1
-	for seat, skip := 0, rand.IntN(n); seat+1 < m.Seats && skip >= 0; seat += 2 {
-		if (*engine.SeatMap)(m).Status(seat) == engine.SeatAvailable {
-			found, skip = seat, skip-1
-		}
-	}
-	return found
 }
 
 func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() }
@@ -82,7 +68,7 @@ func (b *browser) onSeats(frame []byte) error {
 	if !b.isBuying() || b.pending != nil {
 		return nil
 	}
-	return b.claimPair()
+	return b.advance(buyer.Entered)
 }
 
 // watch lets a connected person follow the seats from now on.

@@ -28,7 +28,7 @@ const (
 type crowd struct {
 	engine *engine.Engine
 	shows  []*show
-	tastes []*buyer.Taste
+	tastes []*buyer.SectionTaste
 	rate   float64 // a second, on average
 	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
@@ -63,7 +63,7 @@ type crowdCounts struct {
 func newCrowd(e *engine.Engine, shows []*show, perSecond float64) *crowd {
 	c := &crowd{
 		engine: e, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
-		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.Taste, len(shows)),
+		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.SectionTaste, len(shows)),
 	}
 	c.setPace(1)
 	return c
@@ -82,7 +82,7 @@ func (c *crowd) run(ctx context.Context) {
 			c.failed(ctx, err)
 			return
 		}
-		c.tastes[i] = buyer.New(m.Chart)
+		c.tastes[i] = buyer.NewSectionTaste(m.Chart)
 		if err := c.startRegulars(ctx, i); err != nil {
 			c.failed(ctx, err)
 			return
@@ -140,7 +140,6 @@ func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
 func (c *crowd) shop(ctx context.Context) {
 	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
 	no := c.pickShow(rng)
-	c.add(func(t *crowdCounts) { t.Buyers++ })
 	c.maybeReturn(ctx, rng, no)
 	b := &shopper{crowd: c, show: c.shows[no], no: no, rng: rng, name: buyerName(rng)}
 	b.visit(ctx)
@@ -206,9 +205,9 @@ func (c *crowd) add(f func(*crowdCounts)) {
 	f(&c.tally)
 }
 
-// failed counts an error, unless the demo has ended.
+// failed counts err, unless it is nil or the demo has ended.
 func (c *crowd) failed(ctx context.Context, err error) {
-	if ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil {
 		c.add(func(t *crowdCounts) { t.Errors, t.LastError = t.Errors+1, err.Error() })
 	}
 }

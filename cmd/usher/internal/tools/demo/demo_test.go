@@ -32,14 +32,14 @@ func book(m *engine.SeatMap, seat int) { m.Packed[seat/4] |= 2 << (2 * (seat % 4
 // and never the ones kept for the examples.
 func TestTaste(t *testing.T) {
 	m := emptyStadium(t)
-	taste := buyer.New(m.Chart)
+	taste := buyer.NewSectionTaste(m.Chart)
 	spare := spareSeats(m)
 	rng := rand.New(rand.NewPCG(1, 2))
 	sold, now := 0, time.Unix(1_700_000_000, 0)
 	for i := range 20_000 {
 		party := 1 + i%6
 		now = now.Add(time.Second)
-		seats := taste.Choose(rng, now, m, party)
+		seats := taste.Choose(rng, now, m.Packed, party)
 		if seats == nil {
 			continue
 		}
@@ -88,7 +88,7 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 		// One seat away from the start of a row.
 		first := int(m.Chart.SectionStarts()[i]) + 1
 		b := &shopper{show: shows[0], rng: rng, name: fmt.Sprint("buyer-", i)}
-		r := b.request(m, closeGap(m, []int{first, first + 1, first + 2}), time.Minute)
+		r := b.request(m, closeGap(m, []int{first, first + 1, first + 2}))
 		h, err := e.Hold(ctx, r)
 		if price := hall.prices[m.Chart.Category(uint32(first))].Amount; err != nil || h.Amount.Amount != 2*price+price/2+3*hall.fee || r.IdempotencyKey == "" {
 			t.Fatalf("%+v: got %+v, %v", r, h, err)

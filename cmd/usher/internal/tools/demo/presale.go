@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -25,7 +26,7 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 	for _, party := range freeParties(rng, m) {
 		if share >= 1 || rng.Float64() < share && areOrdinary(m, party) {
 			name := buyerName(rng)
-			items = append(items, engine.ImportItem{EventID: m.EventID, SeatIDs: seatIDs(m, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name}})
+			items = append(items, engine.ImportItem{EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name}})
 		}
 	}
 	if len(items) == 0 {
@@ -45,7 +46,7 @@ func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
 	for i := 0; i < m.Seats; i++ {
 		_, end := m.Chart.RowRange(uint32(i))
 		if !m.Chart.SoldWhole(uint32(i)) {
-			end = min(end, uint32(i+partySizes[rng.IntN(len(partySizes))]))
+			end = min(end, uint32(i+int(habits.New(rng).Party)))
 		}
 		var party []int
 		for ; i < int(end) && m.Status(i) == engine.SeatAvailable; i++ {
@@ -67,11 +68,4 @@ func areOrdinary(m *engine.SeatMap, seats []int) bool {
 		}
 	}
 	return true
-}
-
-func seatIDs(m *engine.SeatMap, seats []int) (ids []string) {
-	for _, i := range seats {
-		ids = append(ids, m.Chart.ID(uint32(i)))
-	}
-	return ids
 }

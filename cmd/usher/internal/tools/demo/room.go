@@ -58,12 +58,8 @@ func (l *demoLine) run(ctx context.Context) {
 			rate = roomLate * l.crowd.currentPace()
 		}
 		l.owed += rate
-		if err := l.join(ctx); err != nil {
-			l.crowd.failed(ctx, err)
-		}
-		if err := l.letIn(ctx); err != nil {
-			l.crowd.failed(ctx, err)
-		}
+		l.crowd.failed(ctx, l.join(ctx))
+		l.crowd.failed(ctx, l.letIn(ctx))
 	}
 }
 
@@ -127,13 +123,10 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 	if p.AdmissionToken == "" {
 		return // the admission has expired, as the machine was too busy
 	}
-	l.crowd.add(func(t *crowdCounts) { t.Buyers++ })
 	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken}
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.
-		if err := l.crowd.engine.LeaveQueue(ctx, p.Ticket); err != nil {
-			l.crowd.failed(ctx, err)
-		}
+		l.crowd.failed(ctx, l.crowd.engine.LeaveQueue(ctx, p.Ticket))
 	}
 }

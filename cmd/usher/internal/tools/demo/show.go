@@ -133,7 +133,7 @@ func spareSeats(m *engine.SeatMap) [2]string {
 	from, to := m.Chart.RowRange(uint32(m.Seats - 1))
 	at := int(to) - 2
 	for i := at; i >= int(from); i-- {
-		if buyer.Free(m, i, 2) {
+		if buyer.Map(m.Packed).Free(i, 2) {
 			at = i
 			break
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
@@ -55,9 +56,7 @@ func (s *soldOut) own(b *engine.Booking) {
 // run takes steps until ctx ends.
 func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) {
 	for {
-		if err := s.step(ctx); err != nil {
-			failed(ctx, err)
-		}
+		failed(ctx, s.step(ctx))
 		if !cli.Sleep(ctx, returnEvery) {
 			return
 		}
@@ -112,7 +111,7 @@ func (s *soldOut) buyLeftovers(ctx context.Context) error {
 		return err
 	}
 	for _, party := range freeParties(s.rng, m) {
-		h, err := s.engine.Hold(ctx, engine.HoldRequest{EventID: s.event, HolderID: buyerName(s.rng), SeatIDs: seatIDs(m, party)})
+		h, err := s.engine.Hold(ctx, engine.HoldRequest{EventID: s.event, HolderID: buyerName(s.rng), SeatIDs: buyer.SeatIDs(m.Chart, party)})
 		if err == nil {
 			err = s.book(ctx, h.HoldID)
 		}
@@ -164,7 +163,7 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 	}
 	for _, first := range s.rng.Perm(m.Seats) {
 		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, func(i int) bool { return !suits(i) }) {
-			return seatIDs(m, seats)
+			return buyer.SeatIDs(m.Chart, seats)
 		}
 	}
 	if !party.Apart && party.Accessible == 0 {
@@ -186,7 +185,7 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 	if len(seats) < party.Quantity || accessible < party.Accessible {
 		return nil
 	}
-	return seatIDs(m, seats)
+	return buyer.SeatIDs(m.Chart, seats)
 }
 
 // sideBySide returns the party's seats from first on, if they are neighbours of the kinds that it asks for.

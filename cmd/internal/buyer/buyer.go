@@ -1,0 +1,129 @@
+// Package buyer is the simulated buyer of usher demo, usher bench and cmd/compare. It decides, and makes no calls: each tool carries
+// out a buyer's steps against its own kind of shop, and on its own clock.
+//
+// Start at [Buyer.Next], which is the journey through the shop. A tool describes its crowd with [Habits]. taste.go has the ways to
+// choose seats on a map. real.go has the buyer of the benchmarks of throughput, who makes one claim that always wins.
+package buyer
+
+import (
+	"context"
+	"math"
+	"math/rand/v2"
+	"time"
+)
+
+// Habits describe how the buyers of a crowd behave. With the zero value, they try until they have seats, and pay at once.
+type Habits struct {
+	Parties []uint8 // sizes, which are drawn with equal probability
+	Tries   int     // claims before a buyer gives up; 0: no limit
+	Shrinks float64 // share that tries with one person less after NoRoom
+
+	// Of those who get seats, these shares release them or let the hold expire. The others pay.
+	Releases, Abandons float64
+
+	// The pauses before the first claim, before each further one, and between getting seats and paying or not. nil: none.
+	Choosing, Retrying, Deciding Pause
+}
+
+// UsualParties have 1 (20 %), 2 (50 %), 3 (10 %) or 4 (20 %) people.
+var UsualParties = []uint8{1, 1, 2, 2, 2, 2, 2, 3, 4, 4}
+
+// Pause draws how long a buyer thinks.
+type Pause func(*rand.Rand) time.Duration
+
+// Thinking returns log-normal pauses: most people decide soon, and some take much longer.
+func Thinking(median, most time.Duration) Pause {
+	return func(rng *rand.Rand) time.Duration {
+		return min(time.Duration(float64(median)*math.Exp(0.6*rng.NormFloat64())), most)
+	}
+}
+
+func (p Pause) draw(rng *rand.Rand) time.Duration {
+	if p == nil {
+		return 0
+	}
+	return p(rng)
+}
+
+// Step is what a buyer does next.
+type Step uint8
+
+const (
+	Pay     Step = iota
+	Release      // the hold
+	Abandon      // the hold, which then expires
+	Claim        // look at the map, choose seats, and claim them
+	Leave
+)
+
+// Outcome is what has just happened to a buyer.
+type Outcome uint8
+
+const (
+	Entered Outcome = iota // the shop
+	Held                   // the claim was granted
+	Refused                // the buyer did not get the seats, or has lost them again
+	NoRoom                 // refused, because there are too few seats for the party
+	Done                   // the purchase is over, or there is nothing to buy
+)
+
+// Buyer is one person. It is kept small, because there may be millions.
+type Buyer struct {
+	Party    uint8  // seats wanted
+	Intent   Step   // what the buyer will do with a hold: Pay, Release or Abandon
+	Refusals uint16 // so far
+}
+
+// New draws a buyer.
+func (h *Habits) New(rng *rand.Rand) Buyer { return Buyer{Party: h.Parties[rng.IntN(len(h.Parties))]} }
+
+// Next returns what the buyer does after an outcome, and how much later. rng may be nil if the habits leave nothing to chance.
+func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Duration) {
+	switch last {
+	case Entered:
+		b.Intent = h.drawIntent(rng)
+		return Claim, h.Choosing.draw(rng)
+	case Held:
+		return b.Intent, h.Deciding.draw(rng)
+	case Done:
+		return Leave, 0
+	}
+	if b.Refusals++; h.Tries > 0 && int(b.Refusals) >= h.Tries {
+		return Leave, 0
+	}
+	if last == NoRoom && b.Party > 1 && h.Shrinks > 0 && rng.Float64() < h.Shrinks {
+		b.Party--
+	}
+	return Claim, h.Retrying.draw(rng)
+}
+
+func (h *Habits) drawIntent(rng *rand.Rand) Step {
+	if h.Releases+h.Abandons > 0 {
+		switch x := rng.Float64(); {
+		case x < h.Releases:
+			return Release
+		case x < h.Releases+h.Abandons:
+			return Abandon
+		}
+	}
+	return Pay
+}
+
+// Visit takes the buyer through the shop in real time, until the buyer leaves or do fails. do carries out each step but Leave.
+func (b *Buyer) Visit(ctx context.Context, h *Habits, rng *rand.Rand, do func(Step) (Outcome, error)) (err error) {
+	for last := Entered; err == nil; {
+		step, pause := b.Next(h, rng, last)
+		if step == Leave {
+			break
+		}
+		if pause > 0 {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(pause):
+			}
+		}
+		last, err = do(step)
+	}
+	return err
+}

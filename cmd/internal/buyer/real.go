@@ -1,0 +1,69 @@
+package buyer
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+)
+
+// The rules of a real on-sale. real.lua and real.sql in cmd/compare repeat those that they need.
+const (
+	RowSeats      = 30              // even, so that pairs leave no orphan
+	PerHolder     = 6               // seats
+	ChildTicket   = "child"         // the ticket type of one seat of each claim
+	AdmissionTime = 5 * time.Minute // for the first claim: the longest that a waiting room allows
+	HoldTTL       = time.Hour       // longer than any run, so that no hold expires during one
+)
+
+// Names returns the holder id and the idempotency key of the buyer with this number.
+func Names(no int) (holder, key string) {
+	n := strconv.Itoa(no)
+	return "buyer-" + n, "order-" + n
+}
+
+// Pairs deals out the seats of an event. Each buyer wants a pair that nobody else wants, far from that of the buyer before.
+type Pairs struct{ count, stride int }
+
+// PairsOf returns the pairs of an event with so many seats.
+func PairsOf(seats int) Pairs { return Pairs{seats / 2, Coprime(seats / 2)} }
+
+// Buyers returns how many buyers the event gets: enough for four fifths of its seats, so that every claim can win.
+func (p Pairs) Buyers() int { return p.count * 4 / 5 }
+
+// Seat returns the first seat of the i-th buyer's pair.
+func (p Pairs) Seat(i int) int { return 2 * (i * p.stride % p.count) }
+
+// Coprime returns a step that visits each of n seats once before it returns to the first.
+func Coprime(n int) int {
+	for s := n*618/1000 + 1; ; s++ {
+		if gcd(s, n) == 1 {
+			return s
+		}
+	}
+}
+
+func gcd(a, b int) int {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// ClaimBody returns the body of a request for a pair of seats.
+func ClaimBody(eventID, holder, seat, neighbor string) string {
+	return fmt.Sprintf(`{"event_id":"%s","seats":[{"seat_id":"%s","ticket_type":"%s"},{"seat_id":"%s"}],"holder_id":"%s","ttl_seconds":%d}`,
+		eventID, seat, ChildTicket, neighbor, holder, int(HoldTTL.Seconds()))
+}
+
+// Token signs a token for one holder and one event with a shop's key, as the shop's backend does. It outlasts any run.
+func Token(keyID, signingKey, holder, eventID string) string {
+	now := time.Now()
+	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
+		"sub": holder, "events": []string{eventID}, "iat": now.Unix(), "exp": now.Add(12 * time.Hour).Unix(),
+	})
+	token.Header["kid"] = keyID
+	signed, _ := token.SignedString([]byte(signingKey)) // HMAC takes any bytes as its key
+	return signed
+}

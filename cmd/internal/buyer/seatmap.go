@@ -1,0 +1,65 @@
+package buyer
+
+import (
+	"math/rand/v2"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// Map is a seat map in the API's packed format: two bits for each seat, which are 0 if it is free.
+type Map []byte
+
+// Row has the seats From ≤ i < To.
+type Row struct{ From, To int }
+
+// Set changes the status of a seat.
+func (m Map) Set(seat uint32, status byte) {
+	shift := seat % 4 * 2
+	m[seat/4] = m[seat/4]&^(3<<shift) | status<<shift
+}
+
+// Free reports whether n seats in succession are free.
+func (m Map) Free(first, n int) bool {
+	for i := first; i < first+n; i++ {
+		if m[i>>2]>>(i&3*2)&3 != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// sideBySide finds free seats for a party in a row, starting near its middle.
+func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
+	places := r.To - r.From - party + 1
+	if places < 1 {
+		return nil
+	}
+	start := r.From + int((rng.Float64()+rng.Float64())/2*float64(places))
+	if seats := m.firstFree(Row{start, r.To}, party); seats != nil {
+		return seats
+	}
+	return m.firstFree(r, party)
+}
+
+// firstFree returns the first free seats side by side for a party in a row, or nil.
+func (m Map) firstFree(r Row, party int) []int {
+	for at := r.From; at+party <= r.To; at++ {
+		if m.Free(at, party) {
+			seats := make([]int, party)
+			for i := range seats {
+				seats[i] = at + i
+			}
+			return seats
+		}
+	}
+	return nil
+}
+
+// SeatIDs returns the ids of seats.
+func SeatIDs(x *chart.Index, seats []int) []string {
+	ids := make([]string, len(seats))
+	for i, seat := range seats {
+		ids[i] = x.ID(uint32(seat))
+	}
+	return ids
+}
