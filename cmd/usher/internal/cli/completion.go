@@ -162,7 +162,7 @@ func valuesOf(v *kong.Value, typed string) Candidates {
 		all = []string{"true", "false"}
 	case holder == "DIR":
 		return Candidates{kind: completeDirs}
-	case strings.HasPrefix(holder, "FILE"), v.Target.Type() == reflect.TypeFor[ChartFile]():
+	case strings.HasPrefix(holder, "FILE"), v.Target.Type() == reflect.TypeFor[File]():
 		return Candidates{kind: completeFiles}
 	}
 	c := Candidates{kind: completeWords}

@@ -95,6 +95,15 @@ func Send(ctx context.Context, to Target, r Request, response any) (json.RawMess
 	return a.Do(ctx, r, response)
 }
 
+// Remove sends DELETE to a path, and prints the line done if that succeeds.
+func Remove(ctx context.Context, t *cli.Term, from Target, path, done string) error {
+	_, err := Send(ctx, from, Delete(path), nil)
+	if err == nil {
+		t.Line("%s", done)
+	}
+	return err
+}
+
 // Download copies a list of any length to the output. It fails if the list is cut off, even when most of it was written.
 func Download(ctx context.Context, t *cli.Term, from Target, path, format string) error {
 	a, err := from.API()
@@ -110,14 +119,6 @@ func Download(ctx context.Context, t *cli.Term, from Target, path, format string
 		return fmt.Errorf("the list is incomplete: %w", err)
 	}
 	return nil
-}
-
-// Flag returns a boolean as the value of a Query, which leaves out false.
-func Flag(set bool) string {
-	if set {
-		return "true"
-	}
-	return ""
 }
 
 // MediaTypes has the media type for each value of --format.

@@ -45,10 +45,8 @@ type paymentFlags struct {
 }
 
 // addPayment adds the payment to the body of a request, if there is one.
-func (f *paymentFlags) addPayment(body map[string]any) error {
-	if f.Seller != "" {
-		body["seller"] = f.Seller
-	}
+func (f *paymentFlags) addPayment(body object) error {
+	addGiven(body, object{"seller": f.Seller})
 	switch {
 	case f.Cash:
 		body["payment"] = map[string]string{"method": "cash"}
@@ -75,14 +73,14 @@ type orderFlags struct {
 }
 
 // order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
-func (f *orderFlags) order() (map[string]any, error) {
+func (f *orderFlags) order() (object, error) {
 	orNull := func(text string) any {
 		if text == "" {
 			return nil
 		}
 		return text
 	}
-	body := map[string]any{}
+	body := object{}
 	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email, "buyer_name": f.Buyer} {
 		if text != nil {
 			body[field] = orNull(*text)
@@ -96,9 +94,9 @@ func (f *orderFlags) order() (map[string]any, error) {
 		if err != nil {
 			return nil, err
 		}
-		object := map[string]any{}
+		inner := object{}
 		for key, text := range given {
-			object[key], body[of.field] = orNull(text), object
+			inner[key], body[of.field] = orNull(text), inner
 		}
 	}
 	return body, nil
@@ -124,9 +122,8 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	if body["payment"] == nil {
 		return errors.New("--paid or --payment is required, or at a counter --cash or --card")
 	}
-	if body["hold_id"] = c.Hold; len(c.AcceptedTerms) > 0 {
-		body["accepted_terms"] = c.AcceptedTerms
-	}
+	body["hold_id"] = c.Hold
+	addGiven(body, object{"accepted_terms": c.AcceptedTerms})
 	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *cli.Term, b *engine.Booking) {
 		if b.BookingID == "" { // the response is the hold
 			t.Line("%s is not booked yet: its payment is pending", c.Hold)
@@ -167,7 +164,7 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
-		"owed": client.Flag(c.Owed), "code": c.Code, "seat_id": c.Seat, "q": c.Search,
+		"owed": client.IfSet(c.Owed), "code": c.Code, "seat_id": c.Seat, "q": c.Search,
 	}
 	if c.Newest {
 		filters["sort"] = "newest"

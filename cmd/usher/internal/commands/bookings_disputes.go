@@ -2,7 +2,6 @@ package commands
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -21,18 +20,10 @@ type bookingsDisputeCmd struct {
 
 // Run records the dispute, and prints the booking.
 func (c *bookingsDisputeCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{"dispute_id": c.Dispute, "status": c.Status}
-	for field, text := range map[string]string{"payment_id": c.PaymentID, "reason": c.Cause} {
-		if text != "" {
-			body[field] = text
-		}
-	}
-	if c.Amount != "" {
-		amount, problem := cli.ParseAmount(client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount))
-		if problem != "" {
-			return fmt.Errorf("--amount %q: %s", c.Amount, problem)
-		}
-		body["amount"] = amount
+	body := object{"dispute_id": c.Dispute, "status": c.Status}
+	addGiven(body, object{"payment_id": c.PaymentID, "reason": c.Cause})
+	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
+		return err
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/disputes", body), printBooking)
 }

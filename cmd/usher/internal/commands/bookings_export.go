@@ -25,6 +25,6 @@ func (c *bookingsExportCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Event == "" && c.Holder == "" {
 		return fmt.Errorf("--event or --holder is required")
 	}
-	filters := client.Query{"event_id": c.Event, "holder_id": c.Holder, "status": c.Status, "bom": client.Flag(c.BOM), "readable": client.Flag(c.Readable), "ledger": client.Flag(c.Ledger)}
+	filters := client.Query{"event_id": c.Event, "holder_id": c.Holder, "status": c.Status, "bom": client.IfSet(c.BOM), "readable": client.IfSet(c.Readable), "ledger": client.IfSet(c.Ledger)}
 	return client.Download(ctx, t, c, filters.On("/v1/bookings"), c.Format)
 }

@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
-
 	"io"
-	"net/url"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -21,12 +19,12 @@ import (
 
 // bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
 type bookingsImportCmd struct {
-	File     cli.ChartFile `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
-	Event    string        `placeholder:"ID" help:"The event for lines that do not name one."`
-	Timezone string        `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
-	Dates    string        `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
-	DryRun   bool          `help:"Only check the bookings against the server, and store nothing."`
-	JSON     bool          `name:"json" help:"Report each booking as a line of JSON."`
+	File     cli.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
+	Event    string   `placeholder:"ID" help:"The event for lines that do not name one."`
+	Timezone string   `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
+	Dates    string   `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
+	DryRun   bool     `help:"Only check the bookings against the server, and store nothing."`
+	JSON     bool     `name:"json" help:"Report each booking as a line of JSON."`
 
 	cli.AmountFlags
 	cli.SheetFlags
@@ -160,7 +158,7 @@ func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Even
 }
 
 func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
-	path := client.Query{"sha256": e.ChartSHA256}.On("/v1/charts/" + url.PathEscape(e.ChartID))
+	path := client.Query{"sha256": e.ChartSHA256}.On(client.ChartPath(e.ChartID))
 	body, err := server.Open(ctx, path, "application/json") // a stadium's is longer than Call takes
 	if err != nil {
 		return nil, err
@@ -188,7 +186,7 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 		}
 	}
 	var response struct{ Items []importedItem }
-	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", map[string]any{"items": items, "dry_run": c.DryRun}), &response); err != nil {
+	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", object{"items": items, "dry_run": c.DryRun}), &response); err != nil {
 		return err
 	}
 	if len(response.Items) != len(some) {

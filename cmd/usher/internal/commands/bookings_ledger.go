@@ -3,7 +3,6 @@ package commands
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -33,12 +32,7 @@ type bookingsPayOutCmd struct {
 
 // Run records the payout, and prints the ledger.
 func (c *bookingsPayOutCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{}
-	for field, text := range map[string]string{"method": c.Method, "by": c.By, "with": c.With} {
-		if text != "" {
-			body[field] = text
-		}
-	}
+	body := onlyGiven(object{"method": c.Method, "by": c.By, "with": c.With})
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}
@@ -53,7 +47,7 @@ type bookingsRefundKeptCmd struct {
 
 // Run refunds the money, and prints the ledger.
 func (c *bookingsRefundKeptCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{}
+	body := object{}
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}
@@ -69,24 +63,9 @@ type bookingsCorrectPaymentCmd struct {
 
 // Run corrects the payment, and prints the ledger.
 func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{"method": c.Method}
-	if c.PaymentID != "" {
-		body["payment_id"] = c.PaymentID
-	}
+	body := object{"method": c.Method}
+	addGiven(body, object{"payment_id": c.PaymentID})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/tender", body), printLedger)
-}
-
-// addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
-func addAmount(body map[string]any, flag, text string) error {
-	if text == "" {
-		return nil
-	}
-	amount, problem := cli.ParseAmount(text)
-	if problem != "" {
-		return fmt.Errorf("--%s %q: %s", flag, text, problem)
-	}
-	body[flag] = amount
-	return nil
 }
 
 // printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
@@ -102,7 +81,7 @@ func printMoney(t *cli.Term, b *engine.Booking) {
 	}
 	unlessZero := func(name string, amount int64) {
 		if amount > 0 {
-			t.Field(name, engine.Money{Amount: amount, Currency: l.Currency}.String())
+			t.Field(name, inCurrency(amount, l.Currency))
 		}
 	}
 	t.Field("payment", cli.Joined(b.PaymentMethod, b.PaymentID, string(status)))
@@ -118,7 +97,7 @@ func printLedger(t *cli.Term, b *engine.Booking) {
 		t.Line("%s has no prices", b.BookingID)
 		return
 	}
-	text := func(amount int64) string { return engine.Money{Amount: amount, Currency: l.Currency}.String() }
+	text := func(amount int64) string { return inCurrency(amount, l.Currency) }
 	table := cli.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
 	for _, e := range l.Entries {
 		if e.PaidOutWith != "" {

@@ -37,17 +37,12 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if len(seats)+len(types)+len(c.BestFor) == 0 {
 		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type")
 	}
-	body := map[string]any{"seats": seats}
-	if c.addOverride(body); len(types) > 0 {
-		body["ticket_types"] = types
-	}
+	body := object{"seats": seats}
+	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel})
 	if len(c.BestFor) > 0 {
 		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
 	} else if c.Category != "" {
 		return errors.New("--category needs --best-for")
-	}
-	if c.Channel != "" {
-		body["channel"] = c.Channel
 	}
 	if err := c.addPayment(body); err != nil {
 		return err
@@ -69,7 +64,7 @@ func printPreview(t *cli.Term, p *ledger.Preview) {
 		amount int64
 	}{{"due", p.Due}, {"refund", p.Refund}, {"charged back instead", p.Covered}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
 		if sum.amount > 0 {
-			t.Field(sum.name, engine.Money{Amount: sum.amount, Currency: p.Currency}.String())
+			t.Field(sum.name, inCurrency(sum.amount, p.Currency))
 		}
 	}
 }
@@ -82,8 +77,7 @@ type bookingsReissueCmd struct {
 
 // Run gives the tickets new ids.
 func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{}
-	c.addTickets(body)
+	body := onlyGiven(object{"ticket_ids": c.Ticket})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
 }
 

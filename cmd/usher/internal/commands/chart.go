@@ -1,5 +1,12 @@
 package commands
 
+import (
+	"context"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+)
+
 // ChartCmd is usher chart.
 type ChartCmd struct {
 	Import      chartImportCmd   `cmd:"" help:"Store a seat map on a server."`
@@ -9,4 +16,20 @@ type ChartCmd struct {
 	Drafts      chartDraftsCmd   `cmd:"" help:"List the drafts that the chart designer has saved."`
 	ExportDraft exportDraftCmd   `cmd:"" help:"Print a draft as JSON, with its design and its pictures."`
 	DeleteDraft deleteDraftCmd   `cmd:"" help:"Delete a draft. The stored seat map stays."`
+}
+
+type chartDeleteCmd struct {
+	Chart       string `arg:"" placeholder:"ID" help:"The chart."`
+	OldVersions bool   `env:"-" help:"Keep the chart and its draft, and delete only its earlier versions that no event is on."`
+	deleteFlags
+}
+
+// Run deletes the chart, or its old versions.
+func (c *chartDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
+	query := client.Query{"old_versions": client.IfSet(c.OldVersions)}
+	done := "chart " + c.Chart + " deleted"
+	if c.OldVersions {
+		done = "unused versions of " + done
+	}
+	return client.Remove(ctx, t, c, query.On(client.ChartPath(c.Chart)), done)
 }

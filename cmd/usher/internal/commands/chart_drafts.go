@@ -52,9 +52,5 @@ type deleteDraftCmd struct {
 
 // Run deletes the draft.
 func (c *deleteDraftCmd) Run(ctx context.Context, t *cli.Term) error {
-	if err := c.send(ctx, client.Query{"if_revision": c.IfRevision}.On(client.ChartPath(c.Chart)+"/draft")); err != nil {
-		return err
-	}
-	t.Line("draft of chart %s deleted", c.Chart)
-	return nil
+	return client.Remove(ctx, t, c, client.Query{"if_revision": c.IfRevision}.On(client.ChartPath(c.Chart)+"/draft"), "draft of chart "+c.Chart+" deleted")
 }

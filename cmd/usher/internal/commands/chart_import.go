@@ -20,15 +20,15 @@ import (
 
 // chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
 type chartImportCmd struct {
-	File     cli.ChartFile `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
-	ChartID  string        `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
-	DryRun   bool          `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
-	Format   string        `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
-	Drawings *bool         `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
-	IfSHA256 string        `name:"if-sha256" env:"-" placeholder:"SHA256" help:"Store nothing unless this is the chart's current version. With none, the id must have no chart."`
-	Ranges   *bool         `env:"-" help:"Read 1-12 and 1,3,5 as several seats. With --ranges=false, each names one seat. Default: detected."`
-	Split    *bool         `env:"-" help:"Without a row column, read A12 as seat 12 in row A. With --split=false, the seats have no rows. Default: detected."`
-	Headings *bool         `env:"-" help:"Without a section column, read lines of text between the seats as sections. --headings=false ignores them."`
+	File     cli.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
+	ChartID  string   `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
+	DryRun   bool     `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
+	Format   string   `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
+	Drawings *bool    `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
+	IfSHA256 string   `name:"if-sha256" env:"-" placeholder:"SHA256" help:"Store nothing unless this is the chart's current version. With none, the id must have no chart."`
+	Ranges   *bool    `env:"-" help:"Read 1-12 and 1,3,5 as several seats. With --ranges=false, each names one seat. Default: detected."`
+	Split    *bool    `env:"-" help:"Without a row column, read A12 as seat 12 in row A. With --split=false, the seats have no rows. Default: detected."`
+	Headings *bool    `env:"-" help:"Without a section column, read lines of text between the seats as sections. --headings=false ignores them."`
 	cli.SheetFlags
 	cli.JSONFlag
 	client.ServerChange

@@ -185,7 +185,7 @@ type checkinCountCmd struct {
 
 // Run prints the numbers.
 func (c *checkinCountCmd) Run(ctx context.Context, t *cli.Term) error {
-	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCounts)
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCheckinCounts)
 }
 
 // checkinCounts tells a server that does not count who is inside from one that counts nobody.
@@ -194,7 +194,7 @@ type checkinCounts struct {
 	Inside *int `json:"inside,omitempty"`
 }
 
-func printCounts(t *cli.Term, counts *checkinCounts) {
+func printCheckinCounts(t *cli.Term, counts *checkinCounts) {
 	t.Printf("%d checked in, %d tickets are valid\n", counts.CheckedIn, counts.Tickets)
 	for _, d := range counts.Doors {
 		t.Line("%7d  %s", d.CheckedIn, cmp.Or(d.Door, "(no door named)"))

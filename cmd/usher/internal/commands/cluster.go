@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/url"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -106,7 +105,7 @@ func listBehind(lag map[string]uint64) string {
 			out = append(out, fmt.Sprintf("%s:%d", id, n))
 		}
 	}
-	sort.Strings(out)
+	slices.Sort(out)
 	return joinNames(out)
 }
 

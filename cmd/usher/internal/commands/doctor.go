@@ -19,13 +19,13 @@ type DoctorCmd struct {
 func (c *DoctorCmd) Run(ctx context.Context, t *cli.Term) error {
 	found, err := client.ShowAndReturn(ctx, t, c, client.Get("/doctor"), printCheckup)
 	if err == nil && !found.Fit {
-		err = fmt.Errorf("not ready for production: %s to fix", cli.Counted(required(found), "problem"))
+		err = fmt.Errorf("not ready for production: %s to fix", cli.Counted(countRequired(found), "problem"))
 	}
 	return err
 }
 
-// required counts the findings that must be fixed.
-func required(c *transport.Checkup) (n int) {
+// countRequired counts the findings that must be fixed.
+func countRequired(c *transport.Checkup) (n int) {
 	for _, f := range c.Findings {
 		if f.Required && f.State == transport.FindingOpen {
 			n++

@@ -29,12 +29,7 @@ func erasurePath(id string) string { return "/v1/erasures/" + url.PathEscape(id)
 
 // Run begins an erasure, or reads one.
 func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]string{}
-	for field, value := range map[string]string{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event} {
-		if value != "" {
-			body[field] = value
-		}
-	}
+	body := onlyGiven(object{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event})
 	var to client.Target = c
 	request := client.Post("/v1/erasures", body)
 	if c.Status != "" {

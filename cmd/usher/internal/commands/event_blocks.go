@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,25 +21,12 @@ type seatsAndPlaces struct {
 }
 
 // request returns the request for an action. Empty fields are left out.
-func (s *seatsAndPlaces) request(fields map[string]string) (client.Request, error) {
+func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	if len(s.Seats)+len(s.Area) == 0 {
 		return client.Request{}, errors.New("name some seats, or places with --area")
 	}
-	body := map[string]any{}
-	for name, value := range fields {
-		if value != "" {
-			body[name] = value
-		}
-	}
-	if len(s.Seats) > 0 {
-		body["seat_ids"] = s.Seats
-	}
-	places, err := cli.Counts(s.Area, "--area AREA=N, e.g. pit=20")
-	var areas []engine.AreaRequest
-	for _, id := range slices.Sorted(maps.Keys(places)) {
-		areas = append(areas, engine.AreaRequest{AreaID: id, Quantity: places[id]})
-		body["areas"] = areas
-	}
+	areas, err := (&areaFlag{s.Area}).areas()
+	body := addGiven(onlyGiven(fields), object{"seat_ids": s.Seats, "areas": areas})
 	return client.Post(client.EventPath(s.Event)+"/seats", body), err
 }
 
@@ -59,7 +44,7 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Channel+c.ChannelKey != "" {
 		action = "allot"
 	}
-	r, err := c.request(map[string]string{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "reason": c.Reason})
+	r, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "reason": c.Reason})
 	if err != nil {
 		return err
 	}
@@ -74,7 +59,7 @@ type eventUnblockCmd struct {
 
 // Run prints how many seats and places have returned to general sale.
 func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
-	r, err := c.request(map[string]string{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
+	r, err := c.request(object{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ const refundsEvery = time.Second
 // Run cancels the event.
 func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event)
-	body := map[string]any{"reason": c.Reason, "refund": !c.NoRefund}
+	body := object{"reason": c.Reason, "refund": !c.NoRefund}
 	if c.DryRun {
 		body["dry_run"] = true
 		return client.Show(ctx, t, c, client.Post(path+"/cancel", body), printCancellation)
@@ -45,7 +45,7 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	printStatus(t, &e)
+	printEventStatus(t, &e)
 	return nil
 }
 
@@ -56,7 +56,7 @@ func printCancellation(t *cli.Term, dryRun *struct{ Cancellation preview.Cancell
 		t.Line("%s would lose the tickets for other events too", cli.Counted(c.MultiEventBookings, "booking"))
 	}
 	for _, r := range c.Refunds {
-		money := func(amount int64) string { return engine.Money{Amount: amount, Currency: r.Currency}.String() }
+		money := func(amount int64) string { return inCurrency(amount, r.Currency) }
 		t.Line("would refund %s, %s: %s by providers, %s to pay out", cli.Counted(r.Bookings, "booking"), money(r.Amount), money(r.ByProvider), money(r.ByStaff))
 	}
 }

@@ -40,7 +40,7 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 // change returns the body of the request. It checks only what the server cannot check.
-func (c *eventChangeCmd) change() (map[string]any, error) {
+func (c *eventChangeCmd) change() (object, error) {
 	change, err := parseSettings(c.Settings)
 	if err != nil {
 		return nil, err
@@ -56,8 +56,7 @@ func (c *eventChangeCmd) change() (map[string]any, error) {
 	if c.Publish || c.Unpublish {
 		change["unpublished"] = c.Unpublish
 	}
-	addGiven(change, map[string]string{"timezone": c.Timezone})
-	addGiven(change, map[string]uint32{"if_version": c.IfVersion})
+	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion})
 	if err := c.addSettings(change, c.EventDate); err != nil {
 		return nil, err
 	}

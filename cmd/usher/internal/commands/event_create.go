@@ -48,19 +48,18 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 // body returns the body of the request: the settings, and what flags say over them.
-func (c *eventCreateCmd) body() (map[string]any, error) {
+func (c *eventCreateCmd) body() (object, error) {
 	body, err := parseSettings(c.Settings)
 	if err != nil {
 		return nil, err
 	}
-	addGiven(body, map[string]string{"venue_id": c.VenueID, "timezone": c.Timezone, "chart_id": c.ChartID, "series": c.Series, "strategy": c.Strategy})
-	addGiven(body, map[string]int{"id_suffix": c.IDSuffix})
-	addGiven(body, map[string]bool{"unpublished": c.Unpublished})
+	addGiven(body, object{"venue_id": c.VenueID, "timezone": c.Timezone, "chart_id": c.ChartID, "series": c.Series, "strategy": c.Strategy})
+	addGiven(body, object{"id_suffix": c.IDSuffix, "unpublished": c.Unpublished})
 	return body, cmp.Or(c.addSettings(body, c.EventDate), c.addRoom(body))
 }
 
 // addRoom adds the waiting room to the body of the request, if the flags ask for one.
-func (c *eventCreateCmd) addRoom(body map[string]any) error {
+func (c *eventCreateCmd) addRoom(body object) error {
 	if c.WaitingRoom == "" {
 		return c.roomFlags.fill(nil)
 	}

@@ -17,11 +17,11 @@ import (
 
 // eventInviteCmd adds invitations with POST /v1/events/{event_id}/room/invitations.
 type eventInviteCmd struct {
-	Event string        `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
-	File  cli.ChartFile `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
-	Count int           `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
-	Seats int           `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
-	Out   string        `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
+	Event string   `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
+	File  cli.File `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
+	Count int      `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
+	Seats int      `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
+	Out   string   `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
 	cli.SheetFlags
 	client.ServerFlag
 }

@@ -3,7 +3,6 @@ package commands
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -31,13 +30,13 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	// A busy server may refuse this costly read, and an earlier release lacks it.
-	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSummary); err != nil {
+	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSaleSummary); err != nil {
 		t.Notef("warning: revenue and demand could not be read: %v", err)
 	}
 	return nil
 }
 
-func printSummary(t *cli.Term, s *onsale.Summary) {
+func printSaleSummary(t *cli.Term, s *onsale.Summary) {
 	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
 	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
 	for _, net := range s.Revenue {
@@ -59,7 +58,7 @@ func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
 	for _, p := range s.History {
 		var revenue, waiting, inside any = "", "", ""
 		if len(s.Revenue) > 0 {
-			revenue = engine.Money{Amount: p.Revenue, Currency: s.Revenue[0].Currency}.String()
+			revenue = inCurrency(p.Revenue, s.Revenue[0].Currency)
 		}
 		if p.Line != nil {
 			waiting, inside = p.Line.Waiting, p.Line.Inside
@@ -107,39 +106,4 @@ func printRoom(t *cli.Term, r *engine.Room) {
 	if r.Message != "" {
 		t.Field("message", r.Message)
 	}
-}
-
-// eventRoomCmd sends PATCH /v1/events/{event_id}/room.
-type eventRoomCmd struct {
-	Event           string  `arg:"" placeholder:"ID" help:"The event. A change applies to all events that share its waiting room."`
-	PerMinute       *int    `placeholder:"N" help:"Admit at most N people a minute."`
-	MaxActive       *int    `placeholder:"N" help:"Let at most N people be inside at once."`
-	State           *string `enum:"open,paused,draining,closed" placeholder:"STATE" help:"open; paused: nobody is admitted; draining: nobody can join; closed: both."`
-	Notice          string  `placeholder:"TEXT" help:"With paused or closed: what buyers are told, at most 200 bytes."`
-	Message         *string `xor:"message" placeholder:"TEXT" help:"Show this to everybody who waits, also to those who join later. At most 500 bytes."`
-	WithdrawMessage bool    `xor:"message" help:"Stop showing the message."`
-	client.WriteFlags
-}
-
-// Validate checks the flags. kong calls it after parsing.
-func (c *eventRoomCmd) Validate() error {
-	if c.PerMinute == nil && c.MaxActive == nil && c.State == nil && c.Message == nil && !c.WithdrawMessage {
-		return errors.New("give --per-minute, --max-active, --state, --message or --withdraw-message; usher event onsale shows the waiting room")
-	}
-	return nil
-}
-
-// Run changes the waiting room, and prints it.
-func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
-	if c.WithdrawMessage {
-		c.Message = new("")
-	}
-	body := struct {
-		PerMinute *int    `json:"new_per_minute,omitempty"`
-		MaxActive *int    `json:"max_active,omitempty"`
-		State     *string `json:"state,omitempty"`
-		Reason    string  `json:"reason,omitempty"`
-		Message   *string `json:"message,omitempty"`
-	}{c.PerMinute, c.MaxActive, c.State, c.Notice, c.Message}
-	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event)+"/room", body), printRoom)
 }

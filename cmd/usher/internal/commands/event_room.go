@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -24,8 +26,8 @@ type roomFlags struct {
 	ReturnURL   []string `sep:"none" placeholder:"URL" help:"URL to which people may be sent back with their admission. Repeatable."`
 }
 
-// tier matches the beginning of a value of --room-tier.
-var tier = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
+// tierStart matches the beginning of a value of --room-tier.
+var tierStart = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
 
 var errNoRoom = errors.New("--room-… needs --waiting-room")
 
@@ -42,7 +44,7 @@ func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	if f.NoLobby {
 		room.Lobby = new(bool)
 	}
-	for _, text := range cli.ValueList(f.Tier, tier.MatchString) {
+	for _, text := range cli.ValueList(f.Tier, tierStart.MatchString) {
 		i := strings.LastIndexByte(text, '=')
 		if i < 1 {
 			return fmt.Errorf("--room-tier %q: want NAME=A:B, e.g. gold=3:1", text)
@@ -70,4 +72,39 @@ func parseRoom(text string) (*engine.WaitingRoom, error) {
 	room.MaxActive, _ = strconv.Atoi(m[1]) // no error possible: at most nine digits
 	room.NewPerMinute, _ = strconv.Atoi(m[2])
 	return room, nil
+}
+
+// eventRoomCmd sends PATCH /v1/events/{event_id}/room.
+type eventRoomCmd struct {
+	Event           string  `arg:"" placeholder:"ID" help:"The event. A change applies to all events that share its waiting room."`
+	PerMinute       *int    `placeholder:"N" help:"Admit at most N people a minute."`
+	MaxActive       *int    `placeholder:"N" help:"Let at most N people be inside at once."`
+	State           *string `enum:"open,paused,draining,closed" placeholder:"STATE" help:"open; paused: nobody is admitted; draining: nobody can join; closed: both."`
+	Notice          string  `placeholder:"TEXT" help:"With paused or closed: what buyers are told, at most 200 bytes."`
+	Message         *string `xor:"message" placeholder:"TEXT" help:"Show this to everybody who waits, also to those who join later. At most 500 bytes."`
+	WithdrawMessage bool    `xor:"message" help:"Stop showing the message."`
+	client.WriteFlags
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *eventRoomCmd) Validate() error {
+	if c.PerMinute == nil && c.MaxActive == nil && c.State == nil && c.Message == nil && !c.WithdrawMessage {
+		return errors.New("give --per-minute, --max-active, --state, --message or --withdraw-message; usher event onsale shows the waiting room")
+	}
+	return nil
+}
+
+// Run changes the waiting room, and prints it.
+func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
+	if c.WithdrawMessage {
+		c.Message = new("")
+	}
+	body := struct {
+		PerMinute *int    `json:"new_per_minute,omitempty"`
+		MaxActive *int    `json:"max_active,omitempty"`
+		State     *string `json:"state,omitempty"`
+		Reason    string  `json:"reason,omitempty"`
+		Message   *string `json:"message,omitempty"`
+	}{c.PerMinute, c.MaxActive, c.State, c.Notice, c.Message}
+	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event)+"/room", body), printRoom)
 }

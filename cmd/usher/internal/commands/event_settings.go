@@ -40,14 +40,14 @@ type settingFlags struct {
 }
 
 // addSettings adds the flags and a date, which may be empty, to the body of a request. It checks only what the server cannot check.
-func (f *settingFlags) addSettings(body map[string]any, eventDate string) error {
+func (f *settingFlags) addSettings(body object, eventDate string) error {
 	if err := checkForms(eventDate, f.ShowTime); err != nil {
 		return err
 	}
-	addGiven(body, map[string]string{
+	addGiven(body, object{
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
-	addGiven(body, map[string]int{"hold_seconds": f.HoldSeconds})
+	addGiven(body, object{"hold_seconds": f.HoldSeconds})
 	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
 		if n != 0 {
 			within(body, "limits")[name] = n
@@ -73,7 +73,7 @@ func (f *settingFlags) addSettings(body map[string]any, eventDate string) error 
 }
 
 // addDisplayNames gives entries of a setting their display names. An empty one becomes null, which removes it in a change.
-func addDisplayNames(body map[string]any, setting string, texts []string, want string) error {
+func addDisplayNames(body object, setting string, texts []string, want string) error {
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
 		entry := within(within(body, setting), key)
@@ -98,16 +98,6 @@ func checkoutWords(c *engine.Checkout) string {
 	return cli.Joined(asked...)
 }
 
-// addGiven adds the values that are not zero to the body of a request.
-func addGiven[T comparable](body map[string]any, values map[string]T) {
-	var zero T
-	for name, value := range values {
-		if value != zero {
-			body[name] = value
-		}
-	}
-}
-
 var (
 	dateForm = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})?$`)
 	timeForm = regexp.MustCompile(`^(\d{2}:\d{2})?$`)
@@ -124,7 +114,7 @@ func checkForms(eventDate, showTime string) error {
 	return nil
 }
 
-func (f *settingFlags) addChannels(body map[string]any) error {
+func (f *settingFlags) addChannels(body object) error {
 	sections := map[string][]string{}
 	for _, text := range f.Channel {
 		name, section, ok := strings.Cut(text, "=")
@@ -168,21 +158,10 @@ func parsePrices(texts []string) (map[string]engine.Money, error) {
 }
 
 // parseSettings reads the value of --settings, which may be empty.
-func parseSettings(text string) (map[string]any, error) {
-	all := map[string]any{}
+func parseSettings(text string) (object, error) {
+	all := object{}
 	if text != "" && (!json.Valid([]byte(text)) || client.Decode([]byte(text), &all) != nil || all == nil) {
 		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
 	}
 	return all, nil
-}
-
-// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
-// --settings, not all of them.
-func within(settings map[string]any, name string) map[string]any {
-	object, ok := settings[name].(map[string]any)
-	if !ok {
-		object = map[string]any{}
-		settings[name] = object
-	}
-	return object
 }

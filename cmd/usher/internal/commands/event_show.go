@@ -68,7 +68,7 @@ func (c *eventShowCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 func printEvent(t *cli.Term, e *engine.Event) {
-	printStatus(t, e)
+	printEventStatus(t, e)
 	t.Field("name", e.Name)
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
@@ -124,8 +124,8 @@ func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
 	return fmt.Sprint(float64(hundredths)/100, " %")
 }
 
-// printStatus prints whether an event takes place, and how far the refunds of a cancelled one are.
-func printStatus(t *cli.Term, e *engine.Event) {
+// printEventStatus prints whether an event takes place, and how far the refunds of a cancelled one are.
+func printEventStatus(t *cli.Term, e *engine.Event) {
 	switch e.Status {
 	case engine.EventCancelled:
 		t.Line("event %s is cancelled: %s", e.EventID, e.CancelReason)

@@ -67,12 +67,12 @@ func orAny(limit int) string {
 
 // addVouchersCmd adds vouchers with POST /v1/events/{event_id}/vouchers.
 type addVouchersCmd struct {
-	Event   string        `arg:"" placeholder:"ID" help:"The event."`
-	File    cli.ChartFile `arg:"" optional:"" help:"The vouchers: a spreadsheet or CSV file with the column code, and optionally percent, amount, currency, uses, valid_until, tickets and tickets_per_use; - for standard input."`
-	Count   int           `env:"-" placeholder:"N" help:"Generate N codes instead, 1 to 100000. They are printed one a line."`
-	Percent float64       `env:"-" xor:"discount" placeholder:"N" help:"The discount in percent, unless the file specifies one."`
-	Amount  string        `env:"-" xor:"discount" placeholder:"AMOUNT" help:"The discount as an amount, e.g. '10.00 EUR', unless the file specifies one."`
-	Uses    int           `env:"-" default:"1" placeholder:"N" help:"How many holds and bookings may use each voucher, unless the file specifies it; 0 for any number."`
+	Event   string   `arg:"" placeholder:"ID" help:"The event."`
+	File    cli.File `arg:"" optional:"" help:"The vouchers: a spreadsheet or CSV file with the column code, and optionally percent, amount, currency, uses, valid_until, tickets and tickets_per_use; - for standard input."`
+	Count   int      `env:"-" placeholder:"N" help:"Generate N codes instead, 1 to 100000. They are printed one a line."`
+	Percent float64  `env:"-" xor:"discount" placeholder:"N" help:"The discount in percent, unless the file specifies one."`
+	Amount  string   `env:"-" xor:"discount" placeholder:"AMOUNT" help:"The discount as an amount, e.g. '10.00 EUR', unless the file specifies one."`
+	Uses    int      `env:"-" default:"1" placeholder:"N" help:"How many holds and bookings may use each voucher, unless the file specifies it; 0 for any number."`
 
 	ValidUntil    string `env:"-" placeholder:"TIME" help:"The last day, such as 2030-05-01, or a time at the venue, unless the file specifies one. Default: no end."`
 	Tickets       int    `env:"-" placeholder:"N" help:"How many tickets each voucher may discount in all, unless the file specifies it. Default: any number."`
@@ -135,7 +135,7 @@ func (c *addVouchersCmd) print(t *cli.Term, got *addedVouchers) {
 }
 
 // explainFile prints a server's questions about a file.
-func explainFile(t *cli.Term, file cli.ChartFile, err error) error {
+func explainFile(t *cli.Term, file cli.File, err error) error {
 	if questions := client.Questions(err); questions != nil {
 		return file.Explain(t, questions, err)
 	}
@@ -144,10 +144,7 @@ func explainFile(t *cli.Term, file cli.ChartFile, err error) error {
 
 func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 	// A file gets its defaults from the query, in the form of its cells.
-	body, query := map[string]any{"count": c.Count}, client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency}
-	if c.DryRun {
-		query["dry_run"] = "true"
-	}
+	body, query := object{"count": c.Count}, client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency, "dry_run": client.IfSet(c.DryRun)}
 	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
 		if n != 0 {
 			body[name], query[name] = n, strconv.Itoa(n)
@@ -177,9 +174,9 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 
 // withdrawVouchersCmd withdraws vouchers with POST /v1/events/{event_id}/vouchers/withdraw.
 type withdrawVouchersCmd struct {
-	Event string        `arg:"" placeholder:"ID" help:"The event."`
-	Codes []string      `arg:"" optional:"" sep:"none" placeholder:"CODE" help:"The codes."`
-	File  cli.ChartFile `env:"-" placeholder:"FILE" help:"Read the codes from the column code of a spreadsheet or CSV file instead; - for standard input."`
+	Event string   `arg:"" placeholder:"ID" help:"The event."`
+	Codes []string `arg:"" optional:"" sep:"none" placeholder:"CODE" help:"The codes."`
+	File  cli.File `env:"-" placeholder:"FILE" help:"Read the codes from the column code of a spreadsheet or CSV file instead; - for standard input."`
 	cli.SheetFlags
 	client.WriteFlags
 }
@@ -198,7 +195,7 @@ func (c *withdrawVouchersCmd) Run(ctx context.Context, t *cli.Term) (err error) 
 	for _, code := range c.Codes {
 		list = append(list, map[string]string{"code": code})
 	}
-	var body any = map[string]any{"items": list}
+	var body any = object{"items": list}
 	if c.File != "" {
 		if body, err = c.File.Read(t); err != nil {
 			return err

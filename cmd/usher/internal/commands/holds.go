@@ -205,7 +205,7 @@ func (c *holdsExtendCmd) Run(ctx context.Context, t *cli.Term) error {
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
 		return err
 	}
-	body := map[string]any{"fencing_token": h.FencingToken, "ttl_seconds": c.For.Seconds()}
+	body := object{"fencing_token": h.FencingToken, "ttl_seconds": c.For.Seconds()}
 	return client.Show(ctx, t, c, client.Post(client.HoldPath(c.Hold)+"/extend", body), printHold)
 }
 
@@ -216,9 +216,5 @@ type holdsReleaseCmd struct {
 
 // Run releases the hold. It is idempotent.
 func (c *holdsReleaseCmd) Run(ctx context.Context, t *cli.Term) error {
-	if _, err := client.Send(ctx, c, client.Delete(client.HoldPath(c.Hold)), nil); err != nil {
-		return err
-	}
-	t.Line("%s is released", c.Hold)
-	return nil
+	return client.Remove(ctx, t, c, client.HoldPath(c.Hold), c.Hold+" is released")
 }

@@ -46,7 +46,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
-func (c *holdsChangeCmd) request() (map[string]any, error) {
+func (c *holdsChangeCmd) request() (object, error) {
 	areas, err := c.areas()
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 	case c.NoSeats && len(c.Seats) > 0:
 		return nil, errors.New("name seats or give --no-seats, not both")
 	}
-	body := map[string]any{}
+	body := object{}
 	if len(c.Seats) > 0 || c.NoSeats {
 		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
 	}
@@ -70,7 +70,7 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 		body["best"] = bestRequest{c.Best, c.Category, types}
 	}
 	if len(types) > 0 && c.Best == 0 {
-		body["areas"] = []map[string]any{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
+		body["areas"] = []object{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
 	} else if len(areas) > 0 || c.NoAreas {
 		body["areas"] = append([]engine.AreaRequest{}, areas...)
 	}
@@ -83,21 +83,19 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 	if len(body) == 0 {
 		return nil, errors.New("nothing to change: name the seats, or use --best, --area or --voucher")
 	}
-	if c.ChannelKey != "" {
-		body["channel_key"] = c.ChannelKey
-	}
+	addGiven(body, object{"channel_key": c.ChannelKey})
 	return body, nil
 }
 
 // keepTypes completes a request that only gives places back and names no ticket type, so that the others keep theirs.
-func (c *holdsChangeCmd) keepTypes(body map[string]any, h *pricedHold) error {
+func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 	areas, _ := c.areas()                                                        // request has checked them
 	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also with =TYPE
 	if len(c.TicketType) > 0 || c.Best != 0 || slices.ContainsFunc(c.Seats, isNew) {
 		return nil
 	}
 	fewer := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
-	var typed []map[string]any
+	var typed []object
 	for _, a := range areas {
 		types, has := map[string]int{}, 0
 		for _, p := range h.Parts.Places {
@@ -113,7 +111,7 @@ func (c *holdsChangeCmd) keepTypes(body map[string]any, h *pricedHold) error {
 		case a.Quantity < has && len(types) > 1:
 			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", a.AreaID)
 		}
-		one := map[string]any{"area_id": a.AreaID, "quantity": a.Quantity}
+		one := object{"area_id": a.AreaID, "quantity": a.Quantity}
 		if delete(types, ""); len(types) > 0 {
 			one["ticket_types"] = types
 		}

@@ -147,9 +147,5 @@ type keyRevokeCmd struct {
 // Run revokes the key. It is idempotent.
 func (c *keyRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Key)
-	if _, err := client.Send(ctx, c, client.Delete("/v1/keys/"+url.PathEscape(id)), nil); err != nil {
-		return err
-	}
-	t.Printf("Key %s is revoked.\n", id)
-	return nil
+	return client.Remove(ctx, t, c, "/v1/keys/"+url.PathEscape(id), "Key "+id+" is revoked.")
 }

@@ -28,20 +28,8 @@ type ticketFlag struct {
 	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show --ids prints it. Repeatable."`
 }
 
-func (f *ticketFlag) addTickets(body map[string]any) {
-	if len(f.Ticket) > 0 {
-		body["ticket_ids"] = f.Ticket
-	}
-}
-
 type overrideFlag struct {
 	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule or a table that is sold whole."`
-}
-
-func (f *overrideFlag) addOverride(body map[string]any) {
-	if f.Override {
-		body["override"] = true
-	}
 }
 
 // someSeats names seats and places of a booking.
@@ -53,18 +41,9 @@ type someSeats struct {
 	overrideFlag
 }
 
-func (s *someSeats) body() (map[string]any, error) {
+func (s *someSeats) body() (object, error) {
 	areas, err := s.areas()
-	body := map[string]any{}
-	s.addTickets(body)
-	s.addOverride(body)
-	if len(s.Seats) > 0 {
-		body["seat_ids"] = s.Seats
-	}
-	if len(areas) > 0 {
-		body["areas"] = areas
-	}
-	return body, err
+	return onlyGiven(object{"seat_ids": s.Seats, "areas": areas, "ticket_ids": s.Ticket, "override": s.Override}), err
 }
 
 // placesText lists seats, and places in areas.

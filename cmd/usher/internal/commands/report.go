@@ -28,7 +28,7 @@ type reportOutput struct {
 }
 
 func showReport[T any](ctx context.Context, t *cli.Term, o *reportOutput, path string, q client.Query, print func(*cli.Term, *T)) error {
-	switch q["bom"], q["readable"] = client.Flag(o.BOM), client.Flag(o.Readable); {
+	switch q["bom"], q["readable"] = client.IfSet(o.BOM), client.IfSet(o.Readable); {
 	case o.Format == "" && !o.Readable:
 		return client.Show(ctx, t, o, client.Get(q.On(path)), print)
 	case o.WantsJSON():

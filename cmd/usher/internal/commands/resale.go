@@ -51,10 +51,7 @@ type resaleTakeBackCmd struct {
 
 // Run takes the seats off sale.
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *cli.Term) error {
-	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket}
-	if c.Override {
-		which["override"] = "true"
-	}
+	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket, "override": client.IfSet(c.Override)}
 	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
 }
 

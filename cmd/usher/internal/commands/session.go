@@ -90,9 +90,5 @@ type sessionRevokeCmd struct {
 // Run revokes the session. It is idempotent.
 func (c *sessionRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Session)
-	if _, err := client.Send(ctx, c, client.Delete("/v1/sessions/"+url.PathEscape(id)), nil); err != nil {
-		return err
-	}
-	t.Printf("Session %s has ended.\n", id)
-	return nil
+	return client.Remove(ctx, t, c, "/v1/sessions/"+url.PathEscape(id), "Session "+id+" has ended.")
 }

@@ -89,7 +89,7 @@ type ticketsListCmd struct {
 
 // Run copies the list to the output.
 func (c *ticketsListCmd) Run(ctx context.Context, t *cli.Term) error {
-	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.Flag(c.BOM), "readable": client.Flag(c.Readable)}.On(ticketsPath(c.Event)), c.Format)
+	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.IfSet(c.BOM), "readable": client.IfSet(c.Readable)}.On(ticketsPath(c.Event)), c.Format)
 }
 
 func ticketsPath(event string) string { return client.EventPath(event) + "/tickets" }
@@ -100,7 +100,7 @@ type ticketsDownloadCmd struct {
 	client.ServerFlag
 }
 
-// Run saves the files that package scanner reads. Downloading again renews the list.
+// Run saves the files that an offlineScanner reads. Downloading again renews the list.
 func (c *ticketsDownloadCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {

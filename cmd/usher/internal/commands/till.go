@@ -59,7 +59,7 @@ func momentText(m cli.Moment) string {
 
 // Run prints the sums by payment method.
 func (c *tillReportCmd) Run(ctx context.Context, t *cli.Term) error {
-	path := client.Query{"seller": c.Seller, "from": momentText(c.From), "to": momentText(c.To), "entries": client.Flag(c.Entries), "readable": client.Flag(c.Readable)}.On("/v1/till/report")
+	path := client.Query{"seller": c.Seller, "from": momentText(c.From), "to": momentText(c.To), "entries": client.IfSet(c.Entries), "readable": client.IfSet(c.Readable)}.On("/v1/till/report")
 	if format := c.format(c.CSV); format != "" {
 		return client.Download(ctx, t, c, path, format)
 	}
@@ -148,7 +148,7 @@ type tillClosingsCmd struct {
 
 // Run prints the closings, the newest first.
 func (c *tillClosingsCmd) Run(ctx context.Context, t *cli.Term) error {
-	path := client.Query{"seller": c.Seller, "readable": client.Flag(c.Readable)}.On("/v1/till/closings")
+	path := client.Query{"seller": c.Seller, "readable": client.IfSet(c.Readable)}.On("/v1/till/closings")
 	if format := c.format(c.CSV); format != "" {
 		return client.Download(ctx, t, c, path, format)
 	}

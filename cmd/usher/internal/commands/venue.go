@@ -1,6 +1,13 @@
 package commands
 
-import "net/url"
+import (
+	"context"
+	"net/url"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
 
 // VenueCmd groups the commands for one venue.
 type VenueCmd struct {
@@ -11,9 +18,25 @@ type VenueCmd struct {
 	Origins originsCmd    `cmd:"" help:"Show or set the web origins whose pages may act at a venue."`
 }
 
-// venueArg is the first argument of every command.
+// venueArg is the first argument of the commands for one venue.
 type venueArg struct {
 	Venue string `arg:"" name:"venue_id" help:"The venue's id."`
 }
 
 func (a venueArg) path(rest string) string { return "/v1/venues/" + url.PathEscape(a.Venue) + rest }
+
+// venueListCmd prints GET /v1/venues.
+type venueListCmd struct {
+	client.ListFlags
+}
+
+// Run prints the venues by id.
+func (c *venueListCmd) Run(ctx context.Context, t *cli.Term) error {
+	return client.Show(ctx, t, c, c.Page("/v1/venues", nil), func(t *cli.Term, page *engine.VenuePage) {
+		table := cli.Table{Next: page.Next, Empty: "No venue has an event.", Header: "VENUE\tEVENTS"}
+		for _, v := range page.Items {
+			table.Add(v.VenueID, v.Events)
+		}
+		table.Print(t)
+	})
+}

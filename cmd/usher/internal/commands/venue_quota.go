@@ -18,7 +18,7 @@ type venueUsageCmd struct {
 
 // Run shows the usage.
 func (c *venueUsageCmd) Run(ctx context.Context, t *cli.Term) error {
-	return client.Show(ctx, t, c, client.Get(c.path("/usage")), printUsage)
+	return client.Show(ctx, t, c, client.Get(c.path("/usage")), printQuotaUsage)
 }
 
 type venueQuotaCmd struct {
@@ -57,10 +57,10 @@ func (c *venueQuotaCmd) Run(ctx context.Context, t *cli.Term) error {
 	if len(body) == 0 {
 		return errors.New("name a quota to set, such as --events 100; usher venue usage shows them")
 	}
-	return client.Show(ctx, t, c, client.Patch(c.path("/quota"), body), printUsage)
+	return client.Show(ctx, t, c, client.Patch(c.path("/quota"), body), printQuotaUsage)
 }
 
-func printUsage(t *cli.Term, u *quota.Usage) {
+func printQuotaUsage(t *cli.Term, u *quota.Usage) {
 	table := cli.Table{Header: "QUOTA\tUSED\tLIMIT\tNOTE"}
 	for _, name := range quota.Names() {
 		use, note := u.Quotas[name], ""

@@ -127,11 +127,7 @@ type webhookDeleteCmd struct {
 
 // Run deletes the webhook.
 func (c *webhookDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
-	if _, err := client.Send(ctx, c, client.Delete(c.path("")), nil); err != nil {
-		return err
-	}
-	t.Printf("Webhook %s is deleted.\n", c.Webhook)
-	return nil
+	return client.Remove(ctx, t, c, c.path(""), "Webhook "+c.Webhook+" is deleted.")
 }
 
 type webhookFailedCmd struct {
@@ -174,15 +170,15 @@ func printChangedMessages(done string) func(*cli.Term, *struct{ Messages int }) 
 	}
 }
 
-// chosenMessages selects dead letters.
-type chosenMessages struct {
+// chosenDeadLetters selects dead letters.
+type chosenDeadLetters struct {
 	webhookArgs
 	Message []string `arg:"" optional:"" help:"Ids of the messages, as usher venue webhook failed lists them (msg_…)."`
 	All     bool     `help:"All dead-lettered messages of the webhook."`
 	client.WriteFlags
 }
 
-func (c *chosenMessages) run(ctx context.Context, t *cli.Term, action, done string) error {
+func (c *chosenDeadLetters) run(ctx context.Context, t *cli.Term, action, done string) error {
 	if c.All == (len(c.Message) > 0) {
 		return errors.New("give the ids of messages, as usher venue webhook failed lists them, or --all")
 	}
@@ -193,14 +189,14 @@ func (c *chosenMessages) run(ctx context.Context, t *cli.Term, action, done stri
 	return client.Show(ctx, t, c, client.Post(c.path("/dead-letters/"+action), body), printChangedMessages(done))
 }
 
-type webhookRetryCmd struct{ chosenMessages }
+type webhookRetryCmd struct{ chosenDeadLetters }
 
 // Run sends the messages again. It is idempotent.
 func (c *webhookRetryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "retry", "queued for retry")
 }
 
-type webhookDropCmd struct{ chosenMessages }
+type webhookDropCmd struct{ chosenDeadLetters }
 
 // Run drops the messages. It is idempotent.
 func (c *webhookDropCmd) Run(ctx context.Context, t *cli.Term) error {

@@ -57,10 +57,8 @@ type offerFlags struct {
 }
 
 // addTo adds the flags that were given to a request's body.
-func (f *offerFlags) addTo(body map[string]any) (err error) {
-	if f.Voucher != "" {
-		body["voucher"] = f.Voucher
-	}
+func (f *offerFlags) addTo(body object) (err error) {
+	addGiven(body, object{"voucher": f.Voucher})
 	if len(f.TicketType) > 0 {
 		body["ticket_types"], err = cli.Counts(f.TicketType, "--ticket-type TYPE=N, e.g. child=1")
 	}
@@ -69,17 +67,12 @@ func (f *offerFlags) addTo(body map[string]any) (err error) {
 
 // Run prints the id of the party's entry.
 func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
-	if c.Category != "" {
-		body["category"] = c.Category
-	}
-	if c.Invitation != "" {
-		body["invitation"] = c.Invitation
-	}
+	body := object{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
+	addGiven(body, object{"category": c.Category, "invitation": c.Invitation})
 	if err := c.addTo(body); err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printEntry)
+	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printWaitlistEntry)
 }
 
 type waitlistTicketsCmd struct {
@@ -90,11 +83,11 @@ type waitlistTicketsCmd struct {
 
 // Run prints the party's status, with the new hold if it has an offer.
 func (c *waitlistTicketsCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := map[string]any{}
+	body := object{}
 	if err := c.addTo(body); err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Put("/v1/waitlist/"+url.PathEscape(c.Entry)+"/tickets", body), printEntry)
+	return client.Show(ctx, t, c, client.Put("/v1/waitlist/"+url.PathEscape(c.Entry)+"/tickets", body), printWaitlistEntry)
 }
 
 type waitlistShowCmd struct {
@@ -104,10 +97,10 @@ type waitlistShowCmd struct {
 
 // Run prints the party's status.
 func (c *waitlistShowCmd) Run(ctx context.Context, t *cli.Term) error {
-	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printEntry)
+	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printWaitlistEntry)
 }
 
-func printEntry(t *cli.Term, w *engine.WaitlistEntry) {
+func printWaitlistEntry(t *cli.Term, w *engine.WaitlistEntry) {
 	t.Printf("%s  %s", w.EntryID, w.Status)
 	switch {
 	case w.Ahead != nil:
@@ -135,9 +128,5 @@ type waitlistLeaveCmd struct {
 
 // Run takes the party off the list. It is idempotent.
 func (c *waitlistLeaveCmd) Run(ctx context.Context, t *cli.Term) error {
-	if _, err := client.Send(ctx, c, client.Delete("/v1/waitlist/"+url.PathEscape(c.Entry)), nil); err != nil {
-		return err
-	}
-	t.Printf("%s has left\n", cli.OnScreen(c.Entry))
-	return nil
+	return client.Remove(ctx, t, c, "/v1/waitlist/"+url.PathEscape(c.Entry), c.Entry+" has left")
 }

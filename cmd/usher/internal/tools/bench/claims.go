@@ -18,7 +18,7 @@ type ClaimsCmd struct {
 
 	Real     bool          `json:"real,omitempty" help:"Make the claims of a real on-sale: a pair of seats, with an admission from the waiting room, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule. Default: one named seat, with none of these."`
 	Best     bool          `json:"best,omitempty" help:"With --real: ask for the best available seats instead of naming them."`
-	Chart    cli.ChartFile `json:"chart,omitempty" placeholder:"FILE" help:"With --real --best: sell out this seat map, to parties of 1 to 4 who each want one category. It replaces --seats, and may be in any format that usher chart import reads."`
+	Chart    cli.File      `json:"chart,omitempty" placeholder:"FILE" help:"With --real --best: sell out this seat map, to parties of 1 to 4 who each want one category. It replaces --seats, and may be in any format that usher chart import reads."`
 	Clients  *int          `json:"clients" placeholder:"N" help:"Callers, each with one call at a time. Default: 4096, or 64 with --batch."`
 	Batch    int           `json:"batch,omitempty" placeholder:"N" help:"Claims in each call: N independent ones, by HoldMany. Default: one, by Hold."`
 	Seats    int           `json:"seats" default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`

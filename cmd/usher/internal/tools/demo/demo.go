@@ -30,7 +30,7 @@ const (
 type Cmd struct {
 	Listen          string        `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the page and the API. If the default is taken, another port is chosen."`
 	AdminListen     string        `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener. If the default is taken, another port is chosen. \"off\" for none."`
-	Chart           cli.ChartFile `placeholder:"FILE" help:"A seat map of your own instead of the stadium and the theatre, in any form that usher chart import reads."`
+	Chart           cli.File      `placeholder:"FILE" help:"A seat map of your own instead of the stadium and the theatre, in any form that usher chart import reads."`
 	Data            string        `placeholder:"DIR" help:"Keep the data in this directory, and continue with it next time. Default: a temporary directory."`
 	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, up to 1000. Fewer come while the whole demo needs more than about one core."`
 	NoBuyers        bool          `help:"Simulate no buyers, and have the seats to yourself."`

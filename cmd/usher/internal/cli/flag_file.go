@@ -16,11 +16,11 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// ChartFile is the path of an input file, such as a seat map, or - for standard input.
-type ChartFile string
+// File is the path of an input file, such as a seat map, or - for standard input.
+type File string
 
 // ChartID returns a chart id made from the file's name.
-func (f ChartFile) ChartID() string {
+func (f File) ChartID() string {
 	name := filepath.Base(string(f))
 	name = strings.ToLower(unidecode.Unidecode(strings.TrimSuffix(name, filepath.Ext(name))))
 	id := strings.Trim(notInID.ReplaceAllString(name, "-"), "-.")
@@ -33,7 +33,7 @@ func (f ChartFile) ChartID() string {
 var notInID = regexp.MustCompile(`[^a-z0-9._]+`)
 
 // Name returns the file's name for messages.
-func (f ChartFile) Name() string {
+func (f File) Name() string {
 	if f == "-" {
 		return "standard input"
 	}
@@ -41,7 +41,7 @@ func (f ChartFile) Name() string {
 }
 
 // Problem formats a problem or a warning with its place, for messages.
-func (f ChartFile) Problem(p chart.Problem) string {
+func (f File) Problem(p chart.Problem) string {
 	where := ": " + OnScreen(p.Where)
 	if p.Where == "chart" { // the whole file
 		where = ""
@@ -50,12 +50,12 @@ func (f ChartFile) Problem(p chart.Problem) string {
 }
 
 // Question is Problem with the flag that answers it.
-func (f ChartFile) Question(q unclear.Question) string {
+func (f File) Question(q unclear.Question) string {
 	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + sheetHint(q)})
 }
 
 // Explain returns an error about the file. It first prints what is unclear in the file, if that is more than the error says.
-func (f ChartFile) Explain(t *Term, questions []unclear.Question, err error) error {
+func (f File) Explain(t *Term, questions []unclear.Question, err error) error {
 	switch len(questions) {
 	case 0:
 		return fmt.Errorf("%s: %w", f.Name(), err)
@@ -68,11 +68,11 @@ func (f ChartFile) Explain(t *Term, questions []unclear.Question, err error) err
 	return fmt.Errorf("%s: %s, nothing was stored", f.Name(), Counted(len(questions), "problem"))
 }
 
-// maxChartFile is the size of the largest upload that servers accept.
-const maxChartFile = 32 << 20
+// maxInputFile is the size of the largest upload that servers accept.
+const maxInputFile = 32 << 20
 
 // Read returns the whole file, so that it can be sent again while a server is starting.
-func (f ChartFile) Read(t *Term) ([]byte, error) {
+func (f File) Read(t *Term) ([]byte, error) {
 	in := t.In
 	if f != "-" {
 		file, err := os.Open(string(f))
@@ -85,15 +85,15 @@ func (f ChartFile) Read(t *Term) ([]byte, error) {
 		}
 		in = file
 	}
-	data, err := io.ReadAll(io.LimitReader(in, maxChartFile+1))
-	if err == nil && len(data) > maxChartFile {
-		err = fmt.Errorf("%s is larger than %d MiB, the limit for an upload", f.Name(), maxChartFile>>20)
+	data, err := io.ReadAll(io.LimitReader(in, maxInputFile+1))
+	if err == nil && len(data) > maxInputFile {
+		err = fmt.Errorf("%s is larger than %d MiB, the limit for an upload", f.Name(), maxInputFile>>20)
 	}
 	return data, err
 }
 
 // Chart reads the file as a chart, in any format. Of several problems the error names the first.
-func (f ChartFile) Chart(t *Term) (*chart.Chart, error) {
+func (f File) Chart(t *Term) (*chart.Chart, error) {
 	data, err := f.Read(t)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,49 @@
+package commands
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+)
+
+// object is a JSON object in the body of a request.
+type object = map[string]any
+
+// addGiven adds the values of the flags that were given to body, and returns it. Zero values and empty lists are left out.
+func addGiven(body, flags object) object {
+	for name, value := range flags {
+		v := reflect.ValueOf(value)
+		if isList := v.Kind() == reflect.Slice || v.Kind() == reflect.Map; !v.IsZero() && (!isList || v.Len() > 0) {
+			body[name] = value
+		}
+	}
+	return body
+}
+
+// onlyGiven returns a body with the values of the flags that were given.
+func onlyGiven(flags object) object { return addGiven(object{}, flags) }
+
+// addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
+func addAmount(body object, flag, text string) error {
+	if text == "" {
+		return nil
+	}
+	amount, problem := cli.ParseAmount(text)
+	if problem != "" {
+		return fmt.Errorf("--%s %q: %s", flag, text, problem)
+	}
+	body[flag] = amount
+	return nil
+}
+
+// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
+// --settings, not all of them.
+func within(settings object, name string) object {
+	inner, ok := settings[name].(object)
+	if !ok {
+		inner = object{}
+		settings[name] = inner
+	}
+	return inner
+}
