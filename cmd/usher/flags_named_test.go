@@ -17,7 +17,7 @@ import (
 
 var flagInMessage = regexp.MustCompile("[ (\"`]--([a-z][a-z0-9-]*|%s)")
 
-// eachFlagNamed calls visit for each flag in a string of the sources below a directory. receiver is like "events.addVouchersCmd", or empty.
+// eachFlagNamed calls visit for each flag in a string of the sources below a directory. receiver is like "commands.addVouchersCmd", or empty.
 func eachFlagNamed(t *testing.T, dir string, visit func(path, receiver, text, flag string)) {
 	t.Helper()
 	seen := 0
@@ -87,8 +87,8 @@ func TestCommandsHaveTheFlagsThatTheyName(t *testing.T) {
 	})
 	// The options in the questions of each command's reader become flags in its messages.
 	for command, options := range map[string]string{
-		"sales.bookingsImportCmd": "column sheet currency decimal dates timezone event area status product performance",
-		"events.addVouchersCmd":   "column sheet currency decimal dates", "events.withdrawVouchersCmd": "column sheet", "events.eventInviteCmd": "column sheet",
+		"commands.bookingsImportCmd": "column sheet currency decimal dates timezone event area status product performance",
+		"commands.addVouchersCmd":    "column sheet currency decimal dates", "commands.withdrawVouchersCmd": "column sheet", "commands.eventInviteCmd": "column sheet",
 	} {
 		for option := range strings.FieldsSeq(options) {
 			if !slices.Contains(flags[command], option) {

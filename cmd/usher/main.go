@@ -3,26 +3,16 @@
 //
 // cli.go lists the commands. Those that work on this machine's files, serve and gateway have a file here. The others are in packages:
 //
-//	internal/commands  the commands that call a server, by feature: events, sales, door, admin
-//	internal/bench     usher bench; its package harness has what all benchmarks share
-//	internal/demo      usher demo
+//	internal/commands  the commands that call a running server
+//	internal/tools     usher demo and usher bench, which no other command depends on
 //
 // The commands use these packages:
 //
-//	internal/client      calls a running server, and prints the response
-//	internal/term        input and output of a command
-//	internal/values      parses values of the command line
-//	internal/node        runs the HTTP server, with an engine or as a gateway
-//	internal/settings    turns the flags of usher serve and usher gateway into their configuration
-//	internal/configfile  reads those flags from the file of --config, and prints them
-//	internal/completion  completes command lines in shells
-//	internal/https       certificates for HTTPS, from files or by ACME
-//	internal/doctor      checks whether a node is ready for production
-//	internal/buyers      which seats simulated buyers like
-//	internal/drawlist    replays the draw of a waiting room
-//	internal/scanner     checks tickets at a door without a network
-//	internal/system      what differs between Linux, macOS and Windows
-//	internal/version     identifies the running build
+//	internal/server  runs a node or a gateway, and turns their flags into a configuration
+//	internal/https   keeps a server's certificates
+//	internal/client  calls a running server, and prints the response
+//	internal/cli     a command's input and output, the values of flags, and the configuration file
+//	internal/system  what differs between operating systems
 package main
 
 import (

@@ -110,19 +110,19 @@ func Download(ctx context.Context, t *cli.Term, from Target, path, format string
 	if err != nil {
 		return err
 	}
-	body, err := a.Open(ctx, path, MediaTypes[format])
+	body, err := a.Open(ctx, path, mediaTypes[format])
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	if err := t.Copy(body, MediaTypes[format]); err != nil {
+	if err := t.Copy(body, mediaTypes[format]); err != nil {
 		return fmt.Errorf("the list is incomplete: %w", err)
 	}
 	return nil
 }
 
-// MediaTypes has the media type for each value of --format.
-var MediaTypes = map[string]string{
+// mediaTypes has the media type for each value of --format.
+var mediaTypes = map[string]string{
 	"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html",
 	"xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 }

@@ -170,7 +170,7 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		return nil, err
 	}
 	rep.Seats, rep.Attempts, rep.faults, rep.SoldOut = len(load.SeatIDs), load.claims, load.faults, load.soldOut
-	rep.Audit, err = load.Audit(ctx, MaxLag, seatTaken, load.Events...)
+	rep.Audit, err = load.Audit(ctx, maxLag, seatTaken, load.Events...)
 	return rep, err
 }
 

@@ -108,7 +108,7 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	}
 	r.SoldOut = stage.SoldOut(&l.load)
 	r.AddErrors(&l.load)
-	if r.Audit, err = stage.Audit(ctx, MaxLag, seatBooked, stage.Events...); err != nil {
+	if r.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...); err != nil {
 		return nil, err
 	}
 	r.moneyAudit = newMoneyAudit(provider)

@@ -153,7 +153,7 @@ func (c *ClaimsCmd) measure(ctx context.Context, e *engine.Engine, venue *chart.
 	r.totals, r.Seats, r.Events = l.Totals(), len(l.SeatIDs), len(l.Events)
 	r.Latency, r.CPUPerWin = r.All, microsEach(l.CPU, r.Wins)
 	r.AddErrors(&l.load)
-	r.Audit, err = l.Audit(ctx, MaxLag, seatTaken, l.Events...)
+	r.Audit, err = l.Audit(ctx, maxLag, seatTaken, l.Events...)
 	return r, err
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// MaxLag is how long a seat map may lag behind the last response, because any replica may serve a read.
-const MaxLag = 5 * time.Second
+// maxLag is how long a seat map may lag behind the last response, because any replica may serve a read.
+const maxLag = 5 * time.Second
 
 // Event is an event with the clients' own ledger of it: a bit for each seat that is granted. The ledger does not depend on
 // how the engine stores seats.

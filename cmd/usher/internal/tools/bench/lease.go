@@ -99,7 +99,7 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	r.Audit = l.ledger.verify()
 	r.AddErrors(&l.load)
 	// Nothing was granted in the stage's ledger, so it differs from the seat map in the seats that are still taken.
-	stuck, err := stage.Audit(ctx, 2*leaseTTL+MaxLag, seatTaken, stage.Events...)
+	stuck, err := stage.Audit(ctx, 2*leaseTTL+maxLag, seatTaken, stage.Events...)
 	r.StuckSeats = stuck.LostGrants
 	return r, err
 }

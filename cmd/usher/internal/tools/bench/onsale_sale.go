@@ -283,7 +283,7 @@ func (s *onsale) finish(ctx context.Context) error {
 		return fmt.Errorf("%s got no response within %v", cli.Counted(s.callsInProgress, "call"), CallTimeout)
 	}
 	var err error
-	s.LostGrants, err = Settled(ctx, time.Now().Add(MaxLag), s.differing)
+	s.LostGrants, err = Settled(ctx, time.Now().Add(maxLag), s.differing)
 	return err
 }
 

@@ -60,7 +60,7 @@ func (s *flashSale) run(ctx context.Context) (patternLine, error) {
 	})
 	l := lineOf(s.load.Totals(), s.visits)
 	var err error
-	l.Audit, err = s.Audit(ctx, MaxLag, seatBooked, s.event)
+	l.Audit, err = s.Audit(ctx, maxLag, seatBooked, s.event)
 	return l, cmp.Or(s.load.Err(), err)
 }
 

@@ -77,7 +77,7 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	for i := range looks {
 		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
-	n, err := Settled(ctx, time.Now().Add(MaxLag), func(context.Context) (int64, error) { return q.differing(looks) })
+	n, err := Settled(ctx, time.Now().Add(maxLag), func(context.Context) (int64, error) { return q.differing(looks) })
 	rep.Disagreeing = int(n)
 	return err
 }

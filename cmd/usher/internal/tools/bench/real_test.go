@@ -53,7 +53,7 @@ func TestRealClaimsAreChecked(t *testing.T) {
 			}
 		}
 	}
-	if a, err := s.Audit(ctx, MaxLag, seatTaken, s.Events...); a != (Audit{}) || err != nil {
+	if a, err := s.Audit(ctx, maxLag, seatTaken, s.Events...); a != (Audit{}) || err != nil {
 		t.Errorf("%+v, %v", a, err)
 	}
 }
