@@ -28,7 +28,12 @@ func eachFlagNamed(t *testing.T, dir string, visit func(path, receiver, text, fl
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		seen++
+		source := readFile(t, path)
+		if !strings.Contains(source, "--") { // parsing all files would take a second
+			return nil
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution)
 		if err != nil || file.Name.Name == "main" {
 			return err
 		}
@@ -39,7 +44,6 @@ func eachFlagNamed(t *testing.T, dir string, visit func(path, receiver, text, fl
 			}
 			for n := range ast.Preorder(decl) {
 				if text, ok := n.(*ast.BasicLit); ok {
-					seen++
 					for _, found := range flagInMessage.FindAllStringSubmatch(text.Value, -1) {
 						visit(filepath.ToSlash(path), receiver, text.Value, found[1])
 					}
@@ -49,7 +53,7 @@ func eachFlagNamed(t *testing.T, dir string, visit func(path, receiver, text, fl
 		return nil
 	})
 	if err != nil || seen == 0 {
-		t.Fatalf("%s: %d strings, %v", dir, seen, err)
+		t.Fatalf("%s: %d files, %v", dir, seen, err)
 	}
 }
 

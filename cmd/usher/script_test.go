@@ -81,11 +81,8 @@ func TestScripts(t *testing.T) {
 // oneThread makes hundreds of short commands cost less. Servers do not inherit it.
 const oneThread = "GOMAXPROCS=1"
 
-// isBasic reports whether a script is part of the fast tests. All of them together would take a quarter of the time that these have,
-// so TestOtherScripts runs the rest.
-func isBasic(path string) bool {
-	return slices.Contains([]string{"chart", "holds"}, strings.TrimSuffix(filepath.Base(path), ".txtar"))
-}
+// isBasic reports whether a script is part of the fast tests. Most scripts take seconds, so TestOtherScripts runs all but one.
+func isBasic(path string) bool { return filepath.Base(path) == "chart.txtar" }
 
 // scriptsIn returns the scripts in a directory of testdata.
 func scriptsIn(t *testing.T, dir string) []string {
