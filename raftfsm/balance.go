@@ -14,7 +14,7 @@ import (
 func (n *Node) leads(v *view) []directory.GroupLead {
 	out := make([]directory.GroupLead, v.groups)
 	for g := range out {
-		leader, r := v.leader(g)
+		leader, r := reportedLeader(v.statuses, g)
 		if r == nil {
 			continue
 		}
@@ -47,7 +47,7 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 // within moments.
 func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	m, s := v.member(id), v.statuses[id]
-	leader, led := v.leader(g)
+	leader, led := reportedLeader(v.statuses, g)
 	switch {
 	case m == nil || m.State == directory.MemberRemoved:
 		return "it was removed", false

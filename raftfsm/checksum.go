@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -31,12 +30,7 @@ const (
 // allRead reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
 // all replicas are in one process and run the same binary.
 func (n *Node) allRead(v uint32) bool {
-	if n.cfg.Cluster == nil {
-		return true
-	}
-	var version uint32
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) { version = d.ClusterVersion() })
-	return err == nil && version >= v
+	return n.cfg.Cluster == nil || n.Group(0).clusterVersion() >= v
 }
 
 // checksums is the leader's job that compares all replicas every ChecksumEvery. A log entry makes each replica record
@@ -70,17 +64,13 @@ func (g *Group) shouldCompare(compared uint64) bool {
 	if !g.IsLeader() || !g.ready.Load() || g.Applied() == compared || g.fsm.HaltedErr() != nil || !g.node.allRead(checksumVersion) {
 		return false
 	}
-	have, err := g.servers()
-	return err == nil && len(have.voters)+len(have.others) > 1
+	return len(g.servers().all()) > 1
 }
 
 // compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's
 // index. After an error the caller should try again later.
 func (g *Group) compare(ctx context.Context) (uint64, error) {
-	have, err := g.servers()
-	if err != nil {
-		return 0, err
-	}
+	have := g.servers()
 	if _, err := g.proposeOwn(ctx, &shard.Checksum{}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
 			return 0, nil // the new leader compares
@@ -91,7 +81,7 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
-	all := slices.Concat(have.voters, have.others)
+	all := have.all()
 	answers := g.askDigests(ctx, at.Index, all)
 	answers[g.node.cfg.NodeID] = at.Digest
 	v := judge(have.voters, answers)
@@ -139,7 +129,7 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 		}
 		a, err := g.digestOf(ctx, id, index)
 		switch {
-		case err != nil && errors.Is(err, outcome.ErrHalted):
+		case errors.Is(err, outcome.ErrHalted):
 			return 0, false // a halted replica's state may be wrong
 		case err != nil:
 			continue

@@ -73,8 +73,8 @@ func newMemberCluster(t *testing.T) *testCluster {
 			}
 		}
 		for _, n := range c.nodes {
-			s, err := n.Group(1).servers()
-			if err != nil || len(s.voters) != 3 || !slices.Equal(s.others, []string{"n3"}) || !n.allRead(checksumVersion) || n.Ready() != nil {
+			s := n.Group(1).servers()
+			if len(s.voters) != 3 || !slices.Equal(s.others, []string{"n3"}) || !n.allRead(checksumVersion) || n.Ready() != nil {
 				return false
 			}
 		}

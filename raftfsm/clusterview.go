@@ -157,13 +157,8 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 // viewGroup combines what the nodes report about a group. If several claim to lead it, the highest term counts.
 func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	v := GroupView{Group: g, Lag: map[string]uint64{}}
-	for id, s := range statuses {
-		if g >= len(s.Groups) {
-			continue
-		}
-		if r := &s.Groups[g]; r.State == "Leader" && r.Term >= v.Term {
-			v.Leader, v.Term, v.Voters, v.Others, v.Commit = id, r.Term, r.Voters, r.Others, r.Commit
-		}
+	if id, r := reportedLeader(statuses, g); r != nil {
+		v.Leader, v.Term, v.Voters, v.Others, v.Commit = id, r.Term, r.Voters, r.Others, r.Commit
 	}
 	follow := 0
 	for id, s := range statuses {

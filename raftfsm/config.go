@@ -132,9 +132,7 @@ func (c *Config) fill() error {
 	case len(c.Voters) > 1 && (c.Listener == nil || c.Resolve == nil):
 		return fmt.Errorf("usher: %d voters need a listener and a resolver", len(c.Voters))
 	}
-	if c.LogStore == "" {
-		c.LogStore = store.WAL
-	}
+	c.LogStore = cmp.Or(c.LogStore, store.WAL)
 	if c.InMemory {
 		c.DiskReserve = -1
 		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and no other node can take over
@@ -156,12 +154,8 @@ func (c *Config) fill() error {
 	if c.Jobs == nil {
 		c.Jobs = jobs.New(nil)
 	}
-	if c.MaxPending == 0 {
-		c.MaxPending = 1 << 16
-	}
-	if c.ChecksumEvery == 0 {
-		c.ChecksumEvery = checksumEvery
-	}
+	c.MaxPending = cmp.Or(c.MaxPending, 1<<16)
+	c.ChecksumEvery = cmp.Or(c.ChecksumEvery, checksumEvery)
 	c.ArchiveAfter = cmp.Or(c.ArchiveAfter, archiveAfter)
 	c.EraseWithin = cmp.Or(c.EraseWithin, EraseWithin)
 	c.spreadAfter = cmp.Or(c.spreadAfter, spreadAfter)

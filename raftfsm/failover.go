@@ -3,7 +3,6 @@ package raftfsm
 import (
 	"context"
 
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/failover"
 )
 
@@ -45,8 +44,4 @@ func (g *Group) newWatcher() *failover.Watcher {
 
 // leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The leases of earlier releases
 // rely on raft's whole timeout.
-func (n *Node) leasesAreShort() (short bool) {
-	// A halted replica knows of no version.
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { short = d.ClusterVersion() >= Version16 })
-	return short
-}
+func (n *Node) leasesAreShort() bool { return n.Group(0).clusterVersion() >= Version16 }

@@ -146,7 +146,7 @@ func (c *testCluster) stand(group, which int) {
 		if n == nil {
 			continue
 		}
-		if have, err := n.Group(group).servers(); err == nil && slices.Contains(have.voters, n.ID()) {
+		if slices.Contains(n.Group(group).voterIDs(), n.ID()) {
 			voters = append(voters, n.Group(group))
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/clock"
@@ -89,7 +90,7 @@ type Group struct {
 func openGroup(n *Node, no int) (*Group, error) {
 	g := &Group{no: no, node: n, metrics: n.cfg.Metrics.group(no), opened: time.Now()}
 	g.ctx, g.cancel = context.WithCancel(context.Background())
-	if err := g.open(filepath.Join(n.cfg.Dir, "groups", fmt.Sprintf("%02d", no))); err != nil {
+	if err := g.open(store.GroupDir(n.cfg.Dir, no)); err != nil {
 		g.cancel()
 		g.closeStores()
 		return nil, fmt.Errorf("group %d: %w", no, err)
@@ -110,7 +111,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 	if g.recovery != nil {
 		g.wg.Go(g.recovery.tend)
 	}
-	n.cfg.Metrics.show(g)
+	n.cfg.Metrics.replicas.add(g)
 	return g, nil
 }
 
@@ -127,10 +128,10 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if err := disk.SyncTree(dir); err != nil { // the replica acknowledges the entries that it finds
 		return nil, err
 	}
-	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
+	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(g.raftLogger(".log"))); err != nil {
 		return nil, err
 	}
-	return store.OpenSnapshots(dir, telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.snapshot", g.no)), func(err error) {
+	return store.OpenSnapshots(dir, g.raftLogger(".snapshot"), func(err error) {
 		g.node.disk.NoteWrite(fmt.Sprintf("the snapshot of group %d", g.no), err, snapshotFailureStays)
 	})
 }
@@ -187,7 +188,7 @@ func (g *Group) open(dir string) error {
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: g.checkEntry,
 		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },
-		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
+		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: g.raftLogger(".transport"),
 		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader {
 			if needed {
 				g.metrics.installs.Inc()
@@ -253,7 +254,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 	c.LeaderLeaseTimeout = cfg.Heartbeat
 	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
 	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
-	c.Logger = telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d", g.no))
+	c.Logger = g.raftLogger("")
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
 	known, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
@@ -283,7 +284,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 // wasBootstrapped returns false if a crash ended raft.BootstrapCluster after it had stored term 1, and before it had
 // stored who votes. It then removes the term, so that BootstrapCluster can be called again: nobody votes in term 1.
 func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
-	currentTerm := []byte("CurrentTerm") // raft's name for it
+	currentTerm := []byte(store.TermKey)
 	term, err := g.stores.Stable.GetUint64(currentTerm)
 	if err != nil || term != 1 {
 		return true, nil // raft reads it again, and reports the error
@@ -332,6 +333,11 @@ func (g *Group) voters() (c raft.Configuration) {
 	return c
 }
 
+// raftLogger returns a logger for hashicorp's libraries. Its name is that of the group, followed by suffix.
+func (g *Group) raftLogger(suffix string) hclog.Logger {
+	return telemetry.RaftLogger(g.node.cfg.Logger, fmt.Sprintf("group.%d%s", g.no, suffix))
+}
+
 // warn logs a problem of this replica, with its cause.
 func (g *Group) warn(what string, err error) {
 	g.node.cfg.Logger.Warn("usher: "+what, "group", g.no, "err", err)
@@ -346,7 +352,7 @@ func (g *Group) timeNotWritten(err error) {
 
 // unlessDiskFull drops the error of the last write of time.json if the disk is full. The full disk has been
 // reported already, and the file written a moment ago is good enough.
-func (g *Group) unlessDiskFull(err error) error {
+func unlessDiskFull(err error) error {
 	if disk.WhyFull(err) != "" {
 		return nil
 	}
@@ -453,12 +459,12 @@ func (g *Group) Snapshot() error {
 
 // close follows stop. It waits for the group's goroutines, and closes the stores.
 func (g *Group) close() error {
-	g.node.cfg.Metrics.hide(g)
+	g.node.cfg.Metrics.replicas.remove(g)
 	err := g.shutdown().Error()
 	g.wg.Wait()
 	g.jobs.Close()
 	if g.keeper != nil {
-		err = errors.Join(err, g.unlessDiskFull(g.keeper.Close()))
+		err = errors.Join(err, unlessDiskFull(g.keeper.Close()))
 	}
 	err = errors.Join(err, g.closeStores())
 	g.fsm.Release(machine.New(g.no, g.node.cfg.Groups))

@@ -67,17 +67,15 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	ctx, cancel := context.WithTimeout(ctx, healthWait)
 	defer cancel()
 	out := map[string]healthResponse{n.cfg.NodeID: {Report: HealthReport{Certificate: n.certificate()}}}
-	var members []*directory.Member
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { members = d.Members() }) // a halted replica gives no members
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for _, m := range members {
-		if m.State == directory.MemberRemoved || m.NodeID == n.cfg.NodeID {
+	for _, id := range n.MemberIDs() {
+		if id == n.cfg.NodeID {
 			continue
 		}
 		wg.Go(func() {
 			var a healthResponse
-			a.Err = n.ask(ctx, m.NodeID, callHealth, nil, &a.Report)
+			a.Err = n.ask(ctx, id, callHealth, nil, &a.Report)
 			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from answerHealth, or from allow
 				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, directory.ErrNodeRemoved))
 			}
@@ -86,7 +84,7 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			out[m.NodeID] = a
+			out[id] = a
 		})
 	}
 	wg.Wait()

@@ -153,8 +153,7 @@ func (n *Node) transferAllLeads() error {
 	failed := make([]error, len(n.groups))
 	for i, g := range n.groups {
 		wg.Go(func() {
-			have, err := g.servers()
-			if err != nil || len(have.voters) < 2 || !g.IsLeader() || g.fsm.HaltedErr() != nil {
+			if len(g.voterIDs()) < 2 || !g.IsLeader() || g.fsm.HaltedErr() != nil {
 				return
 			}
 			if err := g.transfer(g.ctx, ""); err != nil && !errors.Is(err, outcome.ErrNotLeader) {

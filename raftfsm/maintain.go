@@ -109,10 +109,7 @@ func (g *Group) updateLeaderMetric(leads bool) {
 // snapshotIndex returns the last entry of the newest snapshot that this replica made or restored, 0 if there is
 // none.
 func (g *Group) snapshotIndex() uint64 {
-	index, err := strconv.ParseUint(g.raft.Stats()["last_snapshot_index"], 10, 64)
-	if err != nil {
-		return 0
-	}
+	index, _ := strconv.ParseUint(g.raft.Stats()["last_snapshot_index"], 10, 64) // raft has formatted it
 	return index
 }
 

@@ -81,6 +81,21 @@ func (n *Node) member(id string) (m *directory.Member) {
 	return m
 }
 
+// clusterVersion returns the cluster version in this replica of the directory; 0 if the replica has halted.
+func (g *Group) clusterVersion() (version uint32) {
+	_ = g.ViewDirectory(func(d *directory.Directory) { version = d.ClusterVersion() })
+	return version
+}
+
+// catchUpDirectory waits until this replica of the directory has everything that was committed before the call.
+func (n *Node) catchUpDirectory(ctx context.Context) error {
+	index, err := n.ReadIndex(ctx, 0, true)
+	if err != nil {
+		return err
+	}
+	return n.Group(0).WaitApplied(ctx, index)
+}
+
 // allow refuses connections of removed nodes, and of nodes whose data directory is not the one registered for their id.
 func (n *Node) allow(node string, incarnation [16]byte) error {
 	switch m := n.member(node); {
@@ -124,14 +139,6 @@ func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 			return err
 		}
 	}
-}
-
-// certificateEnd returns Port.CertificateEnd, or false for a node without a port.
-func (n *Node) certificateEnd() (time.Time, bool) {
-	if n.port == nil {
-		return time.Time{}, false
-	}
-	return n.port.CertificateEnd()
 }
 
 // register keeps this node's entry in the directory up to date. It stops the node if the cluster has removed it, has
@@ -205,19 +212,13 @@ func (n *Node) resolve(id string) (string, error) {
 	if addr, ok := n.port.LastAddr(id); ok {
 		return addr, nil
 	}
-	var addr string
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		if m := d.Member(id); m != nil {
-			addr = m.Addr
-		}
-	})
-	for i := range n.cfg.Cluster.Joined.Founders {
-		if m := &n.cfg.Cluster.Joined.Founders[i]; addr == "" && m.NodeID == id {
-			addr = m.Addr
+	if m := n.member(id); m != nil && m.Addr != "" {
+		return m.Addr, nil
+	}
+	for _, m := range n.cfg.Cluster.Joined.Founders {
+		if m.NodeID == id && m.Addr != "" {
+			return m.Addr, nil
 		}
 	}
-	if addr == "" {
-		return "", fmt.Errorf("%w: %s has no known address", directory.ErrUnknownNode, id)
-	}
-	return addr, nil
+	return "", fmt.Errorf("%w: %s has no known address", directory.ErrUnknownNode, id)
 }

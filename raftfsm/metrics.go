@@ -90,10 +90,6 @@ func (m *Metrics) group(no int) *groupMetrics {
 	return g
 }
 
-// show and hide add and remove a replica whose state is read when metrics are collected.
-func (m *Metrics) show(g *Group) { m.replicas.add(g) }
-func (m *Metrics) hide(g *Group) { m.replicas.remove(g) }
-
 func (g *groupMetrics) checksum(result string) { g.checksums[result].Inc() }
 
 func (g *groupMetrics) snapshot(d time.Duration, bytes int64) {

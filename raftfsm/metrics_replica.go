@@ -125,8 +125,8 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		}
 	}
 	for _, g := range groups {
-		if end, ok := g.node.certificateEnd(); ok {
-			gauge(f.certificate, float64(end.Unix()))
+		if c := g.node.certificate(); c != nil {
+			gauge(f.certificate, float64(c.End().Unix()))
 			return
 		}
 	}

@@ -123,9 +123,7 @@ func (n *Node) prepare() (err error) {
 		return err
 	}
 	var seed [8]byte
-	if _, err := rand.Read(seed[:]); err != nil {
-		return err
-	}
+	rand.Read(seed[:])
 	n.origin = binary.LittleEndian.Uint64(seed[:])
 	if n.cfg.InMemory {
 		reuse.Stop()

@@ -189,10 +189,7 @@ func (r *recovery) tendOnce() bool {
 // should lead.
 func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
-	have, err := g.servers()
-	if err != nil {
-		return
-	}
+	have := g.servers()
 	for id, s := range g.askReplicas(g.ctx, have) {
 		if s == nil || s.FSM < p.Index || id == g.node.cfg.NodeID {
 			continue

@@ -75,10 +75,10 @@ func (v *view) member(id string) *directory.Member {
 	return nil
 }
 
-// leader returns the node that reports to lead group g, in the highest term if there are several, and its status;
+// reportedLeader returns the node that reports to lead group g, in the highest term if there are several, and its status;
 // "" and nil if there is none.
-func (v *view) leader(g int) (id string, r *Status) {
-	for node, s := range v.statuses {
+func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, r *Status) {
+	for node, s := range statuses {
 		if g < len(s.Groups) && s.Groups[g].State == "Leader" && (r == nil || s.Groups[g].Term > r.Term) {
 			id, r = node, &s.Groups[g]
 		}
@@ -159,7 +159,7 @@ func (n *Node) raiseVersion(ctx context.Context, v *view) error {
 // is away delays only the groups in which it should vote.
 func (v *view) settled() bool {
 	for g := range v.voters {
-		if _, r := v.leader(g); r == nil || !r.Settled {
+		if _, r := reportedLeader(v.statuses, g); r == nil || !r.Settled {
 			return false
 		}
 	}

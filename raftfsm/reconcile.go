@@ -65,7 +65,7 @@ func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, startupAsk)
 	defer cancel()
-	if index, err := n.ReadIndex(ctx, 0, true); err == nil && n.Group(0).WaitApplied(ctx, index) == nil {
+	if n.catchUpDirectory(ctx) == nil {
 		copy(confirmed, terms)
 	}
 }
@@ -103,48 +103,38 @@ type servers struct {
 	voters, others []string
 }
 
-func (g *Group) servers() (s servers, err error) {
-	f := g.raft.GetConfiguration()
-	if err := f.Error(); err != nil {
-		return s, err
-	}
-	for _, one := range f.Configuration().Servers {
+func (s servers) all() []string { return slices.Concat(s.voters, s.others) }
+
+// servers returns the latest configuration in this replica's log. Raft has it in memory, so reading it cannot fail.
+func (g *Group) servers() (s servers) {
+	for _, one := range g.raft.GetConfiguration().Configuration().Servers {
 		if one.Suffrage == raft.Voter {
 			s.voters = append(s.voters, string(one.ID))
 		} else {
 			s.others = append(s.others, string(one.ID))
 		}
 	}
-	return s, nil
+	return s
 }
 
-func (g *Group) voterIDs() []string {
-	s, err := g.servers()
-	if err != nil {
-		return nil
-	}
-	return s.voters
-}
+func (g *Group) voterIDs() []string { return g.servers().voters }
 
 // reconcile takes the next step towards the directory's plan and describes it; "" means that nothing is left to
 // do. The order of the steps never weakens the group: add missing nodes as non-voters; promote wanted voters that
 // have caught up; remove nodes that are no longer in the directory; once all wanted voters vote, demote the
 // others. A leader that is to be removed or demoted first hands over its leadership.
 func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
-	have, err := g.servers()
-	if err != nil {
-		return "", err
-	}
+	have := g.servers()
 	want := w.voters[g.no]
-	all := slices.Concat(have.voters, have.others)
+	all := have.all()
 	for _, id := range w.order {
 		if w.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
-			return "node " + id + " gets a replica, without a vote", g.awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
+			return "node " + id + " gets a replica, without a vote", awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
 		}
 	}
 	next, waits, short := g.nextToPromote(ctx, w, &have)
 	if next != "" {
-		return "node " + next + " has caught up and gets a vote", g.awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
+		return "node " + next + " has caught up and gets a vote", awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
 	}
 	for _, id := range all {
 		if m := w.members[id]; m == nil || m.State == directory.MemberRemoved {
@@ -182,7 +172,7 @@ func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (ne
 	return "", waits, short
 }
 
-func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
+func awaitChange(f raft.IndexFuture, what string) error {
 	if err := f.Error(); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
@@ -193,14 +183,14 @@ func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
-	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
+	return "node " + id + " loses its vote", awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
 }
 
 func (g *Group) removeServer(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
-	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
+	return "node " + id + " is removed", awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
 }
 
 // nextLeader returns the first wanted voter, other than this node, that has caught up; "" if there is none.

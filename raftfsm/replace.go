@@ -29,11 +29,7 @@ const (
 // replaceLost removes the members that the node was before it lost its data, and returns the id under which it can
 // join.
 func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, error) {
-	index, err := n.ReadIndex(ctx, 0, true)
-	if err == nil {
-		err = n.Group(0).WaitApplied(ctx, index)
-	}
-	if err != nil {
+	if err := n.catchUpDirectory(ctx); err != nil {
 		return "", err
 	}
 	var lost []string

@@ -82,11 +82,9 @@ func (n *Node) waitEmpty(ctx context.Context, id string) error {
 		if !clock.Sleep(ctx, reconcileEvery) {
 			err := fmt.Errorf("node %q is still draining: groups in which it votes: %v", id, in)
 			if len(selling) > 0 {
-				err = fmt.Errorf("%w; groups on sale, which move only if you allow moves during sales: %v", err, selling)
-			} else {
-				err = fmt.Errorf("%w; check that another node can take its place", err)
+				return fmt.Errorf("%w; groups on sale, which move only if you allow moves during sales: %v", err, selling)
 			}
-			return err
+			return fmt.Errorf("%w; check that another node can take its place", err)
 		}
 	}
 }

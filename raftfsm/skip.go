@@ -126,11 +126,7 @@ func (g *Group) await(ctx context.Context, f raft.Future) error {
 
 // checkSkip asks all replicas, and returns an error that has all their objections.
 func (g *Group) checkSkip(ctx context.Context, r SkipRequest) error {
-	have, err := g.servers()
-	if err != nil {
-		return &outcome.Error{Outcome: outcome.NotApplied, Err: fmt.Errorf("%w: %w", outcome.ErrNoQuorum, err)}
-	}
-	replicas := g.askReplicas(ctx, have)
+	replicas := g.askReplicas(ctx, g.servers())
 	var objections []string
 	halted := false
 	for _, id := range slices.Sorted(maps.Keys(replicas)) {
@@ -171,7 +167,7 @@ func (g *Group) askReplicas(ctx context.Context, have servers) map[string]*Statu
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	out := map[string]*Status{}
-	for _, id := range slices.Concat(have.voters, have.others) {
+	for _, id := range have.all() {
 		wg.Go(func() {
 			var s *Status
 			if id == g.node.cfg.NodeID {

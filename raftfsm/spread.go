@@ -91,7 +91,7 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 	s.Leads, s.LeftOut = map[string]int{}, []LeftOut{}
 	why := map[string]string{}
 	for g := range v.groups {
-		leader, r := v.leader(g)
+		leader, r := reportedLeader(v.statuses, g)
 		if r == nil {
 			soon = true // an election is in progress
 			continue

@@ -116,7 +116,7 @@ func (h *spreadCluster) leads() map[string]int {
 	}
 	out := map[string]int{"n0": 0, "n1": 0, "n2": 0}
 	for g := range v.groups {
-		leader, _ := v.leader(g)
+		leader, _ := reportedLeader(v.statuses, g)
 		if leader == "" {
 			return nil
 		}

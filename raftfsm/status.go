@@ -97,14 +97,10 @@ func (n *Node) Warnings() []string {
 	if err := n.Replaced(); err != nil {
 		all = append(all, strings.TrimPrefix(err.Error(), "usher: "))
 	}
-	if p := n.disk.Status().Problem; p != "" {
-		all = append(all, p)
-	}
-	if p := n.certificate().Problem(); p != "" {
-		all = append(all, p)
-	}
-	if p := n.erasureWarning(); p != "" {
-		all = append(all, p)
+	for _, p := range []string{n.disk.Status().Problem, n.certificate().Problem(), n.erasureWarning()} {
+		if p != "" {
+			all = append(all, p)
+		}
 	}
 	n.told.mu.Lock()
 	defer n.told.mu.Unlock()
@@ -162,9 +158,8 @@ func (g *Group) Status() Status {
 	} else if !at.IsZero() {
 		s.Contact = time.Since(at).Milliseconds()
 	}
-	if have, err := g.servers(); err == nil {
-		s.Voters, s.Others = have.voters, have.others
-	}
+	have := g.servers()
+	s.Voters, s.Others = have.voters, have.others
 	return s
 }
 

@@ -217,7 +217,7 @@ func (b *reader) end() {
 }
 
 // readStates reads a whole backup. It verifies every checksum, and the invariants and the digest of
-// every group's state. It calls visit, which may be nil, with each state in turn, and returns visit's
+// every group's state. It calls visit with each state in turn, and returns visit's
 // errors.
 func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) error) (Manifest, error) {
 	b := newReader(r)
@@ -231,10 +231,8 @@ func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) 
 		if err := machine.CatchPanic(func() error { return b.state(&g, state) }); err != nil {
 			return m, b.fail("%w", err)
 		}
-		if visit != nil {
-			if err := visit(g, state); err != nil {
-				return m, fmt.Errorf("group %d: %w", g.Group, err)
-			}
+		if err := visit(g, state); err != nil {
+			return m, fmt.Errorf("group %d: %w", g.Group, err)
 		}
 	}
 	b.end()

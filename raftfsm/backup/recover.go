@@ -89,7 +89,7 @@ func recovered(old *inspect.Folder) *RecoverReport {
 	rep.Warnings = append(rep.Warnings, old.Warnings...)
 	rep.Warnings = append(rep.Warnings, old.FinishDeletions()...)
 	rep.Warnings = append(rep.Warnings, old.DropMissingEvents()...)
-	for _, p := range old.BundleProblems() {
+	for _, p := range inspect.BundleProblems(old.Machines) {
 		rep.Warnings = append(rep.Warnings, p+"; it is possible that only a part of this reservation is held or booked")
 	}
 	return rep

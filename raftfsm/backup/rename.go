@@ -3,7 +3,6 @@ package backup
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/hashicorp/raft"
 
@@ -20,7 +19,7 @@ import (
 // groups that were already renamed.
 func RenameVoter(dir string, groups int, kind store.Kind, nodeID string) error {
 	for g := range groups + 1 {
-		if err := renameVoter(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g)), kind, nodeID); err != nil {
+		if err := renameVoter(store.GroupDir(dir, g), kind, nodeID); err != nil {
 			return fmt.Errorf("group %d: %w", g, err)
 		}
 	}
@@ -56,7 +55,7 @@ func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
 	case last == 0:
 		return nil // an empty group will start with the new name
 	}
-	term, err := s.Stable.GetUint64([]byte("CurrentTerm"))
+	term, err := s.Stable.GetUint64([]byte(store.TermKey))
 	if err != nil {
 		return err
 	}

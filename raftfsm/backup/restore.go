@@ -210,12 +210,12 @@ func (f *NewFolder) writeGroup(no int, index uint64, m machine.Machine) error {
 	if f.Visit != nil {
 		f.Visit(no, m)
 	}
-	dir := filepath.Join(f.Dir, "groups", fmt.Sprintf("%02d", no))
+	dir := store.GroupDir(f.Dir, no)
 	s, err := store.Open(dir, f.LogStore, 0, false)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.Stable.SetUint64([]byte("CurrentTerm"), restoredTerm), s.Close()); err != nil {
+	if err := errors.Join(s.Stable.SetUint64([]byte(store.TermKey), restoredTerm), s.Close()); err != nil {
 		return err
 	}
 	if err := f.writeSnapshot(dir, index, m); err != nil {

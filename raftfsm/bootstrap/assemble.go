@@ -2,6 +2,7 @@ package bootstrap
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -83,9 +84,7 @@ func (c *Config) check() error {
 
 // assembleOnce asks all addresses once. If it returns neither a cluster nor an error, why says what is missing.
 func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why string, err error) {
-	addrs := slices.Clone(cfg.Join)
-	slices.Sort(addrs)
-	addrs = slices.Compact(addrs)
+	addrs := slices.Compact(slices.Sorted(slices.Values(cfg.Join)))
 	if len(addrs) == 0 {
 		return newCluster([]Hello{*p.hello.Load()}), "", nil // check allows an empty list only if Expect is 1
 	}
@@ -264,3 +263,16 @@ func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined,
 
 // joinWait is the timeout of a join request. The directory has to commit an entry, possibly after an election.
 const joinWait = 10 * time.Second
+
+// clusterID returns the id of a newly bootstrapped cluster. It is a hash of everything that determines the first log
+// entries, so nodes whose logs would differ get different clusters.
+func clusterID(j *Joined) (id directory.ID128) {
+	h := sha256.New()
+	fmt.Fprintf(h, "%d groups, %d voters\n", j.Groups, j.Voters)
+	for i := range j.Founders {
+		m := &j.Founders[i]
+		fmt.Fprintf(h, "%q %s %q\n", m.NodeID, m.Incarnation, m.Zone)
+	}
+	copy(id[:], h.Sum(nil))
+	return id
+}

@@ -15,15 +15,15 @@ type addrBook struct {
 
 func newAddrBook() *addrBook { return &addrBook{heard: make(map[string]string)} }
 
-// note stores the address at which a node answered.
-func (b *addrBook) note(id, addr string) {
+// noteAddr stores the address at which a node responded.
+func (b *addrBook) noteAddr(id, addr string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.heard[id] = addr
 }
 
-// forget removes an address at which the node no longer responds.
-func (b *addrBook) forget(id, addr string) {
+// ForgetAddr removes an address at which the node no longer responds.
+func (b *addrBook) ForgetAddr(id, addr string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.heard[id] == addr {
@@ -31,14 +31,16 @@ func (b *addrBook) forget(id, addr string) {
 	}
 }
 
-func (b *addrBook) find(id string) (string, bool) {
+// LastAddr returns the address at which a node last responded; false if it has not responded, or no longer responds there.
+func (b *addrBook) LastAddr(id string) (string, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	addr, ok := b.heard[id]
 	return addr, ok
 }
 
-func (b *addrBook) all() map[string]string {
+// LastAddrs returns the addresses at which nodes last responded, by id.
+func (b *addrBook) LastAddrs() map[string]string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return maps.Clone(b.heard)

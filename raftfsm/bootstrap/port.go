@@ -22,10 +22,10 @@ import (
 // Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
 // bootstrap or join a cluster must first ask each other who they are.
 type Port struct {
+	*addrBook
 	cfg   PortConfig
 	mux   *peer.Mux
 	calls *peer.Calls
-	book  *addrBook
 	hello atomic.Pointer[Hello] // changed only by changeHello
 	mu    sync.Mutex            // held by changeHello
 	node  atomic.Pointer[Node]  // nil until the node's groups are open
@@ -99,7 +99,7 @@ func Open(cfg PortConfig) *Port {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	cfg.Logger = telemetry.Throttle(cfg.Logger)
-	p := &Port{cfg: cfg, book: newAddrBook()}
+	p := &Port{cfg: cfg, addrBook: newAddrBook()}
 	p.Serve(Node{})
 	p.hello.Store(&Hello{Self: cfg.Self, Joined: cfg.Joined, Assembling: cfg.Cluster.IsZero()})
 	self := peer.Identity{Node: cfg.Self.NodeID, Incarnation: cfg.Self.Incarnation}
@@ -131,14 +131,6 @@ func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 // Close closes the port and its connections.
 func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
 
-// CertificateEnd returns when the port's certificate or its CA expires, whichever is first; false without TLS.
-func (p *Port) CertificateEnd() (time.Time, bool) {
-	if p.cfg.Security == nil {
-		return time.Time{}, false
-	}
-	return p.cfg.Security.NotAfter(), true
-}
-
 // changeHello changes what the node says about itself.
 func (p *Port) changeHello(change func(*Hello)) {
 	p.mu.Lock()
@@ -159,16 +151,6 @@ func (p *Port) Calls() *peer.Calls { return p.calls }
 
 // Security returns the port's TLS; nil means plaintext.
 func (p *Port) Security() *peertls.Security { return p.cfg.Security }
-
-// LastAddr returns the address at which a node last responded; false if it has not responded, or no longer responds
-// there.
-func (p *Port) LastAddr(id string) (addr string, ok bool) { return p.book.find(id) }
-
-// LastAddrs returns the addresses at which nodes last responded, by id.
-func (p *Port) LastAddrs() map[string]string { return p.book.all() }
-
-// ForgetAddr records that a node no longer responds at an address.
-func (p *Port) ForgetAddr(id, addr string) { p.book.forget(id, addr) }
 
 // Self returns the node as it introduces itself to others.
 func (p *Port) Self() directory.Member { return p.hello.Load().Self }
@@ -259,9 +241,9 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 		return Hello{}, fmt.Errorf("usher: %s is node %q but says that it is node %q", addr, from, h.Self.NodeID)
 	}
 	if mine := p.hello.Load().Cluster; mine.IsZero() || h.Cluster.IsZero() || h.Cluster == mine {
-		p.book.note(from, addr)
+		p.noteAddr(from, addr)
 	} else {
-		p.book.forget(from, addr) // a node of another cluster that has the same id as one of ours
+		p.ForgetAddr(from, addr) // a node of another cluster that has the same id as one of ours
 	}
 	p.meet(Answer{addr, h})
 	return h, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"sync"
 	"time"
 
@@ -102,11 +103,7 @@ func (s *Space) refresh() {
 		s.fs = now
 		s.short = s.shortage()
 	}
-	for what, f := range s.failed {
-		if time.Now().After(f.until) {
-			delete(s.failed, what)
-		}
-	}
+	maps.DeleteFunc(s.failed, func(_ string, f failedWrite) bool { return time.Now().After(f.until) })
 	s.report()
 }
 

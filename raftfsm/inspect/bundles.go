@@ -12,7 +12,7 @@ import (
 // of one voter: with several voters, the groups of one replica may be at different moments.
 func (in *inspection) checkBundles() {
 	for _, r := range in.replicas {
-		if len(r.groups) == 0 || voters(r.groups[0].config) != 1 {
+		if len(r.groups) == 0 || len(r.groups[0].voters()) != 1 {
 			continue
 		}
 		machines := make([]machine.Machine, len(r.groups))

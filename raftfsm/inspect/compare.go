@@ -115,7 +115,7 @@ func marksAt(same []*storedGroup, i uint64) (equal, sameTerm, all bool) {
 // data of a majority of the voters, because on a single replica the directory group may be ahead of the others.
 func (in *inspection) checkPlacements() {
 	for _, r := range in.replicas {
-		if len(r.groups) == 0 || 2*len(in.replicas) <= voters(r.groups[0].config) {
+		if len(r.groups) == 0 || 2*len(in.replicas) <= len(r.groups[0].voters()) {
 			continue
 		}
 		d, ok := r.groups[0].m.(*machine.Directory)
@@ -131,14 +131,15 @@ func (in *inspection) checkPlacements() {
 	}
 }
 
-func voters(c raft.Configuration) int {
-	n := 0
-	for _, s := range c.Servers {
+// voters returns the ids of the group's voters. It is never nil, because the report has it in JSON.
+func (g *storedGroup) voters() []string {
+	ids := []string{}
+	for _, s := range g.config.Servers {
 		if s.Suffrage == raft.Voter {
-			n++
+			ids = append(ids, string(s.ID))
 		}
 	}
-	return n
+	return ids
 }
 
 // isMissing reports whether the event's group lacks the event, as it was placed, on all replicas. An event that the

@@ -100,6 +100,3 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 	}
 	return warnings
 }
-
-// BundleProblems returns the contradictions between groups about their common bundles.
-func (r *Folder) BundleProblems() []string { return BundleProblems(r.Machines) }

@@ -148,10 +148,7 @@ func (in *inspection) open(dir string) error {
 			in.problem("%s: the directory of group %d is missing", dir, i)
 			break
 		}
-		r.groups = append(r.groups, &storedGroup{no: i, dir: filepath.Join(dir, "groups", name)})
-	}
-	for _, g := range r.groups {
-		g.groups = max(len(names)-1, 1)
+		r.groups = append(r.groups, &storedGroup{no: i, groups: max(len(names)-1, 1), dir: filepath.Join(dir, "groups", name)})
 	}
 	return nil
 }
@@ -235,12 +232,7 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	}
 	g.report.Time, g.report.Digest = m.Now(), machine.HexDigest(m.Digest())
 	g.report.Totals = machine.TotalsOf(m)
-	for _, s := range g.config.Servers {
-		if s.Suffrage != raft.Voter {
-			continue
-		}
-		g.report.Voters = append(g.report.Voters, string(s.ID))
-	}
+	g.report.Voters = g.voters()
 	return nil
 }
 

@@ -45,11 +45,11 @@ func (g *storedGroup) readStable() {
 	if g.stores.Stable == nil {
 		return
 	}
-	for _, key := range []string{"CurrentTerm", "LastVoteTerm"} {
+	for _, key := range []string{store.TermKey, "LastVoteTerm"} {
 		n, err := g.stores.Stable.GetUint64([]byte(key))
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			g.problem("stable store: %s: %v", key, err)
-		} else if key == "CurrentTerm" {
+		} else if key == store.TermKey {
 			g.report.Term = n
 		}
 	}

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -53,18 +54,8 @@ func (g *storedGroup) readSnapshots() {
 		g.snaps = append(g.snaps, s)
 	}
 	slices.SortFunc(g.snaps, func(a, b *storedSnapshot) int {
-		return cmpPairs(b.Term, a.Term, b.Index, a.Index)
+		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index))
 	})
-}
-
-func cmpPairs(a1, b1, a2, b2 uint64) int {
-	switch {
-	case a1 < b1 || a1 == b1 && a2 < b2:
-		return -1
-	case a1 == b1 && a2 == b2:
-		return 0
-	}
-	return 1
 }
 
 func readSnapshotMeta(dir string) (*storedSnapshot, error) {
@@ -82,11 +73,7 @@ func readSnapshotMeta(dir string) (*storedSnapshot, error) {
 // verify checks the file's checksum, and that m can restore the state. It returns the errors of
 // both: the first shows that the data has changed, the second where.
 func (s *storedSnapshot) verify(m machine.Machine) error {
-	sum := s.checksum()
-	if err := s.restore(m); err != nil {
-		return errors.Join(sum, err)
-	}
-	return sum
+	return errors.Join(s.checksum(), s.restore(m))
 }
 
 func (s *storedSnapshot) checksum() error {

@@ -166,7 +166,7 @@ func restoreDirectory(r io.Reader, groups int) (*directory.Directory, error) {
 		sum := h.Sum64()
 		n := in.u32()
 		if in.err == nil && n == 0 {
-			if got := binary.LittleEndian.Uint64(append(in.take(8), make([]byte, 8)...)); in.err == nil && got != sum {
+			if got := in.u64(); in.err == nil && got != sum {
 				in.err = fmt.Errorf("the digest is %016x, recomputed %016x", got, sum)
 			}
 			break
@@ -194,10 +194,7 @@ type directoryReader struct {
 }
 
 func (in *directoryReader) bad(err error) error {
-	if in.err != nil {
-		err = in.err
-	}
-	return fmt.Errorf("%w: directory, at byte %d: %w", shard.ErrBadSnapshot, in.off, err)
+	return fmt.Errorf("%w: directory, at byte %d: %w", shard.ErrBadSnapshot, in.off, cmp.Or(in.err, err))
 }
 
 func (in *directoryReader) take(n int) []byte {
@@ -224,6 +221,13 @@ func (in *directoryReader) end() error {
 func (in *directoryReader) u32() uint32 {
 	if b := in.take(4); b != nil {
 		return binary.LittleEndian.Uint32(b)
+	}
+	return 0
+}
+
+func (in *directoryReader) u64() uint64 {
+	if b := in.take(8); b != nil {
+		return binary.LittleEndian.Uint64(b)
 	}
 	return 0
 }
@@ -328,9 +332,7 @@ func writeEra(a *directory.Era, e *entryWriter) {
 
 func readEra(in *directoryReader) (a directory.Era) {
 	copy(a.Salt[:], in.take(len(a.Salt)))
-	if b := in.take(8); b != nil {
-		a.Base = binary.LittleEndian.Uint64(b)
-	}
+	a.Base = in.u64()
 	if in.err == nil && a.Base == 0 {
 		in.err = errors.New("it has an era without a base")
 	}

@@ -49,6 +49,12 @@ func notSkipped(index uint64) error {
 	return fmt.Errorf("%w: a command of entry %d is skipped, but this state has it", outcome.ErrDiverged, index)
 }
 
+// NewReplayFSM returns an FSM for ApplyEntry, which needs neither raft nor a proposer.
+func NewReplayFSM(group int, m Machine, skips Skips) *FSM {
+	halt := func(error) {} // ApplyEntry returns the error too
+	return NewFSM(FSMConfig{Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: NewResultTable(0), OnHalt: halt, Skips: skips})
+}
+
 // Replay applies the entries after from, up to and including to, to the machine of a group, which has the state at from. It
 // leaves out the commands that these entries skip. read gets each entry twice. reached is the last entry that was applied.
 // After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has a command
@@ -79,9 +85,7 @@ func Replay(ctx context.Context, group int, m Machine, from, to uint64, read fun
 			return from, notSkipped(index)
 		}
 	}
-	halt := func(error) {} // ApplyEntry returns the error too
-	f := NewFSM(FSMConfig{Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: NewResultTable(0), OnHalt: halt, Skips: skips})
-	err = each(f.ApplyEntry)
+	err = each(NewReplayFSM(group, m, skips).ApplyEntry)
 	m.takeDirty(nil) // whoever gets m has to look at all events
 	m.takeChanged(nil)
 	return reached, err

@@ -3,11 +3,11 @@ package peertls
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 )
 
@@ -23,14 +23,7 @@ const maxFile = 1 << 20
 // contents are the bytes of certificate, key and CA.
 type contents [3][]byte
 
-func (c contents) equal(o contents) bool {
-	for i := range c {
-		if !bytes.Equal(c[i], o[i]) {
-			return false
-		}
-	}
-	return true
-}
+func (c contents) equal(o contents) bool { return slices.EqualFunc(c[:], o[:], bytes.Equal) }
 
 // digest returns a hash of the contents.
 func (c contents) digest() string {
@@ -75,24 +68,6 @@ func readFile(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: larger than %d bytes", path, maxFile)
 	}
 	return b, nil
-}
-
-// certificateBlocks returns the DER of each certificate in PEM text.
-func certificateBlocks(path string, text []byte) ([][]byte, error) {
-	var blocks [][]byte
-	for {
-		var block *pem.Block
-		if block, text = pem.Decode(text); block == nil {
-			break
-		}
-		if block.Type == "CERTIFICATE" {
-			blocks = append(blocks, block.Bytes)
-		}
-	}
-	if len(blocks) == 0 {
-		return nil, fmt.Errorf("%s: no certificate in PEM form", path)
-	}
-	return blocks, nil
 }
 
 // fileStats has the metadata of the three files, and when it was read.

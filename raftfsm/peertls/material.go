@@ -3,8 +3,10 @@ package peertls
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -48,16 +50,21 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 	return m, nil
 }
 
+// parseCertificates returns the certificates in PEM text, which must have at least one.
 func parseCertificates(path string, text []byte) ([]*x509.Certificate, error) {
-	blocks, err := certificateBlocks(path, text)
-	if err != nil {
-		return nil, err
-	}
-	certs := make([]*x509.Certificate, len(blocks))
-	for i, der := range blocks {
-		if certs[i], err = x509.ParseCertificate(der); err != nil {
-			return nil, fmt.Errorf("%s: certificate %d: %w", path, i+1, err)
+	var certs []*x509.Certificate
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type != "CERTIFICATE" {
+			continue
 		}
+		cert, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("%s: certificate %d: %w", path, len(certs)+1, err)
+		}
+		certs = append(certs, cert)
+	}
+	if len(certs) == 0 {
+		return nil, fmt.Errorf("%s: no certificate in PEM form", path)
 	}
 	return certs, nil
 }
@@ -127,12 +134,7 @@ func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {
 		chain = chain[min(from, len(chain)-1):]
-		end := chain[0].NotAfter
-		for _, c := range chain[1:] {
-			if c.NotAfter.Before(end) {
-				end = c.NotAfter
-			}
-		}
+		end := slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 		if end.After(last) {
 			last = end
 		}

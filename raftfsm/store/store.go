@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -69,15 +70,11 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	for _, o := range opts {
 		o(&cfg)
 	}
-	if segmentBytes == 0 {
-		segmentBytes = defaultSegmentBytes
-	}
+	segmentBytes = cmp.Or(segmentBytes, defaultSegmentBytes)
 	if segmentBytes < minSegmentBytes || segmentBytes > maxSegmentBytes {
 		return nil, fmt.Errorf("the Raft log's segment size cannot be %d bytes: want %d to %d", segmentBytes, minSegmentBytes, maxSegmentBytes)
 	}
-	if kind == "" {
-		kind = WAL
-	}
+	kind = cmp.Or(kind, WAL)
 	hasLog, err := checkKind(dir, kind)
 	if err != nil {
 		return nil, err
@@ -178,6 +175,11 @@ func checkKind(dir string, kind Kind) (bool, error) {
 	return hasWAL || hasBolt, nil
 }
 
+// GroupDir returns the directory of a group in a node's data directory.
+func GroupDir(dataDir string, group int) string {
+	return filepath.Join(dataDir, "groups", fmt.Sprintf("%02d", group))
+}
+
 // KindOf returns the kind of the log in a group's directory, or WAL if there is none.
 func KindOf(dir string) Kind {
 	if ok, _ := disk.Exists(filepath.Join(dir, boltLogName)); ok {
@@ -219,4 +221,10 @@ func boltOpenError(path string, err error) error {
 		return fmt.Errorf("%s is in use: its lock was not free for %v: %w", path, boltOpenTimeout, err)
 	}
 	return fmt.Errorf("%s: %w", path, err)
+}
+
+// InMemory returns stores that write nothing to a disk. They are for tests: all is lost with the process.
+func InMemory() *Stores {
+	s := raft.NewInmemStore()
+	return &Stores{Log: s, Stable: s}
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The keys under which hashicorp/raft stores its last vote.
+// The keys under which hashicorp/raft stores its current term and its last vote.
 const (
+	TermKey          = "CurrentTerm"
 	voteTermKey      = "LastVoteTerm"
 	voteCandidateKey = "LastVoteCand"
 )

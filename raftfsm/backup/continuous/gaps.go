@@ -61,14 +61,8 @@ func later(a, b time.Time) time.Time {
 }
 
 func (p *place) gaps(ctx context.Context) (gaps, error) {
-	var all gaps
-	err := p.list(ctx, gapDir, func(name string) bool {
-		if g, ok := parseGapName(name); ok {
-			all = append(all, g)
-		}
-		return true
-	})
-	return all.with(), err
+	all, err := listParsed(ctx, p, gapDir, parseGapName)
+	return gaps(all).with(), err
 }
 
 // retainedFrom returns the oldest moment that the backup should have.

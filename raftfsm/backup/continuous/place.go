@@ -119,13 +119,9 @@ func (p *place) get(ctx context.Context, name string) (o *object, err error) {
 	return o, err
 }
 
-// list calls visit with the names below dir, in order and once each, until it returns false. visit must not block.
-func (p *place) list(ctx context.Context, dir string, visit func(name string) bool) error {
-	return p.scan(ctx, dir, "", func(o listed) bool { return visit(o.name) })
-}
-
-// scan is list for the objects whose names sort after a text. A list can have thousands of pages, so the timeout is for each
-// name, and a retry continues where the list broke off if the store can do that.
+// scan calls visit with the objects below dir whose names are greater than after, in order and once each, until it returns false.
+// visit must not block. A list can have thousands of pages, so the timeout is for each name, and a retry continues where the list
+// broke off if the store can do that.
 func (p *place) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
 	return p.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
 		ctx, cancel := context.WithCancelCause(ctx)
@@ -155,24 +151,25 @@ func (p *place) scan(ctx context.Context, dir, after string, visit func(listed) 
 	})
 }
 
-// names returns the names below dir.
-func (p *place) names(ctx context.Context, dir string) (all []string, err error) {
-	err = p.list(ctx, dir, func(name string) bool {
-		all = append(all, name)
+// listParsed returns the results of parse for the names below dir that it accepts, in order.
+func listParsed[T any](ctx context.Context, p *place, dir string, parse func(name string) (T, bool)) (all []T, err error) {
+	err = p.scan(ctx, dir, "", func(o listed) bool {
+		if v, ok := parse(o.name); ok {
+			all = append(all, v)
+		}
 		return true
 	})
 	return all, err
 }
 
+// names returns the names below dir.
+func (p *place) names(ctx context.Context, dir string) ([]string, error) {
+	return listParsed(ctx, p, dir, func(name string) (string, bool) { return name, true })
+}
+
 // checkpoints returns the place's checkpoints, the oldest first.
-func (p *place) checkpoints(ctx context.Context) (all []checkpointName, err error) {
-	err = p.list(ctx, checkpointDir, func(name string) bool {
-		if c, ok := parseCheckpointName(name); ok {
-			all = append(all, c)
-		}
-		return true
-	})
-	return all, err
+func (p *place) checkpoints(ctx context.Context) ([]checkpointName, error) {
+	return listParsed(ctx, p, checkpointDir, parseCheckpointName)
 }
 
 func (p *place) manifest(ctx context.Context, c checkpointName) (*manifest, error) {

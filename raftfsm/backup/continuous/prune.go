@@ -78,13 +78,8 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 }
 
 func (s *session) deleteIf(ctx context.Context, dir string, old func(name string) bool) error {
-	var names []string
-	if err := s.place.list(ctx, dir, func(name string) bool {
-		if old(name) {
-			names = append(names, name)
-		}
-		return true
-	}); err != nil {
+	names, err := listParsed(ctx, &s.place, dir, func(name string) (string, bool) { return name, old(name) })
+	if err != nil {
 		return err
 	}
 	deletes, ctx := errgroup.WithContext(ctx)

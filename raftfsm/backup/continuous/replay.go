@@ -12,7 +12,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
@@ -170,9 +169,8 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 			if mayStop && rp.isLate(rec.at) {
 				return true, nil
 			}
-			if at = rec.at; at.After(rp.Cut) {
-				rp.Cut = at
-			}
+			at = rec.at
+			rp.Cut = later(rp.Cut, at)
 		case rec.group >= len(rp.Indexes) || l.Index > rp.Indexes[rec.group]+1:
 			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, l.Index)}
 		case l.Index > rp.Indexes[rec.group]: // else the snapshot has it
@@ -224,10 +222,7 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 		names = append(names, partName(rp.name.id, group, part))
 	}
 	m := machine.New(group, len(rp.Groups)-1)
-	fsm := machine.NewFSM(machine.FSMConfig{
-		Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: machine.NewResultTable(0), Skips: rp.skips[group],
-		OnHalt: func(error) {}, // ApplyEntry returns the error too
-	})
+	fsm := machine.NewReplayFSM(group, m, rp.skips[group])
 	rp.Machines, rp.fsms, rp.Indexes = append(rp.Machines, m), append(rp.fsms, fsm), append(rp.Indexes, b.Index)
 	if b.Snapshot > 0 {
 		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))

@@ -197,9 +197,7 @@ func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	if len(chain) > 0 {
 		s.Newest = chain[0].at
 	}
-	if s.Newest.Before(s.Cut) {
-		s.Newest = s.Cut
-	}
+	s.Newest = later(s.Newest, s.Cut)
 	if isBad(err) { // it was reported if the restore needed it
 		return nil
 	}

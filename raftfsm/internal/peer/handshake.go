@@ -66,7 +66,7 @@ func (m *Mux) dialNode(ctx context.Context, r route, node string) (net.Conn, err
 
 // dialAnyone opens a connection to the node at an address, whichever it is.
 func (m *Mux) dialAnyone(ctx context.Context, r route, addr string) (net.Conn, error) {
-	return m.dialRoute(ctx, r, m.dialAddr, addr, "")
+	return m.dialRoute(ctx, r, DialTCP, addr, "")
 }
 
 func (m *Mux) dialRoute(ctx context.Context, r route, dial DialFunc, addr, node string) (net.Conn, error) {

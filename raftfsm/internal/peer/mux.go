@@ -37,7 +37,6 @@ var (
 type Mux struct {
 	ln        net.Listener // nil: a single node without a port
 	dial      DialFunc     // by node id
-	dialAddr  DialFunc     // by address
 	security  Security     // nil: plaintext
 	self      atomic.Pointer[Identity]
 	allow     atomic.Pointer[AllowFunc]
@@ -71,16 +70,10 @@ func WithSecurity(s Security) Option { return func(m *Mux) { m.security = s } }
 // WithLogger sets the logger. By default nothing is logged.
 func WithLogger(l *slog.Logger) Option { return func(m *Mux) { m.logger = telemetry.Throttle(l) } }
 
-// withHandshake replaces handshakeTimeout.
-func withHandshake(d time.Duration) Option { return func(m *Mux) { m.handshake = d } }
-
-// withPending replaces maxPending.
-func withPending(n int) Option { return func(m *Mux) { m.slots = make(chan struct{}, n) } }
-
 // NewMux serves ln, which Close closes. With a nil ln the node has no peers: nothing is accepted or dialed.
 func NewMux(ln net.Listener, opts ...Option) *Mux {
 	m := &Mux{
-		ln: ln, dial: DialTCP, dialAddr: DialTCP, logger: slog.New(slog.DiscardHandler), handshake: handshakeTimeout,
+		ln: ln, dial: DialTCP, logger: slog.New(slog.DiscardHandler), handshake: handshakeTimeout,
 		slots:  make(chan struct{}, maxPending),
 		layers: map[route]*Layer{}, conns: map[net.Conn]struct{}{},
 	}

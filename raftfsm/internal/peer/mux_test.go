@@ -32,6 +32,12 @@ func testMux(ln net.Listener, opts ...Option) *Mux {
 	return m
 }
 
+// withHandshake replaces handshakeTimeout.
+func withHandshake(d time.Duration) Option { return func(m *Mux) { m.handshake = d } }
+
+// withPending replaces maxPending.
+func withPending(n int) Option { return func(m *Mux) { m.slots = make(chan struct{}, n) } }
+
 func address(l raft.StreamLayer) raft.ServerAddress { return raft.ServerAddress(l.Addr().String()) }
 
 func TestMuxRoutesGroups(t *testing.T) {

@@ -21,7 +21,7 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 		req.Addr = fmt.Appendf(nil, transferFormat, end.Term, end.Index)
 	}
 	sent := make(chan error, 1)
-	go func() { // ends after Timeout or with Close
+	go func() { // ends after transportTimeout or with Close
 		sent <- t.unfenced(func() error { return t.NetworkTransport.TimeoutNow(id, target, &req, own) })
 	}()
 	select {

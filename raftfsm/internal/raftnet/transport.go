@@ -1,6 +1,7 @@
 package raftnet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -13,9 +14,10 @@ import (
 )
 
 const (
-	defaultTransportTimeout = 10 * time.Second
-	defaultTransportPool    = 3
-	defaultMaxEntryBytes    = 1 << 20
+	// transportTimeout bounds each send and each wait for a response. A snapshot gets that much time for every 256 KiB.
+	transportTimeout     = 10 * time.Second
+	idleConnsPerPeer     = 3
+	defaultMaxEntryBytes = 1 << 20
 )
 
 var errFenced = errors.New("this replica has stopped")
@@ -27,14 +29,10 @@ type TransportConfig struct {
 	Heartbeat time.Duration
 	// VoteHold is how long a replica withholds its vote after each message from a leader. The leader lease must be shorter.
 	VoteHold time.Duration
-	// Timeout bounds each send and each wait for a response; 0 is 10 s. A snapshot gets that much time for every 256 KiB.
-	Timeout time.Duration
-	// TransferTimeout bounds the wait for the target of a leadership transfer; 0 is Timeout.
+	// TransferTimeout bounds the wait for the target of a leadership transfer; 0 is 10 s.
 	TransferTimeout time.Duration
 	// LastEntry, if not nil, returns the end of this replica's log. It is called during a leadership transfer.
 	LastEntry func() Position
-	// MaxPool is how many idle connections to keep for a peer; 0 is 3.
-	MaxPool int
 	// MaxEntryBytes bounds an entry's data; 0 is 1 MiB.
 	MaxEntryBytes int
 	// Check verifies the data of a LogCommand. It is called from the transport's goroutine. Nil
@@ -50,27 +48,15 @@ type TransportConfig struct {
 	// Storing, if not nil, tells whether this replica's own disk has the entry with this index. See
 	// store.AheadLog.Storing.
 	Storing func(index uint64) (<-chan struct{}, error)
-	// Addresses, if not nil, returns a node's address, which replaces the one in the configuration.
-	Addresses raft.ServerAddressProvider
 	// Logger may be nil: then nothing is logged.
 	Logger hclog.Logger
 }
 
 func (c *TransportConfig) fill() {
-	if c.Timeout == 0 {
-		c.Timeout = defaultTransportTimeout
-	}
-	if c.TransferTimeout == 0 {
-		c.TransferTimeout = c.Timeout
-	}
+	c.TransferTimeout = cmp.Or(c.TransferTimeout, transportTimeout)
+	c.MaxEntryBytes = cmp.Or(c.MaxEntryBytes, defaultMaxEntryBytes)
 	if c.Raft == nil {
 		c.Raft = func() *raft.Raft { return nil }
-	}
-	if c.MaxPool == 0 {
-		c.MaxPool = defaultTransportPool
-	}
-	if c.MaxEntryBytes == 0 {
-		c.MaxEntryBytes = defaultMaxEntryBytes
 	}
 	if c.Logger == nil {
 		c.Logger = hclog.NewNullLogger()
@@ -119,8 +105,7 @@ func NewTransport(layer raft.StreamLayer, cfg TransportConfig) *Transport {
 	s := newStreams(layer)
 	t := &Transport{
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			ServerAddressProvider: cfg.Addresses, Logger: cfg.Logger, Stream: s,
-			MaxPool: cfg.MaxPool, Timeout: cfg.Timeout,
+			Logger: cfg.Logger, Stream: s, MaxPool: idleConnsPerPeer, Timeout: transportTimeout,
 		}),
 		cfg: cfg, streams: s, out: make(chan raft.RPC), votes: voteGate{hold: cfg.VoteHold, opens: time.Now().Add(cfg.Heartbeat)},
 		cutCh: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
