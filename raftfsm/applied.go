@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file waits until a replica has applied an entry, and decides when a starting replica is ready.
+
 // appliedCheck is how often WaitApplied also checks the installed snapshots: the state machine is not told with
 // which entry a snapshot ends.
 const appliedCheck = 50 * time.Millisecond
@@ -22,8 +24,8 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	}
 	watch, unwatch := g.fsm.Watch()
 	defer unwatch()
-	look := time.NewTicker(appliedCheck)
-	defer look.Stop()
+	poll := time.NewTicker(appliedCheck)
+	defer poll.Stop()
 	for {
 		more := watch() // before the check, so that no change in between is missed
 		if g.Applied() >= index {
@@ -34,8 +36,8 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		}
 		select {
 		case <-more:
-		case <-look.C: // one waiter checks for all, because Raft's statistics are costly
-			if period := time.Now().UnixNano() / int64(appliedCheck); g.lastLook.Swap(period) != period {
+		case <-poll.C: // one waiter checks for all, because Raft's statistics are costly
+			if period := time.Now().UnixNano() / int64(appliedCheck); g.lastSnapshotCheck.Swap(period) != period {
 				g.appliedBySnapshot()
 			}
 		case <-g.ctx.Done():
@@ -51,19 +53,19 @@ func (g *Group) appliedBySnapshot() {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 }
 
-// startupAsk is the timeout for the leader's index, which may need a new log entry.
-const startupAsk = 5 * time.Second
+// readIndexTimeout is the timeout for the leader's index, which may need a new log entry.
+const readIndexTimeout = 5 * time.Second
 
 // awaitCommitted waits until the replica has applied everything that is committed now. Raft does not tell a new replica
 // how much that is: its heartbeats carry no commit index, and a leader that could not reach a node for a while may wait
 // up to ten more seconds before it retries. So the replica asks the leader, which has to prove that it still leads.
 func (g *Group) awaitCommitted() error {
-	ctx, cancel := context.WithTimeout(g.node.life, startupAsk)
+	ctx, cancel := context.WithTimeout(g.node.life, readIndexTimeout)
 	defer cancel()
 	index, err := g.leaderIndex(ctx)
 	if err != nil {
-		// A halted leader has acknowledged nothing since its panic. This replica may get past that, with a fixed binary, and
-		// if it does not vote it cannot take over.
+		// A halted leader has acknowledged nothing since its panic, so that entry is the target. With a fixed binary this
+		// replica may apply it. A non-voter cannot take over, and would otherwise never become ready.
 		p := g.leaderPanic(ctx)
 		if p == nil || g.hasStarted() {
 			return err

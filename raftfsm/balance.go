@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file decides which nodes can lead a group, and has the leadership transfers that the planner makes by itself.
+
 // leads returns, for each group, its leader and the nodes that could lead it.
 func (n *Node) leads(v *view) []directory.GroupLead {
 	out := make([]directory.GroupLead, v.groups)
@@ -91,12 +93,12 @@ func (v *view) zones() map[string]string {
 	return out
 }
 
-// leadWait limits a transfer, including the time until this node sees the new leader.
-const leadWait = 5 * time.Second
+// moveLeadTimeout limits a transfer, including the time until this node sees the new leader.
+const moveLeadTimeout = 5 * time.Second
 
 // moveLead makes another node lead a group, and waits until this node sees it as the leader.
 func (n *Node) moveLead(ctx context.Context, group int, to string) error {
-	ctx, cancel := context.WithTimeout(ctx, leadWait)
+	ctx, cancel := context.WithTimeout(ctx, moveLeadTimeout)
 	defer cancel()
 	if err := n.Transfer(ctx, group, to); err != nil {
 		return err

@@ -14,40 +14,40 @@ const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.
 	// 16 and 17 are bootstrap.CallWho and bootstrap.CallJoin.
 	callSkip       = 40
-	callBackup     = 31 // how far the continuous backup is; see shipping.go
+	callBackup     = 31 // the progress of the continuous backup; see shipping.go
 	callStatus     = 18
 	callTransfer   = 19
 	callDigest     = 20
 	callQuarantine = 21
 	callPause      = 22
-	callHealth     = 23 // is the node there, and when does its certificate end; see seen.go
+	callHealth     = 23 // a health check; see health.go
 	callLeader     = 24
 	callFailover   = 25
 )
 
-// ask calls a node with a request and decodes its response, both as JSON. With a nil question the body is empty; with a
-// nil answer the response is ignored. Commands and indexes are frequent, so they do not use JSON.
-func (n *Node) ask(ctx context.Context, id string, kind uint8, question, answer any) error {
+// ask calls a node with a request and decodes its response, both as JSON. With a nil request the body is empty; with a
+// nil response the reply is discarded. Commands and indexes are frequent, so they do not use JSON.
+func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response any) error {
 	var body []byte
 	var err error
-	if question != nil {
-		if body, err = json.Marshal(question); err != nil {
+	if request != nil {
+		if body, err = json.Marshal(request); err != nil {
 			return err
 		}
 	}
 	raw, err := n.calls.Call(ctx, id, kind, body)
-	if err != nil || answer == nil {
+	if err != nil || response == nil {
 		return err
 	}
-	if err := json.Unmarshal(raw, answer); err != nil {
+	if err := json.Unmarshal(raw, response); err != nil {
 		return fmt.Errorf("usher: node %q sent a malformed response: %w", id, err)
 	}
 	return nil
 }
 
-// jsonHandler makes a peer.Handler for calls that ask sends: it decodes the question for h and encodes h's answer. A
-// nil answer is sent as an empty body.
-func jsonHandler[Q any](h func(ctx context.Context, from string, question Q) (any, error)) peer.Handler {
+// jsonHandler makes a peer.Handler for calls that ask sends: it decodes the request for h and encodes h's response. A
+// nil response is sent as an empty body.
+func jsonHandler[Q any](h func(ctx context.Context, from string, request Q) (any, error)) peer.Handler {
 	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
 		var q Q
 		if err := json.Unmarshal(body, &q); err != nil {
@@ -69,15 +69,15 @@ func (n *Node) groupByNumber(no int) (*Group, error) {
 	return n.groups[no], nil
 }
 
-// leaderCall is a question to the leader of a group, about something that is in no log.
+// leaderCall is a request to the leader of a group, about something that is in no log.
 type leaderCall struct {
 	Group    int             `json:"group"`
 	Question json.RawMessage `json:"question"`
 }
 
-// AnswerAsLeader sets the handler for AskLeader calls of other nodes. Call it once. h gets only questions about
+// AnswerAsLeader sets the handler for AskLeader calls of other nodes. Call it once. h gets only requests about
 // groups that this node leads.
-func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, question []byte) (answer any, err error)) {
+func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, request []byte) (response any, err error)) {
 	n.calls.Handle(callLeader, false, jsonHandler(func(ctx context.Context, _ string, c leaderCall) (any, error) {
 		if _, err := n.groupByNumber(c.Group); err != nil {
 			return nil, err
@@ -91,14 +91,14 @@ func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, question []
 
 // AskLeader asks the leader of a group, which must be another node, for something that only the leader knows. It
 // returns ErrNotLeader if no leader is known or this node leads. Nodes of earlier versions return an error.
-func (n *Node) AskLeader(ctx context.Context, group int, question, answer any) error {
+func (n *Node) AskLeader(ctx context.Context, group int, request, response any) error {
 	leader := n.Group(group).Leader()
 	if leader == "" || leader == n.cfg.NodeID {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
-	raw, err := json.Marshal(question)
+	raw, err := json.Marshal(request)
 	if err != nil {
 		return err
 	}
-	return n.ask(ctx, leader, callLeader, leaderCall{group, raw}, answer)
+	return n.ask(ctx, leader, callLeader, leaderCall{group, raw}, response)
 }

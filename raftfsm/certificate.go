@@ -28,8 +28,8 @@ const (
 	renewNow  = 2 * 24 * time.Hour
 )
 
-// stateOf returns the state at now of a certificate that expires at end.
-func stateOf(end, now time.Time) CertificateState {
+// certificateState returns the state at now of a certificate that expires at end.
+func certificateState(end, now time.Time) CertificateState {
 	switch left := end.Sub(now); {
 	case left <= 0:
 		return CertificateExpired
@@ -54,7 +54,7 @@ func (c *Certificate) AsOf(now time.Time) *Certificate {
 	if c == nil {
 		return nil
 	}
-	return &Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: stateOf(c.End(), now)}
+	return &Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: certificateState(c.End(), now)}
 }
 
 // Problem returns what an operator has to do, as a text for Node.Warnings, or "" if there is nothing to do.

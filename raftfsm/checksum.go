@@ -15,21 +15,23 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file detects replicas that have diverged: a group's leader regularly compares the digests of their states.
+
 const (
 	checksumEvery = time.Minute
 	// checksumVersion is the first cluster version that has shard.Checksum.
 	checksumVersion = 2
-	// digestRounds and digestPause: how many times, and how far apart, a replica is asked for its digest while it has not
+	// digestRounds and digestBackoff: how many times, and how far apart, a replica is asked for its digest while it has not
 	// applied the entry yet or does not respond.
-	digestRounds = 8
-	digestPause  = 500 * time.Millisecond
+	digestRounds  = 8
+	digestBackoff = 500 * time.Millisecond
 	// tellRounds is how many times a node tries to tell a replica that it has diverged.
 	tellRounds = 3
 )
 
-// allRead reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
+// allSupport reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
 // all replicas are in one process and run the same binary.
-func (n *Node) allRead(v uint32) bool {
+func (n *Node) allSupport(v uint32) bool {
 	return n.cfg.Cluster == nil || n.Group(0).clusterVersion() >= v
 }
 
@@ -61,7 +63,7 @@ func (g *Group) checksums(term *jobs.Runner) {
 // shouldCompare reports whether this replica leads, has others to compare with, and has applied something since
 // the last comparison.
 func (g *Group) shouldCompare(compared uint64) bool {
-	if !g.IsLeader() || !g.ready.Load() || g.Applied() == compared || g.fsm.HaltedErr() != nil || !g.node.allRead(checksumVersion) {
+	if !g.IsLeader() || !g.ready.Load() || g.Applied() == compared || g.fsm.HaltedErr() != nil || !g.node.allSupport(checksumVersion) {
 		return false
 	}
 	return len(g.servers().all()) > 1
@@ -82,18 +84,18 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 		return 0, errors.New("this replica has recorded no digest")
 	}
 	all := have.all()
-	answers := g.askDigests(ctx, at.Index, all)
-	answers[g.node.cfg.NodeID] = at.Digest
-	v := judge(have.voters, answers)
+	digests := g.askDigests(ctx, at.Index, all)
+	digests[g.node.cfg.NodeID] = at.Digest
+	v := judge(have.voters, digests)
 	g.metrics.checksum(v.result)
 	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", at.Index, "digest", at.Digest, "result", v.result,
-		"not_asked", missing(all, answers))
-	return at.Index, g.haltDiverged(ctx, at.Index, v, answers)
+		"not_asked", missing(all, digests))
+	return at.Index, g.haltDiverged(ctx, at.Index, v, digests)
 }
 
-func missing(all []string, answers map[string]machine.Digest) (out []string) {
+func missing(all []string, digests map[string]machine.Digest) (out []string) {
 	for _, id := range all {
-		if _, ok := answers[id]; !ok {
+		if _, ok := digests[id]; !ok {
 			out = append(out, id)
 		}
 	}
@@ -124,7 +126,7 @@ func (g *Group) askDigests(ctx context.Context, index uint64, all []string) map[
 
 func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine.Digest, bool) {
 	for round := range digestRounds {
-		if round > 0 && !clock.Sleep(ctx, digestPause) {
+		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
 			return 0, false
 		}
 		a, err := g.digestOf(ctx, id, index)
@@ -142,8 +144,8 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 	return 0, false
 }
 
-func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digestAnswer, err error) {
-	ctx, cancel := context.WithTimeout(ctx, statusWait)
+func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digestResponse, err error) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	err = g.node.ask(ctx, id, callDigest, digestCall{Group: g.no, Index: index}, &a)
 	return a, err
@@ -151,7 +153,7 @@ func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digest
 
 // haltDiverged halts the replicas that the verdict calls wrong. If this replica is one of them it halts first, because
 // its responses may be wrong from here on.
-func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, answers map[string]machine.Digest) error {
+func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, digests map[string]machine.Digest) error {
 	if len(v.wrong) == 0 {
 		return nil
 	}
@@ -161,34 +163,34 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, answe
 		majority = &v.right
 		log.Error("usher: replicas have diverged: those that differ from the majority stop", "group", g.no, "index", index, "majority", v.right, "leave", v.wrong)
 	} else {
-		log.Error("usher: replicas have diverged and no majority agrees: the group stops until an operator decides", "group", g.no, "index", index, "digests", answers)
+		log.Error("usher: replicas have diverged and no majority agrees: the group stops until an operator decides", "group", g.no, "index", index, "digests", digests)
 	}
 	own := slices.Contains(v.wrong, g.node.cfg.NodeID)
 	if own {
-		g.halt(divergedError(index, answers[g.node.cfg.NodeID], majority))
+		g.halt(divergedError(index, digests[g.node.cfg.NodeID], majority))
 	}
 	errs := make([]error, len(v.wrong))
 	var wg sync.WaitGroup
 	for i, id := range v.wrong {
 		if id != g.node.cfg.NodeID {
 			wg.Go(func() {
-				errs[i] = g.tellDiverged(ctx, id, quarantineCall{Group: g.no, Index: index, Digest: answers[id], Majority: majority})
+				errs[i] = g.tellDiverged(ctx, id, quarantineCall{Group: g.no, Index: index, Digest: digests[id], Majority: majority})
 			})
 		}
 	}
 	wg.Wait()
 	if own {
-		errs = append(errs, g.quarantine(index, answers[g.node.cfg.NodeID], majority))
+		errs = append(errs, g.quarantine(index, digests[g.node.cfg.NodeID], majority))
 	}
 	return errors.Join(errs...)
 }
 
 func (g *Group) tellDiverged(ctx context.Context, id string, q quarantineCall) (err error) {
 	for round := range tellRounds {
-		if round > 0 && !clock.Sleep(ctx, digestPause) {
+		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
 			break
 		}
-		once, cancel := context.WithTimeout(ctx, statusWait)
+		once, cancel := context.WithTimeout(ctx, statusTimeout)
 		err = g.node.ask(once, id, callQuarantine, q, nil)
 		cancel()
 		if err == nil || errors.Is(err, outcome.ErrHalted) {
@@ -204,8 +206,8 @@ type digestCall struct {
 	Index uint64 `json:"index"`
 }
 
-// digestAnswer has the digest if Known is true. Applied is the last entry in the replica's state.
-type digestAnswer struct {
+// digestResponse has the digest if Known is true. Applied is the last entry in the replica's state.
+type digestResponse struct {
 	Digest  machine.Digest `json:"digest"`
 	Known   bool           `json:"known"`
 	Applied uint64         `json:"applied"`
@@ -219,16 +221,16 @@ type quarantineCall struct {
 	Majority *machine.Digest `json:"majority,omitempty"` // nil: there is no majority
 }
 
-// handleChecksums starts the comparisons and answers those of other nodes. All groups must be open.
+// handleChecksums starts the comparisons and responds to those of other nodes. All groups must be open.
 func (n *Node) handleChecksums() {
-	n.calls.Handle(callDigest, false, jsonHandler(n.answerDigest))
-	n.calls.Handle(callQuarantine, false, jsonHandler(n.answerQuarantine))
+	n.calls.Handle(callDigest, false, jsonHandler(n.serveDigest))
+	n.calls.Handle(callQuarantine, false, jsonHandler(n.serveQuarantine))
 	for _, g := range n.groups {
 		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) { term.Go(func() { g.checksums(term) }) })
 	}
 }
 
-func (n *Node) answerDigest(_ context.Context, _ string, c digestCall) (any, error) {
+func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
 		return nil, err
@@ -236,14 +238,14 @@ func (n *Node) answerDigest(_ context.Context, _ string, c digestCall) (any, err
 	if err := g.fsm.HaltedErr(); err != nil {
 		return nil, err
 	}
-	a := digestAnswer{Applied: g.Applied()} // read before the digest: every entry applied by now has its digest noted
+	a := digestResponse{Applied: g.Applied()} // read before the digest: every entry applied by now has its digest noted
 	a.Digest, a.Known = g.fsm.Notes.At(c.Index)
 	return a, nil
 }
 
-// answerQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it
+// serveQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it
 // halts only if it has itself noted the digest in question and the majority has no equal one.
-func (n *Node) answerQuarantine(_ context.Context, from string, c quarantineCall) (any, error) {
+func (n *Node) serveQuarantine(_ context.Context, from string, c quarantineCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
 		return nil, err

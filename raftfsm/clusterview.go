@@ -37,7 +37,7 @@ type NodeView struct {
 	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
 	// runs an older release.
 	Certificate *Certificate
-	// These are those of NodeStatus; absent when the node is unreachable.
+	// Copied from NodeStatus; absent when the node is unreachable.
 	Warnings []string
 	Disk     *disk.SpaceStatus
 	Gateways []Gateway

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file decides from the digests (checksum.go) which replicas are wrong, and halts and quarantines them.
+
 // The results of a comparison.
 const (
 	checksumEqual    = "equal"
@@ -33,23 +35,23 @@ type verdict struct {
 // judge compares the digests of replicas at one entry. The correct digest is the one that a majority of all voters has,
 // counting voters that did not respond, because only a majority decides what is committed. When voters differ and there
 // is no such majority, all replicas that responded must halt.
-func judge(voters []string, answers map[string]machine.Digest) verdict {
-	everyone := slices.Sorted(maps.Keys(answers))
+func judge(voters []string, digests map[string]machine.Digest) verdict {
+	everyone := slices.Sorted(maps.Keys(digests))
 	votes := make(map[machine.Digest]int)
 	for _, id := range voters {
-		if d, ok := answers[id]; ok {
+		if d, ok := digests[id]; ok {
 			votes[d]++
 		}
 	}
 	switch {
-	case len(answers) < 2:
+	case len(digests) < 2:
 		return verdict{result: checksumAlone}
-	case allEqual(answers):
+	case allEqual(digests):
 		return verdict{result: checksumEqual}
 	}
 	for d, n := range votes {
 		if n > len(voters)/2 {
-			wrong := slices.DeleteFunc(everyone, func(id string) bool { return answers[id] == d })
+			wrong := slices.DeleteFunc(everyone, func(id string) bool { return digests[id] == d })
 			return verdict{result: checksumDiverged, right: d, wrong: wrong}
 		}
 	}
@@ -59,9 +61,9 @@ func judge(voters []string, answers map[string]machine.Digest) verdict {
 	return verdict{result: checksumSplit, wrong: everyone}
 }
 
-func allEqual(answers map[string]machine.Digest) bool {
+func allEqual(digests map[string]machine.Digest) bool {
 	seen := make(map[machine.Digest]bool)
-	for _, d := range answers {
+	for _, d := range digests {
 		seen[d] = true
 	}
 	return len(seen) == 1

@@ -15,7 +15,7 @@
 // The cluster:
 //
 //	directory  the state of group 0: nodes and their votes, the group of each event, charts, keys, the audit log
-//	bootstrap  how nodes find each other, and found or join a cluster
+//	bootstrap  how nodes find each other, and form or join a cluster
 //	peertls    the certificates of nodes
 //	internal   traffic between nodes: connections (peer), raft's messages (raftnet), commands for the leader (forward)
 //	wire       the encoding of that traffic

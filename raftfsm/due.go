@@ -14,11 +14,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file has the timers of a shard group. State machines have no clock, so the leader proposes a command when something is due.
+
 const (
-	dueEvery    = 50 * time.Millisecond
-	stepLimit   = 4096 // the most tickets of a room, or box office records that one command handles
-	stepsInTick = 64
-	ownWait     = 5 * time.Second // timeout of a command that the group itself proposes
+	dueEvery       = 50 * time.Millisecond
+	stepLimit      = 4096 // how many queue tickets or box office records one command handles at most
+	stepsInTick    = 64
+	proposeTimeout = 5 * time.Second // timeout of a command that the group itself proposes
 )
 
 // timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
@@ -77,9 +79,9 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 	return next
 }
 
-// proposeOwn proposes a command of the group itself and waits for its result, at most ownWait.
+// proposeOwn proposes a command of the group itself and waits for its result, at most proposeTimeout.
 func (g *Group) proposeOwn(ctx context.Context, c command.Command) (command.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, ownWait)
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	r := propose.NewRequest()
 	defer r.Free()

@@ -27,7 +27,7 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	if g.IsLeader() {
 		return g.Propose(ctx, r)
 	}
-	if p := g.Panic(); p != nil { // the leader has too, most likely, and this replica could not read the result back
+	if p := g.Panic(); p != nil { // the leader has probably panicked too, and this replica could not read the result back
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
 	leader := g.Leader()
@@ -155,7 +155,7 @@ func (n *Node) serveReadIndex(ctx context.Context, _ string, body []byte) ([]byt
 // time for each group.
 const forwardHandlers = 1024
 
-// handleForwards registers the handlers for commands and index questions that other nodes forward.
+// handleForwards registers the handlers for commands and read-index requests that other nodes forward.
 func (n *Node) handleForwards() {
 	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
 	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))

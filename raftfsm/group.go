@@ -72,18 +72,18 @@ type Group struct {
 	recovery   *recovery       // nil for the directory
 	skipping   sync.Mutex      // held during skip
 
-	ready         atomic.Bool
-	inherited     uint32        // see Inherited; not changed once ready is set
-	settled       atomic.Bool   // this replica leads, and the group is as the directory wants it
-	wasLeader     bool          // as of maintain's last tick
-	leaderChanges leaderChanges // only for maintain's goroutine
-	lag           atomic.Uint64
-	lastLook      atomic.Int64  // the period of appliedCheck in which WaitApplied last checked the snapshots
-	installed     atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
-	opened        time.Time
-	ctx           context.Context // ends with stop
-	cancel        context.CancelFunc
-	wg            sync.WaitGroup
+	ready             atomic.Bool
+	inherited         uint32        // see Inherited; not changed once ready is set
+	settled           atomic.Bool   // this replica leads, and the group is as the directory wants it
+	wasLeader         bool          // as of maintain's last tick
+	leaderChanges     leaderChanges // only for maintain's goroutine
+	lag               atomic.Uint64
+	lastSnapshotCheck atomic.Int64  // the period of appliedCheck in which WaitApplied last checked the snapshots
+	installed         atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
+	opened            time.Time
+	ctx               context.Context // ends with stop
+	cancel            context.CancelFunc
+	wg                sync.WaitGroup
 }
 
 // openGroup opens the stores, lets raft replay them, and starts the group's goroutines.
@@ -96,7 +96,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 		return nil, fmt.Errorf("group %d: %w", no, err)
 	}
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
-		g.trans.Stand() // before anything is proposed, in case that the timeout was faster: the replica then leads anew
+		g.trans.Stand() // before anything is proposed: if the timeout has already elected the replica, this begins a new term
 	}
 	context.AfterFunc(n.faulted, g.withdraw)
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
@@ -109,7 +109,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 	g.wg.Go(g.maintain)
 	g.wg.Go(g.watchCommits)
 	if g.recovery != nil {
-		g.wg.Go(g.recovery.tend)
+		g.wg.Go(g.recovery.supervise)
 	}
 	n.cfg.Metrics.replicas.add(g)
 	return g, nil
@@ -206,7 +206,7 @@ func (g *Group) open(dir string) error {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
 	g.followCauses()
-	g.enableCauses() // by the snapshot: a purge may have emptied the logs
+	g.enableCauses() // from the snapshot's cluster version: a purge may have emptied the logs
 	if !cfg.InMemory {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}
@@ -396,7 +396,7 @@ func (g *Group) ProposeMany(b *propose.Batch) {
 // ProposeHolds proposes holds, see propose.Proposer.ProposeHolds.
 func (g *Group) ProposeHolds(h *propose.Holds) bool { return g.proposer.ProposeHolds(h) }
 
-// FailHolds fails a batch of requests that were proposed as Holds, with the error of these.
+// FailHolds fails a batch of requests that were proposed as Holds, with the error that the Holds got.
 func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Failed = g.node.cfg.Metrics.forwards.CountUnknown
 	b.Fail(b.Requests, err)

@@ -16,16 +16,16 @@ import (
 )
 
 const (
-	healthEvery = time.Second
-	healthWait  = 2 * time.Second // limits one round of questions
+	healthEvery   = time.Second
+	healthTimeout = 2 * time.Second // limits one round of health checks
 )
 
-// answerHealth also tells a node that it was removed. Its own replica of the directory may never get that entry.
-func (n *Node) answerHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
+// serveHealth also tells a node that it was removed. Its own replica of the directory may never get that entry.
+func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
 	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
 		return nil, directory.ErrNodeRemoved
 	}
-	return json.Marshal(HealthReport{Certificate: n.certificate()})
+	return json.Marshal(healthReport{Certificate: n.certificate()})
 }
 
 // clusterHealth is what a node knows of its cluster's nodes. It is safe for concurrent use.
@@ -46,16 +46,16 @@ func (n *Node) ClusterHealth() []NodeHealth {
 	return all
 }
 
-// watchNodes asks all nodes every healthEvery whether they are there, stores the result for ClusterHealth, and logs changes.
+// watchNodes checks the health of all nodes every healthEvery, stores the result for ClusterHealth, and logs changes.
 func (n *Node) watchNodes() {
 	w, started := newHealthWatcher(n.cfg.Logger), time.Now()
 	for clock.Sleep(n.life, healthEvery) && n.Replaced() == nil {
-		answers := n.askHealth(n.life)
+		responses := n.askHealth(n.life)
 		leaderless := n.leaderless(started, time.Now())
 		if n.life.Err() != nil {
 			return // the calls failed because this node is stopping
 		}
-		all := w.Update(time.Now(), answers, leaderless)
+		all := w.Update(time.Now(), responses, leaderless)
 		n.health.mu.Lock()
 		n.health.all = all
 		n.health.mu.Unlock()
@@ -64,9 +64,9 @@ func (n *Node) watchNodes() {
 
 // askHealth asks all nodes of the cluster in parallel. This node needs no call.
 func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
-	ctx, cancel := context.WithTimeout(ctx, healthWait)
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	out := map[string]healthResponse{n.cfg.NodeID: {Report: HealthReport{Certificate: n.certificate()}}}
+	out := map[string]healthResponse{n.cfg.NodeID: {Report: healthReport{Certificate: n.certificate()}}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for _, id := range n.MemberIDs() {
@@ -76,7 +76,7 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 		wg.Go(func() {
 			var a healthResponse
 			a.Err = n.ask(ctx, id, callHealth, nil, &a.Report)
-			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from answerHealth, or from allow
+			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from serveHealth, or from allow
 				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, directory.ErrNodeRemoved))
 			}
 			if errors.Is(a.Err, peer.ErrUnknownCall) || errors.Is(a.Err, outcome.ErrOverload) {

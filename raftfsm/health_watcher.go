@@ -13,9 +13,9 @@ import (
 // healthWatcher logs each change once.
 
 const (
-	// sureAfter is how many rounds in a row must agree before something is logged. A machine that slept, or has
+	// confirmRounds is how many rounds in a row must agree before something is logged. A machine that slept, or has
 	// just started, reaches no other node at first.
-	sureAfter = 3
+	confirmRounds = 3
 	// remindAfter is how long the watcher waits before it logs the same certificates again.
 	remindAfter = 24 * time.Hour
 )
@@ -30,14 +30,14 @@ type NodeHealth struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
-// HealthReport is a node's response to a health check.
-type HealthReport struct {
+// healthReport is a node's response to a health check.
+type healthReport struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
 // healthResponse is the result of a health check.
 type healthResponse struct {
-	Report HealthReport
+	Report healthReport
 	Err    error // non-nil if the node is unreachable
 }
 
@@ -46,39 +46,39 @@ type healthResponse struct {
 type healthWatcher struct {
 	log        *slog.Logger
 	rounds     int
-	nodes      map[string]*watched
+	nodes      map[string]*watchedNode
 	leaderless int  // rounds in a row with leaderless groups
 	lossLogged bool // the loss was logged
 	ends       map[string]CertificateState
 	reminded   time.Time
 }
 
-type watched struct {
+type watchedNode struct {
 	NodeHealth
 	missed int // rounds in a row without a response
 }
 
 // newHealthWatcher returns a watcher that writes to log.
 func newHealthWatcher(log *slog.Logger) *healthWatcher {
-	return &healthWatcher{log: log, nodes: map[string]*watched{}}
+	return &healthWatcher{log: log, nodes: map[string]*watchedNode{}}
 }
 
 // Update takes the results of one round, in which all nodes were asked, and the groups without a leader. It
 // returns the health of all nodes, sorted by id.
-func (w *healthWatcher) Update(now time.Time, answers map[string]healthResponse, leaderless []int) []NodeHealth {
+func (w *healthWatcher) Update(now time.Time, responses map[string]healthResponse, leaderless []int) []NodeHealth {
 	var all []NodeHealth
-	maps.DeleteFunc(w.nodes, func(id string, _ *watched) bool { _, there := answers[id]; return !there }) // no longer in the cluster
+	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool { _, there := responses[id]; return !there }) // no longer in the cluster
 	// The first rounds after a start may reach only some of the nodes.
 	w.rounds++
-	sure := w.rounds >= sureAfter
-	for _, id := range slices.Sorted(maps.Keys(answers)) {
+	sure := w.rounds >= confirmRounds
+	for _, id := range slices.Sorted(maps.Keys(responses)) {
 		n := w.nodes[id]
 		if n == nil {
-			n = &watched{NodeHealth: NodeHealth{NodeID: id, Answers: true, Since: now}}
+			n = &watchedNode{NodeHealth: NodeHealth{NodeID: id, Answers: true, Since: now}}
 			w.nodes[id] = n
 		}
-		w.updateNode(now, n, answers[id])
-		sure = sure && (n.missed == 0 || n.missed >= sureAfter)
+		w.updateNode(now, n, responses[id])
+		sure = sure && (n.missed == 0 || n.missed >= confirmRounds)
 		all = append(all, n.NodeHealth)
 	}
 	w.logLeaderless(now, leaderless)
@@ -88,10 +88,10 @@ func (w *healthWatcher) Update(now time.Time, answers map[string]healthResponse,
 	return all
 }
 
-func (w *healthWatcher) updateNode(now time.Time, n *watched, a healthResponse) {
+func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, a healthResponse) {
 	if a.Err != nil {
 		n.missed++
-		if n.missed == sureAfter {
+		if n.missed == confirmRounds {
 			n.Answers, n.Since, n.Problem = false, now, a.Err.Error()
 			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
 		}
@@ -104,7 +104,7 @@ func (w *healthWatcher) updateNode(now time.Time, n *watched, a healthResponse) 
 	n.missed, n.Certificate = 0, a.Report.Certificate
 }
 
-// stamp formats a time for a log attribute. With it, calmlog counts each occurrence as a new fault and does not
+// stamp formats a time for a log attribute. telemetry.Throttle then treats each occurrence as a new fault, and does not
 // suppress it.
 func stamp(now time.Time) string { return now.UTC().Format(time.RFC3339) }
 
@@ -115,7 +115,7 @@ func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
 		w.leaderless = 0
 	}
 	switch {
-	case w.leaderless >= sureAfter && !w.lossLogged:
+	case w.leaderless >= confirmRounds && !w.lossLogged:
 		w.lossLogged = true
 		w.log.Error("usher: groups have no leader: nothing can be sold for their events", "groups", fmt.Sprint(leaderless), "since", stamp(now))
 	case w.leaderless == 0 && w.lossLogged:
@@ -124,13 +124,13 @@ func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
 	}
 }
 
-// severity orders the states of a certificate.
-var severity = map[CertificateState]int{CertificateGood: 0, CertificateSoon: 1, CertificateNow: 2, CertificateExpired: 3}
+// certificateSeverity orders the states of a certificate.
+var certificateSeverity = map[CertificateState]int{CertificateGood: 0, CertificateSoon: 1, CertificateNow: 2, CertificateExpired: 3}
 
 // logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
 // remindAfter.
 func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
-	ends, worst, news := map[string]CertificateState{}, CertificateGood, false
+	ends, worst, worsened := map[string]CertificateState{}, CertificateGood, false
 	var list []string
 	for _, n := range all {
 		if n.Certificate == nil {
@@ -140,20 +140,20 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 			whose string
 			end   time.Time
 		}{{n.NodeID, n.Certificate.NotAfter}, {"the CA of " + n.NodeID, n.Certificate.CANotAfter}} {
-			state := stateOf(c.end, now)
+			state := certificateState(c.end, now)
 			if state == CertificateGood {
 				continue
 			}
 			ends[c.whose] = state
 			list = append(list, c.whose+": "+stamp(c.end))
-			news = news || severity[state] > severity[w.ends[c.whose]]
-			if severity[state] > severity[worst] {
+			worsened = worsened || certificateSeverity[state] > certificateSeverity[w.ends[c.whose]]
+			if certificateSeverity[state] > certificateSeverity[worst] {
 				worst = state
 			}
 		}
 	}
 	w.ends = ends
-	if len(list) == 0 || !news && now.Sub(w.reminded) < remindAfter {
+	if len(list) == 0 || !worsened && now.Sub(w.reminded) < remindAfter {
 		return
 	}
 	w.reminded = now

@@ -59,7 +59,7 @@ func TestNodeThatIsAwayIsOneLine(t *testing.T) {
 	w := newLogged()
 	up, gone := healthResponse{}, healthResponse{Err: errors.New("connection refused")}
 	wantSaid(t, "all is well", w.said(100, map[string]healthResponse{"n1": up, "n2": up, "n3": up}))
-	wantSaid(t, "a quick restart", w.said(sureAfter-1, map[string]healthResponse{"n1": up, "n2": gone, "n3": up})+w.said(1, map[string]healthResponse{"n1": up, "n2": up, "n3": up}))
+	wantSaid(t, "a quick restart", w.said(confirmRounds-1, map[string]healthResponse{"n1": up, "n2": gone, "n3": up})+w.said(1, map[string]healthResponse{"n1": up, "n2": up, "n3": up}))
 	wantSaid(t, "n2 is away", w.said(3600, map[string]healthResponse{"n1": up, "n2": gone, "n3": up}),
 		`level=WARN msg="usher: a node is unreachable" peer=n2 since=2027-05-01T…err="connection refused"`)
 	wantSaid(t, "n3 is removed, n2 is back", w.said(100, map[string]healthResponse{"n1": up, "n2": up}),
@@ -68,8 +68,8 @@ func TestNodeThatIsAwayIsOneLine(t *testing.T) {
 
 func TestGroupsWithoutLeaderAreOneLine(t *testing.T) {
 	w := newLogged()
-	wantSaid(t, "an election", w.said(sureAfter-1, nil, 0, 2)+w.said(1, nil))
-	wantSaid(t, "none for long", w.said(sureAfter, nil, 0, 2)+w.said(100, nil, 0, 1, 2), "level=ERROR…have no leader…[0 2]")
+	wantSaid(t, "an election", w.said(confirmRounds-1, nil, 0, 2)+w.said(1, nil))
+	wantSaid(t, "none for long", w.said(confirmRounds, nil, 0, 2)+w.said(100, nil, 0, 1, 2), "level=ERROR…have no leader…[0 2]")
 	wantSaid(t, "nearly all have one", w.said(100, nil, 1))
 	wantSaid(t, "all have one", w.said(100, nil), "level=INFO…all groups have a leader again")
 }
@@ -81,8 +81,8 @@ func TestEndsOfCertificates(t *testing.T) {
 	with := func(n2 time.Duration) map[string]healthResponse {
 		long := &Certificate{NotAfter: start.Add(300 * day), CANotAfter: start.Add(3000 * day)}
 		return map[string]healthResponse{
-			"n1": {Report: HealthReport{long}}, "n3": {},
-			"n2": {Report: HealthReport{&Certificate{NotAfter: start.Add(n2), CANotAfter: start.Add(3000 * day)}}},
+			"n1": {Report: healthReport{long}}, "n3": {},
+			"n2": {Report: healthReport{&Certificate{NotAfter: start.Add(n2), CANotAfter: start.Add(3000 * day)}}},
 		}
 	}
 	wantSaid(t, "long before", w.said(100, with(20*day)))
@@ -96,6 +96,6 @@ func TestEndsOfCertificates(t *testing.T) {
 	wantSaid(t, "at the end", w.said(1000, with(20*day)), "level=ERROR…have expired")
 	wantSaid(t, "renewed", w.said(1000, with(400*day)))
 	both := with(400 * day)
-	both["n1"] = healthResponse{Report: HealthReport{&Certificate{NotAfter: start.Add(300 * day), CANotAfter: w.now.Add(day)}}}
+	both["n1"] = healthResponse{Report: healthReport{&Certificate{NotAfter: start.Add(300 * day), CANotAfter: w.now.Add(day)}}}
 	wantSaid(t, "a CA ends", w.said(1000, both), "level=ERROR…the CA of n1")
 }

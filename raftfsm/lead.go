@@ -16,6 +16,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file transfers the leadership of a group to another node.
+
 type transferCall struct {
 	Group int
 	To    string
@@ -38,7 +40,7 @@ func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	return n.ask(ctx, leader, callTransfer, transferCall{group, to}, nil)
 }
 
-func (n *Node) answerTransfer(ctx context.Context, _ string, t transferCall) (any, error) {
+func (n *Node) serveTransfer(ctx context.Context, _ string, t transferCall) (any, error) {
 	g, err := n.groupByNumber(t.Group)
 	if err != nil {
 		return nil, err
@@ -97,7 +99,7 @@ func (g *Group) findSuccessor(ctx context.Context, only string) (string, error) 
 	return "", fmt.Errorf("%w: it does not respond, or is not up to date", outcome.ErrNoQuorum)
 }
 
-// followerPoll is the interval between the questions of awaitFollower.
+// followerPoll is how often awaitFollower asks for the status.
 const followerPoll = 20 * time.Millisecond
 
 // awaitFollower waits until a node has caught up with this leader, and its raft has just handled a message. It returns false
@@ -165,8 +167,8 @@ func (n *Node) transferAllLeads() error {
 	return errors.Join(failed...)
 }
 
-// sameProcessHeartbeat is how long nodes of one process may stand still, with their machine or disk, before an
-// election starts. An election would not help, because they all stand still.
+// sameProcessHeartbeat is how long nodes of one process may stall, with their machine or disk, before an
+// election starts. An election would not help, because they all stall.
 const sameProcessHeartbeat = 3 * time.Second
 
 // ElectLeaders makes one of the nodes, which were opened with Config.SameProcess, start an election in each group at once,

@@ -63,10 +63,10 @@ const (
 // startMembership starts what a node of a cluster does besides running its groups.
 func (n *Node) startMembership() {
 	n.mux.SetAllow(n.allow)
-	n.calls.Handle(callPause, false, jsonHandler(n.answerPause))
+	n.calls.Handle(callPause, false, jsonHandler(n.servePause))
 	n.startFailover()
 	n.port.Serve(bootstrap.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Meet: n.meet})
-	n.calls.Handle(callHealth, false, n.answerHealth)
+	n.calls.Handle(callHealth, false, n.serveHealth)
 	n.port.SetCluster(n.cfg.Cluster.Joined)
 	n.wg.Go(n.watchNodes)
 	n.wg.Go(n.register)
@@ -145,7 +145,7 @@ func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 // another data directory under its id, or needs a newer release.
 func (n *Node) register() {
 	ctx := n.life
-	for clock.Sleep(ctx, n.registerPause()) {
+	for clock.Sleep(ctx, n.registerInterval()) {
 		if !n.Group(0).ready.Load() {
 			continue
 		}
@@ -159,8 +159,8 @@ func (n *Node) register() {
 	}
 }
 
-// registerPause returns the interval before the next check; it is short until the node is in the directory.
-func (n *Node) registerPause() time.Duration {
+// registerInterval returns the interval before the next check; it is short until the node is in the directory.
+func (n *Node) registerInterval() time.Duration {
 	var known bool
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) { known = d.Member(n.cfg.NodeID) != nil })
 	if err != nil || known {

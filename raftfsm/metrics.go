@@ -50,7 +50,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 		leader: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "group_leader", Help: "1 while a replica of this process leads the group."}, group),
 		forwards: forward.NewMetrics(),
-		replicas: newReplicaFigures(),
+		replicas: newReplicaCollector(),
 	}
 	if reg == nil {
 		return m, nil

@@ -27,7 +27,7 @@ type replicaCollector struct {
 	groups []*Group // the open ones
 }
 
-func newReplicaFigures() *replicaCollector {
+func newReplicaCollector() *replicaCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(prometheus.BuildFQName("usher", "", name), help, labels, nil)
 	}
@@ -45,7 +45,7 @@ func newReplicaFigures() *replicaCollector {
 		total:        desc("data_total_bytes", "Size of the data directory's file system."),
 		reserve:      desc("data_reserve_bytes", "Bytes that should stay free in the data directory's file system. 0 means that no reserve is wanted."),
 		short:        desc("data_short", "1 while the data directory has less free space than the reserve, or writes to it fail because the disk is full."),
-		rooms:        newRoomFigures(),
+		rooms:        newRoomMetrics(),
 	}
 }
 
@@ -69,8 +69,8 @@ func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
 	f.rooms.describe(out)
 }
 
-// seenReplicas combines the replicas of one group.
-type seenReplicas struct {
+// replicaSummary combines the replicas of one group.
+type replicaSummary struct {
 	lag, term, halted uint64
 	voters, checkouts int // −1: no replica of this process leads
 	votersWanted      int
@@ -83,11 +83,11 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	f.mu.Lock()
 	groups := slices.Clone(f.groups)
 	f.mu.Unlock()
-	seen := make(map[int]*seenReplicas)
+	seen := make(map[int]*replicaSummary)
 	for _, g := range groups {
 		s := seen[g.no]
 		if s == nil {
-			s = &seenReplicas{voters: -1, checkouts: -1}
+			s = &replicaSummary{voters: -1, checkouts: -1}
 			seen[g.no] = s
 		}
 		s.add(g)
@@ -132,7 +132,7 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-func (s *seenReplicas) add(g *Group) {
+func (s *replicaSummary) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
 	// A replica that has only withdrawn with its node must not raise the alert about replicas that differ.
@@ -157,7 +157,7 @@ func (n *Node) votersWanted() int {
 // has none.
 type roomMetrics struct{ tickets, waiting, active, minute *prometheus.Desc }
 
-func newRoomFigures() roomMetrics {
+func newRoomMetrics() roomMetrics {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(prometheus.BuildFQName("usher", "queue", name), help, append([]string{"group"}, labels...), nil)
 	}
@@ -199,7 +199,7 @@ func (g *Group) roomTotals() (t machine.RoomTotals) {
 	return t
 }
 
-// openCheckouts returns how many checkouts of the group still have a question for their provider; −1 for the
+// openCheckouts returns how many checkouts of the group still need a call to their payment provider; −1 for the
 // directory and for a halted replica.
 func (g *Group) openCheckouts() int {
 	if g.no == 0 {

@@ -43,7 +43,7 @@ type Node struct {
 	origin        uint64
 	disk          *disk.Space
 	started       time.Time
-	told          toldStatus
+	added         addedStatus
 	wg            sync.WaitGroup // goroutines that do not belong to one group
 	jobs          *jobs.Runner   // likewise
 	groups        []*Group
@@ -70,7 +70,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	n.life, n.endLife = context.WithCancel(context.Background())
 	n.faulted, n.setFault = context.WithCancelCause(context.Background())
 	if err := n.prepare(); err != nil {
-		return nil, errors.Join(err, n.closeGiven(), n.unlock())
+		return nil, errors.Join(err, n.closeListener(), n.unlock())
 	}
 	n.jobs = n.cfg.Jobs.NewRunner(n.life)
 	n.disk = n.newSpace()
@@ -84,9 +84,9 @@ func OpenNode(cfg Config) (*Node, error) {
 	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()
-	n.calls.Handle(callStatus, false, n.answerStatus)
-	n.calls.Handle(callTransfer, false, jsonHandler(n.answerTransfer))
-	n.calls.Handle(callSkip, false, jsonHandler(n.answerSkip))
+	n.calls.Handle(callStatus, false, n.serveStatus)
+	n.calls.Handle(callTransfer, false, jsonHandler(n.serveTransfer))
+	n.calls.Handle(callSkip, false, jsonHandler(n.serveSkip))
 	if n.port != nil {
 		n.startMembership()
 	} else {
@@ -147,8 +147,8 @@ func (n *Node) unlock() error {
 	return n.lock.Close()
 }
 
-// closeGiven closes the port or listener of the configuration when OpenNode fails before the node uses it.
-func (n *Node) closeGiven() error {
+// closeListener closes the port or listener of the configuration when OpenNode fails before the node uses it.
+func (n *Node) closeListener() error {
 	switch {
 	case n.cfg.Cluster != nil && n.cfg.Cluster.Port != nil:
 		return n.cfg.Cluster.Port.Close()

@@ -20,8 +20,8 @@ import (
 // docs/internals/panics.md has the reasoning.
 
 const (
-	// tendEvery is how often a replica that has panicked asks the others whether they have too.
-	tendEvery = time.Second
+	// superviseEvery is how often a replica that has panicked asks the others whether they have too.
+	superviseEvery = time.Second
 	// rebuildTries is how many times a state is rebuilt, since a snapshot that was in progress may compact the log meanwhile.
 	rebuildTries = 3
 )
@@ -32,7 +32,7 @@ type recovery struct {
 	g     *Group
 	dir   string
 	snaps raft.SnapshotStore
-	wake  chan struct{} // capacity 1; for tend
+	wake  chan struct{} // capacity 1; for supervise
 	// happened is set by the first panic. From then on the node is ready without this replica, also while it resumes.
 	happened atomic.Bool
 }
@@ -156,8 +156,8 @@ func (r *recovery) load(s *raft.SnapshotMeta, m machine.Machine) error {
 	return machine.Load(in, m)
 }
 
-// tend does what follows a panic or a resumption, until the group closes.
-func (r *recovery) tend() {
+// supervise reacts to each panic and resumption of the replica, until the group closes.
+func (r *recovery) supervise() {
 	for g := r.g; ; {
 		select {
 		case <-g.ctx.Done():
@@ -167,21 +167,22 @@ func (r *recovery) tend() {
 		if g.Panic() != nil && g.IsLeader() {
 			// The followers learn with the next entry that this one is committed. The sooner they panic too, the less likely a
 			// restart leaves one unable to tell whether it has applied the entry.
-			g.raft.Barrier(ownWait)
+			g.raft.Barrier(proposeTimeout)
 		}
-		for !r.tendOnce() && clock.Sleep(g.ctx, tendEvery) {
+		for !r.superviseOnce() && clock.Sleep(g.ctx, superviseEvery) {
 		}
 	}
 }
 
-// tendOnce returns true if nothing is left to do.
-func (r *recovery) tendOnce() bool {
+// superviseOnce returns true if nothing is left to do.
+func (r *recovery) superviseOnce() bool {
 	g := r.g
 	if p := g.Panic(); p != nil {
 		r.findSurvivor(p)
 		return false
 	}
-	// A snapshot spares later starts the panic. It has to wait for all skips that are committed: it cannot be undone.
+	// With a snapshot, a restart need not replay the entry that panics. A snapshot cannot be undone, so it waits for all
+	// committed skips.
 	return g.fsm.HaltedErr() != nil || g.awaitCommitted() == nil && g.Snapshot() == nil
 }
 

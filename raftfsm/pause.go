@@ -18,6 +18,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file pauses a group, here or on the node that leads it, so that a backup can freeze all groups at one moment.
+
 // Pause holds a group still: its leader proposes nothing, so the state does not change. Requests wait in the
 // leader's queue, up to its usual limit. Methods may be called from any goroutine.
 type Pause struct {
@@ -89,7 +91,7 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	g := p.g
 	head := command.Head{Stamp: g.clock.Stamp(), Count: 1} // without a proposer: nobody waits for its result
 	data := command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}}), head)
-	future := g.raft.Apply(data, ownWait)
+	future := g.raft.Apply(data, proposeTimeout)
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }() // ends when raft shuts down, at the latest
 	select {
@@ -108,7 +110,7 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	return future.Index(), err
 }
 
-// Groups that other nodes lead are cut without moving their state over the network, because every node has a
+// Groups that other nodes lead are backed up without moving their state over the network, because every node has a
 // replica of every group. The leader is asked to pause, and this node freezes its own replica once that has the
 // leader's last entry.
 
@@ -151,7 +153,7 @@ func (s *pauses) put(group int, p *Pause) {
 	s.held[group] = p
 }
 
-func (n *Node) answerPause(ctx context.Context, _ string, c pauseCall) (any, error) {
+func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
 		return nil, err
@@ -273,14 +275,14 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	return z, nil
 }
 
-// resumeWait limits the call that ends a pause. The leader may be gone; then the pause ends with its lease.
-const resumeWait = 2 * time.Second
+// resumeTimeout limits the call that ends a pause. The leader may be gone; then the pause ends with its lease.
+const resumeTimeout = 2 * time.Second
 
 func (c *remoteGroup) Resume() {
 	if c.term == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), resumeWait)
+	ctx, cancel := context.WithTimeout(context.Background(), resumeTimeout)
 	defer cancel()
 	if _, err := c.ask(ctx, "resume", 0); err != nil {
 		c.g.node.cfg.Logger.Debug("usher: a pause could not be ended: it ends by itself when its lease is over", "err", err)

@@ -23,7 +23,7 @@ const (
 // planner is the planning state of the node that leads the directory.
 type planner struct {
 	*Node
-	lastAnswered map[string]time.Time // when each node last responded
+	lastResponse map[string]time.Time // when each node last responded
 	up           map[string]uptime
 	moveFailed   map[int]time.Time // by group: when its leadership could not be moved
 }
@@ -33,7 +33,7 @@ type planner struct {
 // afresh, because a new leader does not know how long a node has been silent. A move may hand over the directory itself,
 // so it outlives the term.
 func (n *Node) plan(term *jobs.Runner) {
-	p := &planner{Node: n, lastAnswered: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
+	p := &planner{Node: n, lastResponse: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
 	for term.Sleep(term.Context(), planEvery) {
 		if err := p.planOnce(n.life); err != nil && n.life.Err() == nil && !errors.Is(err, outcome.ErrNotLeader) {
 			n.cfg.Logger.Warn("usher: could not plan the voters and leaders of the groups; retrying", "err", err)
@@ -93,8 +93,8 @@ func (p *planner) planOnce(ctx context.Context) error {
 	}
 	now := time.Now()
 	for _, m := range v.members {
-		if _, ok := v.statuses[m.NodeID]; ok || p.lastAnswered[m.NodeID].IsZero() {
-			p.lastAnswered[m.NodeID] = now
+		if _, ok := v.statuses[m.NodeID]; ok || p.lastResponse[m.NodeID].IsZero() {
+			p.lastResponse[m.NodeID] = now
 		}
 	}
 	steady := p.mayBalance(v, now)
@@ -107,7 +107,7 @@ func (p *planner) planOnce(ctx context.Context) error {
 	if !v.settled() {
 		return nil
 	}
-	nodes := v.nodes(func(id string) bool { return now.Sub(p.lastAnswered[id]) > p.replaceAfter() })
+	nodes := v.nodes(func(id string) bool { return now.Sub(p.lastResponse[id]) > p.replaceAfter() })
 	groups := make([]directory.GroupVoters, len(v.voters))
 	for g := range groups {
 		groups[g] = directory.GroupVoters{Voters: v.voters[g], Selling: p.isSelling(g)}
@@ -172,10 +172,10 @@ func (v *view) nodes(dead func(id string) bool) []directory.PlacedNode {
 		if m.State == directory.MemberRemoved {
 			continue
 		}
-		_, answers := v.statuses[m.NodeID]
+		_, reachable := v.statuses[m.NodeID]
 		out = append(out, directory.PlacedNode{
 			ID: m.NodeID, Zone: m.Zone, Eligible: m.State == directory.MemberActive && !m.ReadReplica,
-			Dead: dead(m.NodeID), Answers: answers, Urgent: m.Urgent,
+			Dead: dead(m.NodeID), Answers: reachable, Urgent: m.Urgent,
 		})
 	}
 	return out

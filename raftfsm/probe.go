@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file polls the addresses of other nodes, to find nodes that have moved and clusters that compete with this one.
+
 const (
 	probeEvery = 3 * time.Second
 	// probeSoon is the interval between the first soonRounds rounds, so that nodes that start together find each other
@@ -26,20 +28,20 @@ const (
 func (n *Node) probe() {
 	ctx := n.life
 	for round := 0; ctx.Err() == nil; round++ {
-		could := n.groupsReady() == nil
+		wasReady := n.groupsReady() == nil
 		seen := n.probeOnce(ctx)
-		n.checkOtherClusters(seen, could)
-		pause := probeEvery
+		n.checkOtherClusters(seen, wasReady)
+		interval := probeEvery
 		if round < soonRounds {
-			pause = probeSoon
+			interval = probeSoon
 		}
 		if n.otherClusters.allAsked.Load() || n.Replaced() != nil {
-			clock.Sleep(ctx, pause)
+			clock.Sleep(ctx, interval)
 			continue
 		}
-		// Until the first decision, wait only until the groups are ready, and not for the whole pause: clients may
+		// Until the first decision, wait only until the groups are ready, and not for the whole interval: clients may
 		// be waiting for this node.
-		for end := time.Now().Add(pause); n.groupsReady() != nil && time.Now().Before(end) && clock.Sleep(ctx, checkSoon); {
+		for end := time.Now().Add(interval); n.groupsReady() != nil && time.Now().Before(end) && clock.Sleep(ctx, checkSoon); {
 		}
 		n.checkOtherClusters(seen, false)
 	}

@@ -161,7 +161,7 @@ func (p *purger) poll() time.Duration {
 	return jobs.Never
 }
 
-// isDue reports whether to purge now. Waiting lets one purge serve all erasures of half a deadline.
+// isDue reports whether to purge now. It waits for half of the deadline, so that one purge covers many erasures.
 func (p *purger) isDue(b *backlog) bool {
 	now := p.node.Group(0).Now()
 	if !b.removals {
@@ -287,9 +287,9 @@ func (c *logCut) finish() error {
 func (g *Group) logFiles() store.Purger              { return g.stores.Log.(store.Purger) }
 func (g *Group) snapshotFiles() *store.SnapshotStore { return g.snapshots.(*store.SnapshotStore) }
 
-// commit proposes a command through whichever node leads, and waits until this replica has applied it, at most ownWait.
+// commit proposes a command through whichever node leads, and waits until this replica has applied it, at most proposeTimeout.
 func (g *Group) commit(c command.Command) error {
-	ctx, cancel := context.WithTimeout(g.node.life, ownWait)
+	ctx, cancel := context.WithTimeout(g.node.life, proposeTimeout)
 	defer cancel()
 	r := propose.NewRequest()
 	r.Cmd = c

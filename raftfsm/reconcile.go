@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file changes a group's Raft configuration, one step at a time, until it matches the directory's plan (planner.go).
+
 const (
 	reconcileEvery = 500 * time.Millisecond
 	changeTimeout  = 5 * time.Second
@@ -63,7 +65,7 @@ func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 	if slices.Equal(terms, confirmed) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, startupAsk)
+	ctx, cancel := context.WithTimeout(ctx, readIndexTimeout)
 	defer cancel()
 	if n.catchUpDirectory(ctx) == nil {
 		copy(confirmed, terms)
@@ -161,11 +163,11 @@ func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (ne
 			continue
 		}
 		short = true
-		follows, answers := g.hasCaughtUp(ctx, w, id)
+		follows, reachable := g.hasCaughtUp(ctx, w, id)
 		if follows && slices.Contains(have.others, id) {
 			return id, "", true
 		}
-		if answers && !follows {
+		if reachable && !follows {
 			waits = "node " + id + " is still catching up"
 		}
 	}
@@ -208,7 +210,7 @@ func (g *Group) nextLeader(ctx context.Context, w *wanted) string {
 
 // hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it is
 // reachable.
-func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows, answers bool) {
+func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows, reachable bool) {
 	a, ok := w.asked[id]
 	if !ok {
 		a.status, a.err = g.node.statusOf(ctx, id)
@@ -231,14 +233,14 @@ func (n *Node) isSelling(group int) bool {
 	return group > 0 && f != nil && f(group)
 }
 
-// statusWait limits one request for a node's status.
-const statusWait = 2 * time.Second
+// statusTimeout limits one request for a node's status.
+const statusTimeout = 2 * time.Second
 
 func (n *Node) statusOf(ctx context.Context, id string) (s NodeStatus, err error) {
 	if id == n.cfg.NodeID {
 		return n.Status(), nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusWait)
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	err = n.ask(ctx, id, callStatus, nil, &s)
 	return s, err

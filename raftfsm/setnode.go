@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file drains, reactivates and removes nodes at an operator's request.
+
 // SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final.
 // Without force, a node is removed only after it was drained and votes in no group, and only if enough nodes are
 // left to vote. With urgent, groups that are selling are moved too.
@@ -26,7 +28,7 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 		if err := n.ProposeDirectory(ctx, &directory.SetMember{NodeID: id, State: directory.MemberDraining, Urgent: urgent}); err != nil {
 			return fmt.Errorf("node %q: %w", id, err)
 		}
-		if err := n.waitEmpty(ctx, id); err != nil {
+		if err := n.waitDrained(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -60,8 +62,8 @@ func (n *Node) checkVotersWithout(id string, replaced bool) error {
 	return err
 }
 
-// waitEmpty waits until a node votes in no group. If ctx ends first, the error says which groups still need it.
-func (n *Node) waitEmpty(ctx context.Context, id string) error {
+// waitDrained waits until a node votes in no group. If ctx ends first, the error says which groups still need it.
+func (n *Node) waitDrained(ctx context.Context, id string) error {
 	for {
 		v, err := n.ClusterStatus(ctx)
 		if err != nil {

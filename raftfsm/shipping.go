@@ -155,16 +155,16 @@ func (n *Node) MemberIDs() (ids []string) {
 	return ids
 }
 
-// backupQuestion is the body of callBackup. Older releases ignore it.
-type backupQuestion struct{ Probe bool }
+// backupCall is the body of callBackup. Older releases ignore it.
+type backupCall struct{ Probe bool }
 
 // AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.
 func (n *Node) AnswerBackupProgress(progress func(ctx context.Context, probe bool) any) {
-	n.calls.Handle(callBackup, false, jsonHandler(func(ctx context.Context, _ string, q backupQuestion) (any, error) { return progress(ctx, q.Probe), nil }))
+	n.calls.Handle(callBackup, false, jsonHandler(func(ctx context.Context, _ string, q backupCall) (any, error) { return progress(ctx, q.Probe), nil }))
 }
 
 // AskBackupProgress asks another node how far the backup is, and with probe whether it can write to the store. A node without a
 // continuous backup rejects the call.
 func (n *Node) AskBackupProgress(ctx context.Context, id string, probe bool, progress any) error {
-	return n.ask(ctx, id, callBackup, backupQuestion{probe}, progress)
+	return n.ask(ctx, id, callBackup, backupCall{probe}, progress)
 }

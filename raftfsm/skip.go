@@ -17,6 +17,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file lets an operator skip the command at which a group has panicked (panic.go).
+
 // SkipRequest names the command at which a group has halted.
 type SkipRequest struct {
 	Group    int    `json:"group"`
@@ -60,7 +62,7 @@ func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	return nil, &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: node %s: %w", outcome.ErrNoQuorum, leader, err)}
 }
 
-func (n *Node) answerSkip(ctx context.Context, _ string, r SkipRequest) (any, error) {
+func (n *Node) serveSkip(ctx context.Context, _ string, r SkipRequest) (any, error) {
 	g, err := n.groupByNumber(r.Group)
 	if err != nil {
 		return nil, err
@@ -79,7 +81,7 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	defer g.skipping.Unlock()
 	term := g.Term()
 	// After the barrier all earlier entries have reached the state machine, also a skip whose caller got no response.
-	if err := g.await(ctx, g.raft.Barrier(ownWait)); err != nil {
+	if err := g.await(ctx, g.raft.Barrier(proposeTimeout)); err != nil {
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
 	if err := g.checkSkip(ctx, r); err != nil {
@@ -90,7 +92,7 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	skip := command.Skip{Index: r.Index, Position: r.Position, Term: term}
-	entry := g.raft.Apply(skip.Entry(g.clock.Stamp()), ownWait)
+	entry := g.raft.Apply(skip.Entry(g.clock.Stamp()), proposeTimeout)
 	if err := g.await(ctx, entry); err != nil {
 		return nil, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}

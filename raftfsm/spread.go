@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file rebalances leadership at an operator's request. balance.go does so automatically.
+
 // LeadSpread is the result of SpreadLeads.
 type LeadSpread struct {
 	Moved    []LeadMove
@@ -37,8 +39,8 @@ type LeftOut struct {
 }
 
 const (
-	// spreadPause is the interval between two moves, so that writes delayed by one are done before the next.
-	spreadPause = 250 * time.Millisecond
+	// spreadInterval is the interval between two moves, so that writes delayed by one are done before the next.
+	spreadInterval = 250 * time.Millisecond
 	// spreadTries is how many times a move of a group's lead is tried, because an election may interfere.
 	spreadTries = 3
 	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that cannot lead yet.
@@ -66,7 +68,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			if soon := out.conclude(v); !soon || time.Since(last) > spreadTimeout {
 				return out, nil
 			}
-			if !clock.Sleep(ctx, spreadPause) {
+			if !clock.Sleep(ctx, spreadInterval) {
 				return out, ctx.Err()
 			}
 			continue
@@ -79,7 +81,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			move.Problem = err.Error()
 			out.NotMoved = append(out.NotMoved, move)
 		}
-		if !clock.Sleep(ctx, spreadPause) {
+		if !clock.Sleep(ctx, spreadInterval) {
 			return out, fmt.Errorf("usher: timed out after moving the leadership of %d groups: %w", len(out.Moved), ctx.Err())
 		}
 	}

@@ -33,7 +33,7 @@ type NodeStatus struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older releases.
 	Started int64 `json:"started_ms,omitempty"`
-	// Gateways are those of SetGateways; absent from older releases.
+	// Gateways is the list from SetGateways; absent from older releases.
 	Gateways []Gateway `json:"gateways,omitempty"`
 }
 
@@ -77,9 +77,9 @@ func (n *Node) Status() NodeStatus {
 	s := NodeStatus{
 		NodeID: n.cfg.NodeID, Version: ClusterVersion, Warnings: n.Warnings(), Disk: n.disk.Status(), Certificate: n.certificate(), Started: n.started.UnixMilli(),
 	}
-	n.told.mu.Lock()
-	s.Gateways = n.told.gateways
-	n.told.mu.Unlock()
+	n.added.mu.Lock()
+	s.Gateways = n.added.gateways
+	n.added.mu.Unlock()
 	if err := n.Ready(); err != nil {
 		s.Problem = err.Error()
 	} else {
@@ -102,41 +102,41 @@ func (n *Node) Warnings() []string {
 			all = append(all, p)
 		}
 	}
-	n.told.mu.Lock()
-	defer n.told.mu.Unlock()
-	for _, about := range slices.Sorted(maps.Keys(n.told.texts)) {
-		all = append(all, n.told.texts[about])
+	n.added.mu.Lock()
+	defer n.added.mu.Unlock()
+	for _, about := range slices.Sorted(maps.Keys(n.added.texts)) {
+		all = append(all, n.added.texts[about])
 	}
 	return all
 }
 
-// toldStatus is what the application around the node has added to its status.
-type toldStatus struct {
+// addedStatus is what the application around the node has added to its status.
+type addedStatus struct {
 	mu       sync.Mutex
-	texts    map[string]string // of SetWarning
+	texts    map[string]string // from SetWarning, by subject
 	gateways []Gateway
 }
 
 // SetGateways replaces the gateways in the node's status. The list must not change afterwards.
 func (n *Node) SetGateways(gateways []Gateway) {
-	n.told.mu.Lock()
-	defer n.told.mu.Unlock()
-	n.told.gateways = gateways
+	n.added.mu.Lock()
+	defer n.added.mu.Unlock()
+	n.added.gateways = gateways
 }
 
 // SetWarning adds a problem that the application around the node knows of to Warnings, or replaces the earlier one
 // about the same thing. The text "" removes it.
 func (n *Node) SetWarning(about, text string) {
-	n.told.mu.Lock()
-	defer n.told.mu.Unlock()
+	n.added.mu.Lock()
+	defer n.added.mu.Unlock()
 	if text == "" {
-		delete(n.told.texts, about)
+		delete(n.added.texts, about)
 		return
 	}
-	if n.told.texts == nil {
-		n.told.texts = make(map[string]string)
+	if n.added.texts == nil {
+		n.added.texts = make(map[string]string)
 	}
-	n.told.texts[about] = text
+	n.added.texts[about] = text
 }
 
 // Status returns the replica's status.
@@ -163,7 +163,7 @@ func (g *Group) Status() Status {
 	return s
 }
 
-func (n *Node) answerStatus(context.Context, string, []byte) ([]byte, error) {
+func (n *Node) serveStatus(context.Context, string, []byte) ([]byte, error) {
 	return json.Marshal(n.Status())
 }
 

@@ -18,6 +18,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file prevents a split brain: a node stops serving requests if another cluster takes precedence, or has replaced its own.
+
 // ErrOtherCluster means that the list of addresses leads to another cluster, which takes precedence over this
 // node's, or that a restored cluster has replaced this node's.
 var ErrOtherCluster = errors.New("usher: the addresses lead to another cluster")
@@ -35,7 +37,7 @@ type OtherClusterError struct {
 	ReplacedBy *directory.Lineage `json:"replaced_by,omitempty"`
 }
 
-// keepData is how a node moves to another cluster. Nobody can tell from one node whether another has its sales.
+// keepData tells an operator how to move a node to another cluster. The node cannot know whether its sales exist elsewhere.
 const keepData = "stop it, move its data directory aside, and start it with the addresses and the backup location of that cluster. " +
 	"Keep that directory: it may have the only copy of some sales"
 
@@ -77,7 +79,7 @@ func (l *otherClusters) err() error {
 	return nil
 }
 
-// answered reports whether the node because of which this one is suspended has answered and said which cluster it
+// answered reports whether the node that caused the suspension has responded, and said which cluster it
 // belongs to, or that it has none.
 func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
 	was := l.precedes.Load()
@@ -170,7 +172,7 @@ func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
 	return a, own
 }
 
-// Lineage returns that of the node's cluster.
+// Lineage returns the lineage of the node's cluster.
 func (n *Node) Lineage() directory.Lineage {
 	a, own := n.ancestry()
 	return a.Lineage(own)
@@ -209,5 +211,5 @@ func (n *Node) Replaced() error {
 	return nil
 }
 
-// Replaced is that of the replica's node.
+// Replaced returns [Node.Replaced] of the replica's node.
 func (g *Group) Replaced() error { return g.node.Replaced() }

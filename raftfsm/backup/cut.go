@@ -19,8 +19,8 @@ const (
 	// PauseLimit is the longest time for which a backup may pause the groups. It normally takes a few milliseconds.
 	PauseLimit = 5 * time.Second
 	// cutTries is the number of attempts. One fails, for example, if a group loses its leader meanwhile.
-	cutTries = 5
-	cutPause = 500 * time.Millisecond // between two attempts
+	cutTries   = 5
+	cutBackoff = 500 * time.Millisecond // between two attempts
 )
 
 // Group is the current leader of a group that is backed up, on this or another node. Take calls Pause, then Open, then
@@ -49,7 +49,7 @@ type Cut struct {
 func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 	var last error
 	for try := range cutTries {
-		if try > 0 && !clock.Sleep(ctx, cutPause) {
+		if try > 0 && !clock.Sleep(ctx, cutBackoff) {
 			break
 		}
 		groups, err := find()

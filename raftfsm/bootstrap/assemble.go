@@ -88,9 +88,9 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	if len(addrs) == 0 {
 		return newCluster([]Hello{*p.hello.Load()}), "", nil // check allows an empty list only if Expect is 1
 	}
-	answers, errs := p.askAll(ctx, addrs)
+	hellos, errs := p.askAll(ctx, addrs)
 	var seen []Answer
-	for i, h := range answers {
+	for i, h := range hellos {
 		if errs[i] == nil {
 			seen = append(seen, Answer{addrs[i], h})
 		}
@@ -110,17 +110,17 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
 		}
 	}
-	return p.bootstrap(addrs[:cfg.Expect], answers, errs)
+	return p.bootstrap(addrs[:cfg.Expect], hellos, errs)
 }
 
 func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
-	answers, errs := make([]Hello, len(addrs)), make([]error, len(addrs))
+	hellos, errs := make([]Hello, len(addrs)), make([]error, len(addrs))
 	var wg sync.WaitGroup
 	for i, addr := range addrs {
-		wg.Go(func() { answers[i], errs[i] = p.Ask(ctx, addr) })
+		wg.Go(func() { hellos[i], errs[i] = p.Ask(ctx, addr) })
 	}
 	wg.Wait()
-	return answers, errs
+	return hellos, errs
 }
 
 // chooseCluster returns the cluster to which the addresses lead, or nil if there is none. why is set if it is not
@@ -184,7 +184,7 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 
 // bootstrap forms a new cluster if all bootstrap nodes have responded and agree on its size. If it returns neither a
 // cluster nor an error, the text says what is missing.
-func (p *Port) bootstrap(addrs []string, answers []Hello, errs []error) (*Joined, string, error) {
+func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 	var missing []string
 	among := false
@@ -193,10 +193,10 @@ func (p *Port) bootstrap(addrs []string, answers []Hello, errs []error) (*Joined
 			missing = append(missing, fmt.Sprintf("%s (%v)", addr, errs[i]))
 			continue
 		}
-		h := &answers[i]
+		h := &hellos[i]
 		among = among || sameNode(&h.Self, &mine.Self)
 		for k := range i {
-			if errs[k] == nil && answers[k].Self.NodeID == h.Self.NodeID {
+			if errs[k] == nil && hellos[k].Self.NodeID == h.Self.NodeID {
 				return nil, "", fmt.Errorf("usher: %s and %s are both node %q: each needs an id and an address of its own", addrs[k], addr, h.Self.NodeID)
 			}
 		}
@@ -213,7 +213,7 @@ func (p *Port) bootstrap(addrs []string, answers []Hello, errs []error) (*Joined
 	case !among:
 		return nil, "waiting for the cluster: this node is not a bootstrap node, and those have not formed the cluster yet", nil
 	}
-	return newCluster(answers[:len(addrs)]), "", nil
+	return newCluster(hellos[:len(addrs)]), "", nil
 }
 
 // newCluster returns the cluster with these initial members, from which its id is derived. See clusterID.
@@ -240,11 +240,11 @@ func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined,
 	if err != nil {
 		return nil, "", err
 	}
-	patience := joinWait
+	timeout := joinTimeout
 	if q.ReplaceLost {
-		patience = replaceWait
+		timeout = replaceTimeout
 	}
-	wait, cancel := context.WithTimeout(ctx, patience)
+	wait, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	_, raw, err := p.calls.CallAddr(wait, addr, CallJoin, body)
 	if errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved) {
@@ -261,8 +261,8 @@ func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined,
 	return j, "", nil
 }
 
-// joinWait is the timeout of a join request. The directory has to commit an entry, possibly after an election.
-const joinWait = 10 * time.Second
+// joinTimeout is the timeout of a join request. The directory has to commit an entry, possibly after an election.
+const joinTimeout = 10 * time.Second
 
 // clusterID returns the id of a newly bootstrapped cluster. It is a hash of everything that determines the first log
 // entries, so nodes whose logs would differ get different clusters.

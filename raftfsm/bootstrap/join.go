@@ -12,8 +12,8 @@ import (
 // change: between nodes, only the text distinguishes this ErrNodeWiped from others.
 const StillAnswers = "still answers"
 
-// replaceWait replaces joinWait when the cluster first has to remove a lost member.
-const replaceWait = 30 * time.Second
+// replaceTimeout replaces joinTimeout when the cluster first has to remove a lost member.
+const replaceTimeout = 30 * time.Second
 
 // joinRequest is the body of CallJoin. Older releases read only the Member.
 type joinRequest struct {

@@ -109,8 +109,8 @@ func Open(cfg PortConfig) *Port {
 	}
 	p.mux = peer.NewMux(cfg.Listener, opts...)
 	p.calls = peer.NewCalls(p.mux, outcome.WireErrors{}, cfg.Logger)
-	p.calls.Handle(CallWho, true, p.answerHello)
-	p.calls.Handle(CallJoin, true, p.answerJoin)
+	p.calls.Handle(CallWho, true, p.serveHello)
+	p.calls.Handle(CallJoin, true, p.serveJoin)
 	p.calls.Serve()
 	return p
 }
@@ -183,16 +183,16 @@ func (p *Port) meet(a Answer) {
 	}
 }
 
-// answerHello gets the caller's Hello too, since this node may not have the caller's address. Older releases send none.
-func (p *Port) answerHello(_ context.Context, _ string, body []byte) ([]byte, error) {
+// serveHello gets the caller's Hello too, since this node may not have the caller's address. Older releases send none.
+func (p *Port) serveHello(_ context.Context, _ string, body []byte) ([]byte, error) {
 	if h := (Hello{}); json.Unmarshal(body, &h) == nil {
 		p.meet(Answer{h.Self.Addr, h})
 	}
 	return p.encodeHello()
 }
 
-// answerJoin handles a join request. The connection has already checked the node's certificate against its id.
-func (p *Port) answerJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
+// serveJoin handles a join request. The connection has already checked the node's certificate against its id.
+func (p *Port) serveJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
 	n := p.node.Load()
 	if n.Join == nil {
 		return nil, outcome.ErrStarting
@@ -218,12 +218,12 @@ const (
 	CallJoin = 17 // asks to join the cluster
 )
 
-// helloWait is the timeout for querying one address.
-const helloWait = 2 * time.Second
+// helloTimeout is the timeout for querying one address.
+const helloTimeout = 2 * time.Second
 
 // Ask returns the Hello of the node at an address, and updates the address book.
 func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
-	ctx, cancel := context.WithTimeout(ctx, helloWait)
+	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	own, err := p.encodeHello()
 	if err != nil {

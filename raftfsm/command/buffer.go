@@ -5,7 +5,7 @@ import "github.com/usherhq/usher/shard"
 // Buffer is an Envelope with memory for the most frequent commands, so that these need no allocation. Cmd may point into the
 // Buffer: copy only the Envelope.
 type Buffer struct {
-	encoded []byte // by Prepare; empty for a hold, which still reads it: it shares the Envelope's cache line
+	encoded []byte // set by Prepare. It is empty for a hold, but still read, so it shares the Envelope's cache line
 	Envelope
 	hold    shard.Hold
 	release shard.Release

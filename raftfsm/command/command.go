@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The types of the state machines that those who propose commands need.
+// Aliases of the state machines' types, for packages that propose commands.
 type (
 	Command  = opcode.Command
 	Envelope = group.Envelope

@@ -14,7 +14,7 @@ import (
 // The placement of an event is seldom needed once the event exists, and its settings can take kilobytes. So those of old events go
 // to an archive, like the events themselves. No result, digest or snapshot depends on that.
 
-// Listed is what is in memory of every event. It is replaced, never changed.
+// Listed is the part of an event's entry that always stays in memory. It is replaced, never changed.
 type Listed struct {
 	ID       string
 	Series   string

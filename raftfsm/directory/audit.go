@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file has the commands of the audit log, which records what operators do. audit_store.go stores its entries.
+
 // MaxAuditRecord is the largest size of an action or of a result, in bytes.
 const MaxAuditRecord = 4 << 10
 
@@ -92,8 +94,8 @@ type AuditEntries struct {
 	Entries []*AuditEntry
 }
 
-// entriesInCommand keeps an AuditEntries within opcode.MaxBytes.
-const entriesInCommand = 12
+// auditEntriesInCommand keeps an AuditEntries within opcode.MaxBytes.
+const auditEntriesInCommand = 12
 
 var opAuditEntries = opcode.Define[AuditEntries](opcode.Op{Number: 75, Since: shard.IsolationVersion, SnapshotOnly: true})
 
@@ -101,7 +103,7 @@ func (*AuditEntries) Op() *opcode.Op { return opAuditEntries }
 
 func (c *AuditEntries) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Last)
-	fields.FixedList(f, fields.Len8, &c.Entries, entriesInCommand, func(f *fields.Fields, at **AuditEntry) {
+	fields.FixedList(f, fields.Len8, &c.Entries, auditEntriesInCommand, func(f *fields.Fields, at **AuditEntry) {
 		if f.Reading() {
 			*at = new(AuditEntry)
 		}
@@ -133,7 +135,7 @@ func (d *Directory) RestoreAuditEntries(c *AuditEntries) error {
 // auditLog is the audit log. Clusters below shard.IsolationVersion write chunks, which stay after an upgrade.
 type auditLog struct {
 	last    uint32 // number of the newest entry or record; 0: there was none
-	entries AuditStore
+	entries auditStore
 	chunks  auditChunks
 }
 
@@ -142,7 +144,7 @@ func (d *Directory) AuditLog() AuditLog {
 	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze()}
 }
 
-// AuditNotes returns entries of the audit log as [AuditStore.Notes] does.
+// AuditNotes returns the audit entries whose notes match a seller and venues: see auditStore.Notes.
 func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 	return d.audit.entries.Notes(seller, venues)
 }
@@ -159,7 +161,7 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 	for i := range l.chunks {
 		all = append(all, &l.chunks[i])
 	}
-	for some := range slices.Chunk(l.entries, entriesInCommand) {
+	for some := range slices.Chunk(l.entries, auditEntriesInCommand) {
 		all = append(all, &AuditEntries{l.last, some})
 	}
 	return all

@@ -9,12 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// notes indexes the changes that have a AuditRecord.Note, pending or not, by the note's seller, each of its venues, and their number. The
+// notes indexes the changes that have an AuditRecord.Note, pending or not, by the note's seller, each of its venues, and their number. The
 // venue "" stands for all. The index follows from the entries, so it is not stored.
 type notes map[string]map[string]map[uint32]*AuditEntry
 
-// subjectOf returns where an entry is in the index; no venues if it is not there.
-func subjectOf(e *AuditEntry) (seller string, venues []string) {
+// noteSubject returns where an entry is in the index; no venues if it is not there.
+func noteSubject(e *AuditEntry) (seller string, venues []string) {
 	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
 		return "", nil
 	}
@@ -30,7 +30,7 @@ func subjectOf(e *AuditEntry) (seller string, venues []string) {
 }
 
 func (n *notes) add(e *AuditEntry) {
-	seller, venues := subjectOf(e)
+	seller, venues := noteSubject(e)
 	for _, venue := range venues {
 		if *n == nil {
 			*n = notes{}
@@ -46,7 +46,7 @@ func (n *notes) add(e *AuditEntry) {
 }
 
 func (n notes) remove(e *AuditEntry) {
-	seller, venues := subjectOf(e)
+	seller, venues := noteSubject(e)
 	for _, venue := range venues {
 		if delete(n[seller][venue], e.Number); len(n[seller][venue]) == 0 {
 			delete(n[seller], venue)
@@ -59,7 +59,7 @@ func (n notes) remove(e *AuditEntry) {
 
 // Notes returns the changes whose note is of this seller in any letter case, and of one of these venues or of all. An empty argument selects any. The
 // entries have no order, and one of several venues may repeat.
-func (l *AuditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
+func (l *auditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
 	selected := l.notes
 	if seller != "" {
 		selected = notes{seller: l.notes[spelling.Caseless(seller)]}

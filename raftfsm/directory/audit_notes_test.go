@@ -28,7 +28,7 @@ func TestNotesFollowTheEntries(t *testing.T) {
 		if slices.Sort(got); !slices.Equal(slices.Compact(got), numbers) {
 			t.Errorf("%q in %v has the notes %v, want %v", seller, venues, got, numbers)
 		}
-		var restored AuditStore
+		var restored auditStore
 		for _, e := range w.Entries() {
 			if err := restored.Restore(*e); err != nil {
 				t.Fatal(err)

@@ -26,12 +26,12 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 			}
 		}
 	}
-	var shares []AuditShareID
+	var shares []auditShareID
 	err = view(func(d *Directory) {
 		shares, found.chunks = d.audit.entries.Shares(), d.audit.chunks.freeze()
 		add(d.audit.entries.Pending())
 	})
-	var share AuditShareID
+	var share auditShareID
 	var left int
 	step := func(d *Directory) {
 		entries := d.audit.entries.Of(share)

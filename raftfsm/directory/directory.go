@@ -124,10 +124,10 @@ type Directory struct {
 	integrations Integrations
 	chartLists   chartLists
 
-	// These spare a new event a walk through all events and charts. No snapshot has them.
+	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.
 	totals map[string]Amounts // by venue: the sum of its events' amounts
 	named  map[[32]byte]bool  // the sums in names
-	lent   atomic.Int64       // so many of events may be read without the directory's lock: see Events
+	lent   atomic.Int64       // length of the prefix of events that may be read without the directory's lock: see Events
 }
 
 // New returns the empty directory of a cluster with so many shard groups.

@@ -2,6 +2,6 @@
 // nodes of the cluster with their votes. It is pure: a method takes a command and a time, and has the same result on every
 // replica. Package machine writes its snapshots.
 //
-// Begin reading at Directory in directory.go; rules.go has the commands about nodes, and placement.go decides where they
-// vote. The audit log (audit_log.go) and the ancestry of a restored cluster (lineage.go) are part of this state too.
+// Begin reading at Directory in directory.go; membership.go has the commands about nodes, and placement.go decides where they
+// vote. The audit log (audit.go) and the ancestry of a restored cluster (lineage.go) are part of this state too.
 package directory

@@ -38,7 +38,7 @@ type Integrations struct {
 	Changes  uint64        // counts the changes on this replica: in no snapshot and no digest
 }
 
-// Integrations returns those of all venues.
+// Integrations returns the integrations of all venues.
 func (d *Directory) Integrations() Integrations { return d.integrations }
 
 // Commands yields the shortest log that produces the integrations.

@@ -36,19 +36,19 @@ type Ancestry struct {
 // IsZero reports whether there is nothing to store.
 func (a Ancestry) IsZero() bool { return a.At == 0 && len(a.CopyOf) == 0 }
 
-// Replacement returns the ancestry of a cluster that replaces the one with a and own. at is in unix ms.
+// Replacement returns the ancestry of a cluster that replaces the one with ancestry a and the names own. at is in unix ms.
 func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
-	return Ancestry{ClusterNames{join(a.Replaced.Clusters, own.Clusters), join(a.Replaced.Secrets, own.Secrets)}, max(at, a.At+1), a.CopyOf}
+	return Ancestry{ClusterNames{joinAncestors(a.Replaced.Clusters, own.Clusters), joinAncestors(a.Replaced.Secrets, own.Secrets)}, max(at, a.At+1), a.CopyOf}
 }
 
 // Copy returns the ancestry of a copy of the cluster with a and own. It has no secret of theirs, so neither the copy nor anything
 // that is restored from it can replace them.
 func (a Ancestry) Copy(own ClusterNames) Ancestry {
-	return Ancestry{CopyOf: join(a.CopyOf, a.Replaced.public(), own.public())}
+	return Ancestry{CopyOf: joinAncestors(a.CopyOf, a.Replaced.public(), own.public())}
 }
 
-// join concatenates lists. Beyond MaxAncestors it keeps the oldest, which all descendants share, and the newest.
-func join(lists ...[][16]byte) [][16]byte {
+// joinAncestors concatenates lists. Beyond MaxAncestors it keeps the oldest, which all descendants share, and the newest.
+func joinAncestors(lists ...[][16]byte) [][16]byte {
 	all := slices.Concat(lists...)
 	if len(all) > MaxAncestors {
 		all = slices.Delete(all, MaxAncestors/2, len(all)-MaxAncestors/2)
@@ -66,7 +66,7 @@ type Lineage struct {
 	Proofs []string `json:"proofs,omitempty"`
 }
 
-// Lineage returns that of the cluster with a and own.
+// Lineage returns the public lineage of the cluster with ancestry a and the names own.
 func (a Ancestry) Lineage(own ClusterNames) Lineage {
 	return Lineage{inHex(own.public()), inHex(a.Replaced.public()), a.At, inHex(a.CopyOf), a.Replaced.proofs(a.At)}
 }

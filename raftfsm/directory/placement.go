@@ -43,10 +43,10 @@ type GroupVoters struct {
 	Selling bool
 }
 
-// InitialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node comes first
+// initialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node comes first
 // in many. The result does not depend on the order of nodes, nor on the release.
-func InitialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
-	p := newPlan(nodes, make([]GroupVoters, groups))
+func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
+	p := newVoterPlan(nodes, make([]GroupVoters, groups))
 	firsts := map[string]int{}
 	for g := range p.groups {
 		for len(p.groups[g].Voters) < voters {
@@ -74,7 +74,7 @@ func InitialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 // NextPlacement returns the next move: a group and its new voters, which differ from the current ones by one node. ok is false
 // if nothing is to be moved.
 func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group int, next []string, ok bool) {
-	p := newPlan(nodes, groups)
+	p := newVoterPlan(nodes, groups)
 	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
 		if g, v := rule(voters); v != nil {
 			return g, v, true
@@ -83,16 +83,16 @@ func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group 
 	return 0, nil, false
 }
 
-// plan is the state that one call of InitialPlacement or NextPlacement works on.
-type plan struct {
+// voterPlan is the state that one call of initialPlacement or NextPlacement works on.
+type voterPlan struct {
 	nodes  []PlacedNode // by id
 	byID   map[string]*PlacedNode
 	groups []GroupVoters
 	votes  map[string]int // by node: how many groups it votes in
 }
 
-func newPlan(nodes []PlacedNode, groups []GroupVoters) *plan {
-	p := &plan{nodes: slices.Clone(nodes), byID: map[string]*PlacedNode{}, groups: slices.Clone(groups), votes: map[string]int{}}
+func newVoterPlan(nodes []PlacedNode, groups []GroupVoters) *voterPlan {
+	p := &voterPlan{nodes: slices.Clone(nodes), byID: map[string]*PlacedNode{}, groups: slices.Clone(groups), votes: map[string]int{}}
 	slices.SortFunc(p.nodes, func(a, b PlacedNode) int { return cmp.Compare(a.ID, b.ID) })
 	for i := range p.nodes {
 		p.byID[p.nodes[i].ID] = &p.nodes[i]
@@ -107,7 +107,7 @@ func newPlan(nodes []PlacedNode, groups []GroupVoters) *plan {
 
 // replace is rule 1. If no node can take over, the group keeps the voter: with fewer voters it would be no
 // safer.
-func (p *plan) replace(int) (int, []string) {
+func (p *voterPlan) replace(int) (int, []string) {
 	for g := range p.groups {
 		for at, id := range p.groups[g].Voters {
 			n := p.byID[id]
@@ -125,7 +125,7 @@ func (p *plan) replace(int) (int, []string) {
 
 // fill is rule 2. It also acts on groups that are selling: too few voters are a danger, and one more moves
 // nothing, since it gets its vote only when it has caught up.
-func (p *plan) fill(voters int) (int, []string) {
+func (p *voterPlan) fill(voters int) (int, []string) {
 	for g := range p.groups {
 		if len(p.groups[g].Voters) >= voters {
 			continue
@@ -138,15 +138,15 @@ func (p *plan) fill(voters int) (int, []string) {
 }
 
 // zones is rule 3.
-func (p *plan) zones(int) (int, []string) {
+func (p *voterPlan) zones(int) (int, []string) {
 	for g := range p.groups {
-		at := p.crowded(g)
-		if at < 0 || !p.whole(g) {
+		at := p.duplicateZone(g)
+		if at < 0 || !p.allReachable(g) {
 			continue
 		}
 		from := p.groups[g].Voters[at]
 		to := p.candidate(g, from)
-		if to != "" && !p.shares(g, to, from) && p.movable(g, to) {
+		if to != "" && !p.sharesZone(g, to, from) && p.movable(g, to) {
 			return g, p.swapped(g, at, to)
 		}
 	}
@@ -154,9 +154,9 @@ func (p *plan) zones(int) (int, []string) {
 }
 
 // balance is rule 4.
-func (p *plan) balance(int) (int, []string) {
+func (p *voterPlan) balance(int) (int, []string) {
 	for g := range p.groups {
-		if !p.whole(g) {
+		if !p.allReachable(g) {
 			continue
 		}
 		for at, from := range p.groups[g].Voters {
@@ -164,7 +164,7 @@ func (p *plan) balance(int) (int, []string) {
 			if to == "" || p.votes[from]-p.votes[to] < 2 || !p.movable(g, to) {
 				continue
 			}
-			if p.shares(g, to, from) && !p.shares(g, from, from) {
+			if p.sharesZone(g, to, from) && !p.sharesZone(g, from, from) {
 				continue // it would undo rule 3
 			}
 			return g, p.swapped(g, at, to)
@@ -175,23 +175,23 @@ func (p *plan) balance(int) (int, []string) {
 
 // candidate returns the best node to vote in a group in place of the voter from, or in addition if from is
 // "": one in a zone of its own if possible, then the one with the fewest votes.
-func (p *plan) candidate(g int, from string) string {
+func (p *voterPlan) candidate(g int, from string) string {
 	best, bestShares := "", false
 	for i := range p.nodes {
 		n := &p.nodes[i]
 		if !n.Eligible || n.Dead || !n.Answers || slices.Contains(p.groups[g].Voters, n.ID) {
 			continue
 		}
-		shares := p.shares(g, n.ID, from)
-		if best == "" || bestShares && !shares || shares == bestShares && p.votes[n.ID] < p.votes[best] {
-			best, bestShares = n.ID, shares
+		sharesZone := p.sharesZone(g, n.ID, from)
+		if best == "" || bestShares && !sharesZone || sharesZone == bestShares && p.votes[n.ID] < p.votes[best] {
+			best, bestShares = n.ID, sharesZone
 		}
 	}
 	return best
 }
 
-// shares reports whether a node is in the same zone as a voter of the group, other than itself and from.
-func (p *plan) shares(g int, id, from string) bool {
+// sharesZone reports whether a node is in the same zone as a voter of the group, other than itself and from.
+func (p *voterPlan) sharesZone(g int, id, from string) bool {
 	n := p.byID[id]
 	if n == nil || n.Zone == "" {
 		return false
@@ -204,8 +204,8 @@ func (p *plan) shares(g int, id, from string) bool {
 	return false
 }
 
-// crowded returns the position of a voter that is in the same zone as an earlier one, or −1.
-func (p *plan) crowded(g int) int {
+// duplicateZone returns the position of a voter that is in the same zone as an earlier one, or −1.
+func (p *voterPlan) duplicateZone(g int) int {
 	for at, id := range p.groups[g].Voters {
 		n := p.byID[id]
 		for _, before := range p.groups[g].Voters[:at] {
@@ -217,8 +217,8 @@ func (p *plan) crowded(g int) int {
 	return -1
 }
 
-// whole reports whether all voters of a group are reachable.
-func (p *plan) whole(g int) bool {
+// allReachable reports whether all voters of a group are reachable.
+func (p *voterPlan) allReachable(g int) bool {
 	for _, id := range p.groups[g].Voters {
 		if n := p.byID[id]; n == nil || !n.Answers {
 			return false
@@ -228,13 +228,13 @@ func (p *plan) whole(g int) bool {
 }
 
 // movable reports whether rules 3 and 4 may change the group to give a vote to the node to.
-func (p *plan) movable(g int, to string) bool {
+func (p *voterPlan) movable(g int, to string) bool {
 	return !p.groups[g].Selling || p.byID[to].Urgent
 }
 
 // swapped returns the group's voters with the one at position at replaced by to. A new node never comes first, because
 // older releases would have it lead at once.
-func (p *plan) swapped(g, at int, to string) []string {
+func (p *voterPlan) swapped(g, at int, to string) []string {
 	v := slices.Delete(slices.Clone(p.groups[g].Voters), at, at+1)
 	if at == 0 {
 		return append(v, to)

@@ -22,15 +22,15 @@ type GroupLead struct {
 // Repeated calls converge in as few moves as possible. Between nodes that lead equally many groups, the one whose zone
 // leads fewer is chosen; a node without a zone is a zone of its own.
 func NextLead(zones map[string]string, groups []GroupLead, duringSales bool) (group int, to string, ok bool) {
-	s := newSpread(zones, groups, duringSales)
+	s := newLeaderPlan(zones, groups, duringSales)
 	if group, to, ok = s.relieve(); ok {
 		return group, to, true
 	}
 	return s.even()
 }
 
-// spread is the state that one call of NextLead works on.
-type spread struct {
+// leaderPlan is the state that one call of NextLead works on.
+type leaderPlan struct {
 	groups      []GroupLead
 	duringSales bool
 	nodes       []string          // the nodes that lead a group or could, sorted by id
@@ -39,8 +39,8 @@ type spread struct {
 	zoneLeads   map[string]int    // by zone
 }
 
-func newSpread(zones map[string]string, groups []GroupLead, duringSales bool) *spread {
-	s := &spread{groups: groups, duringSales: duringSales, zones: zones, leads: map[string]int{}, zoneLeads: map[string]int{}}
+func newLeaderPlan(zones map[string]string, groups []GroupLead, duringSales bool) *leaderPlan {
+	s := &leaderPlan{groups: groups, duringSales: duringSales, zones: zones, leads: map[string]int{}, zoneLeads: map[string]int{}}
 	for i := range groups {
 		s.nodes = append(s.nodes, groups[i].Able...)
 		if l := groups[i].Leader; l != "" {
@@ -56,7 +56,7 @@ func newSpread(zones map[string]string, groups []GroupLead, duringSales bool) *s
 
 // relieve finds a group whose leader should no longer lead. The directory, group 0, comes last, because its
 // leader directs these moves.
-func (s *spread) relieve() (int, string, bool) {
+func (s *leaderPlan) relieve() (int, string, bool) {
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		l := &s.groups[g]
 		if l.Leader != "" && len(l.Able) > 0 && s.movable(g) && !slices.Contains(l.Able, l.Leader) {
@@ -69,21 +69,21 @@ func (s *spread) relieve() (int, string, bool) {
 // even finds a node that leads at least two more groups than another, and the next move to balance them. A group may
 // move directly, or each node along a path passes one group to the next. The last step of a path comes first, so that
 // no node on it ever leads more groups than the first.
-func (s *spread) even() (int, string, bool) {
+func (s *leaderPlan) even() (int, string, bool) {
 	heavy := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.lighter(a, b) })
 	for _, from := range heavy {
 		if s.leads[from] < 2 {
 			break
 		}
-		if group, to, ok := s.wayDown(from); ok {
+		if group, to, ok := s.pathToLighter(from); ok {
 			return group, to, true
 		}
 	}
 	return 0, "", false
 }
 
-// wayDown searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
-func (s *spread) wayDown(from string) (group int, to string, ok bool) {
+// pathToLighter searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
+func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) {
 	before := map[string]string{from: ""} // for each node reached: the node that would hand it a group
 	for reached := []string{from}; len(reached) > 0; {
 		var next []string
@@ -107,7 +107,7 @@ func (s *spread) wayDown(from string) (group int, to string, ok bool) {
 
 // between returns a group that from leads and to could lead, or −1. It prefers groups that are not selling,
 // and takes the directory last.
-func (s *spread) between(from, to string) int {
+func (s *leaderPlan) between(from, to string) int {
 	best := -1
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		l := &s.groups[g]
@@ -124,11 +124,11 @@ func (s *spread) between(from, to string) int {
 	return best
 }
 
-func (s *spread) movable(g int) bool { return s.duringSales || !s.groups[g].Selling }
+func (s *leaderPlan) movable(g int) bool { return s.duringSales || !s.groups[g].Selling }
 
 // lighter orders nodes by the number of groups that they lead, then by the number that their zones lead.
-func (s *spread) lighter(a, b string) int {
+func (s *leaderPlan) lighter(a, b string) int {
 	return cmp.Or(cmp.Compare(s.leads[a], s.leads[b]), cmp.Compare(s.zoneLeads[s.zone(a)], s.zoneLeads[s.zone(b)]), cmp.Compare(a, b))
 }
 
-func (s *spread) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) }
+func (s *leaderPlan) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) }

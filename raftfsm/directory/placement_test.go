@@ -40,9 +40,9 @@ func settle(t interface{ Fatalf(string, ...any) }, ns []PlacedNode, gs []GroupVo
 
 func TestInitialSpreads(t *testing.T) {
 	ns := nodes("a", "a", "b", "b", "c", "c")
-	got := InitialPlacement(ns, 9, 3)
+	got := initialPlacement(ns, 9, 3)
 	slices.Reverse(ns)
-	if again := InitialPlacement(ns, 9, 3); fmt.Sprint(again) != fmt.Sprint(got) {
+	if again := initialPlacement(ns, 9, 3); fmt.Sprint(again) != fmt.Sprint(got) {
 		t.Errorf("the order of the nodes counts: %v and %v", got, again)
 	}
 	leads, votes := map[string]int{}, map[string]int{}
@@ -70,7 +70,7 @@ func TestInitialSpreads(t *testing.T) {
 func TestReadReplicasNeverVote(t *testing.T) {
 	ns := nodes("", "", "", "")
 	ns[3].Eligible = false
-	for _, v := range InitialPlacement(ns, 4, 3) {
+	for _, v := range initialPlacement(ns, 4, 3) {
 		if slices.Contains(v, "n4") {
 			t.Errorf("a read replica votes: %v", v)
 		}
@@ -81,7 +81,7 @@ func TestReadReplicasNeverVote(t *testing.T) {
 // dead node is replaced all the same.
 func TestSellingIsLeftAlone(t *testing.T) {
 	ns := nodes("", "", "")
-	gs := asGroups(InitialPlacement(ns, 4, 3))
+	gs := asGroups(initialPlacement(ns, 4, 3))
 	for i := range gs {
 		gs[i].Selling = true
 	}
@@ -115,7 +115,7 @@ func TestTooFewVotersAreFilledAtOnce(t *testing.T) {
 
 func TestDrainWaitsForSales(t *testing.T) {
 	ns := nodes("", "", "", "")
-	gs := asGroups(InitialPlacement(ns, 3, 3))
+	gs := asGroups(initialPlacement(ns, 3, 3))
 	gs[0].Selling = true
 	ns[0].Eligible = false
 	settle(t, ns, gs, 3)
@@ -129,7 +129,7 @@ func TestDrainWaitsForSales(t *testing.T) {
 // TestNoPlaceToGo: if there are only as many nodes as voters, a dead node stays a voter.
 func TestNoPlaceToGo(t *testing.T) {
 	ns := nodes("", "", "")
-	gs := asGroups(InitialPlacement(ns, 3, 3))
+	gs := asGroups(initialPlacement(ns, 3, 3))
 	ns[1].Dead, ns[1].Answers = true, false
 	for g, v, ok := NextPlacement(ns, gs, 3); ok; g, v, ok = NextPlacement(ns, gs, 3) {
 		if len(v) != 3 || !slices.Contains(v, "n2") {
@@ -143,7 +143,7 @@ func TestNoPlaceToGo(t *testing.T) {
 // groups that it leads go to others: see TestWhoIsNotAbleLeadsNothing.)
 func TestDrainWithoutASpare(t *testing.T) {
 	ns := nodes("", "", "")
-	gs := asGroups(InitialPlacement(ns, 6, 3))
+	gs := asGroups(initialPlacement(ns, 6, 3))
 	ns[0].Eligible = false
 	if g, v, ok := NextPlacement(ns, gs, 3); ok {
 		t.Errorf("group %d is to have %v", g, v)
@@ -154,7 +154,7 @@ func TestDrainWithoutASpare(t *testing.T) {
 // is replaced.
 func TestSilentVotersAreWaitedFor(t *testing.T) {
 	ns := nodes("", "", "", "", "")
-	gs := asGroups(InitialPlacement(ns[:3], 6, 3))
+	gs := asGroups(initialPlacement(ns[:3], 6, 3))
 	ns[2].Answers = false
 	if g, v, ok := NextPlacement(ns, gs, 3); ok && fmt.Sprint(slices.Sorted(slices.Values(v))) != "[n1 n2 n3]" {
 		t.Fatalf("group %d is to have %v while n3 is silent", g, v)
@@ -173,7 +173,7 @@ func TestSilentVotersAreWaitedFor(t *testing.T) {
 func TestSettles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ns := nodes(rapid.SliceOfN(rapid.SampledFrom([]string{"", "a", "b", "c"}), 3, 9).Draw(t, "zones")...)
-		gs := asGroups(InitialPlacement(ns, rapid.IntRange(1, 17).Draw(t, "groups"), 3))
+		gs := asGroups(initialPlacement(ns, rapid.IntRange(1, 17).Draw(t, "groups"), 3))
 		for i := range ns {
 			ns[i].Eligible = rapid.IntRange(0, 4).Draw(t, "eligible") > 0
 			ns[i].Dead = rapid.IntRange(0, 6).Draw(t, "dead") == 0

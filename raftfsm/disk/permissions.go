@@ -9,20 +9,20 @@ import (
 
 // This file explains permission errors: which user the files belong to, and how to fix that.
 
-// DeniedError is a permission error whose text names the files' owner and says what to do.
-type DeniedError struct {
+// deniedError is a permission error whose text names the files' owner and says what to do.
+type deniedError struct {
 	text string
 	err  error // the error that it explains
 }
 
-func (e *DeniedError) Error() string { return e.text }
-func (e *DeniedError) Unwrap() error { return e.err }
+func (e *deniedError) Error() string { return e.text }
+func (e *deniedError) Unwrap() error { return e.err }
 
 // ExplainDeniedFolder explains a permission error in a data directory: who owns the offending files, and what to do. It
 // returns every other error unchanged.
 func ExplainDeniedFolder(dir string, err error) error {
 	var denied *fs.PathError
-	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*DeniedError)) {
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*deniedError)) {
 		return err
 	}
 	if !within(dir, denied.Path) && !within(denied.Path, dir) {
@@ -59,7 +59,7 @@ func within(dir, path string) bool {
 // unchanged.
 func ExplainDeniedFile(err error) error {
 	var denied *fs.PathError
-	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*DeniedError)) {
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*deniedError)) {
 		return err
 	}
 	return explainDeniedFile(err, denied.Path)

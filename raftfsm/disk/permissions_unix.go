@@ -25,11 +25,11 @@ func explainDenied(dir string, denied *fs.PathError) error {
 		return explainMissing(dir, denied)
 	}
 	if uid := uidOf(dir); uid > 0 && uid != os.Geteuid() {
-		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, nameOf(uid), self(), nameOf(uid)), denied}
+		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, userName(uid), currentUser(), userName(uid)), denied}
 	}
-	count, first := foreign(dir)
+	count, first := foreignFiles(dir)
 	if count == 0 {
-		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, self(), quoted(dir)), denied}
+		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, currentUser(), shellQuote(dir)), denied}
 	}
 	what := "a file in it belongs"
 	if first == dir {
@@ -37,8 +37,8 @@ func explainDenied(dir string, denied *fs.PathError) error {
 	} else if count > 1 {
 		what = fmt.Sprintf("%d files in it belong", count)
 	}
-	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s to user %s, but this process runs as %s. Was usher once started as another user? To fix this: chown -R %s %s",
-		dir, denied, what, nameOf(uidOf(first)), self(), withGroup(os.Geteuid(), os.Getegid()), quoted(dir)), denied}
+	return &deniedError{fmt.Sprintf("usher: data directory %s: %v: %s to user %s, but this process runs as %s. Was usher once started as another user? To fix this: chown -R %s %s",
+		dir, denied, what, userName(uidOf(first)), currentUser(), withGroup(os.Geteuid(), os.Getegid()), shellQuote(dir)), denied}
 }
 
 // explainMissing explains why a directory cannot be created or reached.
@@ -48,10 +48,10 @@ func explainMissing(dir string, denied *fs.PathError) error {
 		above = filepath.Dir(above)
 	}
 	if unix.Faccessat(unix.AT_FDCWD, above, unix.X_OK, unix.AT_EACCESS) != nil {
-		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, and this process runs as %s, who cannot enter it. Choose another directory", dir, denied, above, nameOf(uidOf(above)), self()), denied}
+		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, and this process runs as %s, who cannot enter it. Choose another directory", dir, denied, above, userName(uidOf(above)), currentUser()), denied}
 	}
-	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, but this process runs as %s. To create the directory: install -d -m 0700 -o %s %s",
-		dir, denied, above, nameOf(uidOf(above)), self(), self(), quoted(dir)), denied}
+	return &deniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, but this process runs as %s. To create the directory: install -d -m 0700 -o %s %s",
+		dir, denied, above, userName(uidOf(above)), currentUser(), currentUser(), shellQuote(dir)), denied}
 }
 
 func explainDeniedFile(err error, path string) error {
@@ -59,7 +59,7 @@ func explainDeniedFile(err error, path string) error {
 	if uid < 0 {
 		return err
 	}
-	return &DeniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, nameOf(uid), self()), err}
+	return &deniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, userName(uid), currentUser()), err}
 }
 
 // Misplaced returns a warning if this process is root and the directory belongs to another user, who cannot use what
@@ -70,11 +70,11 @@ func Misplaced(dir string) string {
 		return ""
 	}
 	return fmt.Sprintf("this process runs as root, but the data directory belongs to user %s, who cannot use the files written now. Before the next start as %s, run: chown -R %s %s",
-		nameOf(uid), nameOf(uid), withGroup(uid, gidOf(dir)), quoted(dir))
+		userName(uid), userName(uid), withGroup(uid, gidOf(dir)), shellQuote(dir))
 }
 
-// foreign counts the files in a directory, itself included, that belong to another user than this process's.
-func foreign(dir string) (count int, first string) {
+// foreignFiles counts the files in a directory, itself included, that belong to another user than this process's.
+func foreignFiles(dir string) (count int, first string) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if uid := uidOf(path); uid >= 0 && uid != os.Geteuid() && filepath.Base(path) != "lost+found" {
 			if count++; first == "" {
@@ -113,18 +113,18 @@ func statOf(path string) *syscall.Stat_t {
 	return s
 }
 
-func self() string { return nameOf(os.Geteuid()) }
+func currentUser() string { return userName(os.Geteuid()) }
 
 func withGroup(uid, gid int) string {
 	group := strconv.Itoa(gid)
 	if g, err := user.LookupGroupId(group); err == nil {
 		group = g.Name
 	}
-	return nameOf(uid) + ":" + group
+	return userName(uid) + ":" + group
 }
 
-// nameOf returns a user's name, or the user id if it has no name here, as in most containers.
-func nameOf(uid int) string {
+// userName returns a user's name, or the user id if it has no name here, as in most containers.
+func userName(uid int) string {
 	id := strconv.Itoa(uid)
 	if u, err := user.LookupId(id); err == nil {
 		return u.Username
@@ -132,8 +132,8 @@ func nameOf(uid int) string {
 	return id
 }
 
-// quoted returns a path as a shell needs it.
-func quoted(path string) string {
+// shellQuote returns a path as a shell needs it.
+func shellQuote(path string) string {
 	if strings.IndexFunc(path, func(r rune) bool {
 		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._-+,:@", r))
 	}) < 0 {

@@ -21,20 +21,20 @@ func mayRead(path string) error {
 // explainDenied explains an error on the data directory, or on something in it or above it.
 func explainDenied(dir string, denied *fs.PathError) error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
-		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: this process runs as %s, who cannot create it. Choose another directory", dir, denied, self()), denied}
+		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: this process runs as %s, who cannot create it. Choose another directory", dir, denied, currentUser()), denied}
 	}
-	return &DeniedError{fmt.Sprintf(`usher: data directory %s: %v: this process runs as %s. To grant access, run as an administrator: icacls "%s" /grant "%s:(OI)(CI)F" /T`,
-		dir, denied, self(), dir, self()), denied}
+	return &deniedError{fmt.Sprintf(`usher: data directory %s: %v: this process runs as %s. To grant access, run as an administrator: icacls "%s" /grant "%s:(OI)(CI)F" /T`,
+		dir, denied, currentUser(), dir, currentUser()), denied}
 }
 
 func explainDeniedFile(err error, _ string) error {
-	return &DeniedError{fmt.Sprintf("%v: this process runs as %s", err, self()), err}
+	return &deniedError{fmt.Sprintf("%v: this process runs as %s", err, currentUser()), err}
 }
 
 // Misplaced returns "": new files inherit who may use them from the directory, whoever writes them.
 func Misplaced(dir string) string { return "" }
 
-func self() string {
+func currentUser() string {
 	if u, err := user.Current(); err == nil {
 		return u.Username
 	}

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file evicts ended events from memory. archive_disk.go stores them.
+
 // evictAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
 // written.
 const evictAtOnce = 64
@@ -34,7 +36,7 @@ func (a *Archiving) newArchive() frame.Archive {
 
 // forgetParsed frees what reads have left in memory of an archive's events.
 func forgetParsed(to frame.Archive) {
-	if a, ok := to.(*DiskArchive); ok {
+	if a, ok := to.(*diskArchive); ok {
 		a.ForgetParsed()
 	}
 }
@@ -89,11 +91,11 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 func (f *FSM) WipeArchive() error {
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
-	var in *DiskArchive
+	var in *diskArchive
 	var keep []frame.Stored
 	err := f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok { // the directory archives only settings
-			in, _ = s.archiveTo().(*DiskArchive)
+			in, _ = s.archiveTo().(*diskArchive)
 			keep = s.Rooms.AppendStored(s.Office.AppendStored(s.State.AppendStored(nil)))
 		}
 	})
@@ -126,7 +128,7 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 			return done, err
 		}
 		for i := range list {
-			if err := store(P(&list[i]).Store, to); err != nil {
+			if err := storeEviction(P(&list[i]).Store, to); err != nil {
 				return done, fmt.Errorf("group %d: archiving an event: %w", f.group, err)
 			}
 		}
@@ -140,8 +142,8 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 	return done, err
 }
 
-// store calls the Store method of an eviction.
-func store(method func(frame.Archive) error, to frame.Archive) (err error) {
+// storeEviction calls the Store method of an eviction, and turns a panic into an error.
+func storeEviction(method func(frame.Archive) error, to frame.Archive) (err error) {
 	defer recoverFrozen(&err)
 	return method(to)
 }

@@ -22,18 +22,18 @@ import (
 // filled from them at startup. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
 // repaired by a restart.
 
-// fileName is the name that a new archive's file has until it is unlinked.
-const fileName = "archive.new"
+// archiveFile is the name that a new archive's file has until it is unlinked.
+const archiveFile = "archive.new"
 
-// window is the compression window, in bytes. Compression needs a few times as much memory.
-const window = 256 << 10
+// archiveWindow is the compression window, in bytes. Compression needs a few times as much memory.
+const archiveWindow = 256 << 10
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // packers and unpackers have idle *zstd.Encoder and *zstd.Decoder. They are pools, because each takes a megabyte that is rarely needed.
 var (
 	packers = reuse.Pool{Pool: sync.Pool{New: func() any {
-		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(archiveWindow), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
 		return z
 	}}}
 	unpackers = reuse.Pool{Pool: sync.Pool{New: func() any {
@@ -54,11 +54,11 @@ func unpack(packed []byte) ([]byte, error) {
 	return z.DecodeAll(packed, nil)
 }
 
-// DiskArchive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
+// diskArchive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
 // process exits.
-type DiskArchive struct {
+type diskArchive struct {
 	dir    string // if empty, there is no file and the compressed data stays in memory
-	recent recent
+	recent parseCache
 
 	mu      sync.Mutex // guards the fields below
 	file    *os.File   // nil until something is stored; closed once it is unreachable
@@ -68,24 +68,24 @@ type DiskArchive struct {
 }
 
 // archiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
-func archiveIn(dir string) *DiskArchive {
-	a := &DiskArchive{dir: dir, recent: recent{limit: restoringBytes}}
-	a.current = &generation{DiskArchive: a}
+func archiveIn(dir string) *diskArchive {
+	a := &diskArchive{dir: dir, recent: parseCache{limit: restoringBytes}}
+	a.current = &generation{diskArchive: a}
 	return a
 }
 
 // ForgetParsed clears the cache of parsed values.
-func (a *DiskArchive) ForgetParsed() { a.recent.forget() }
+func (a *diskArchive) ForgetParsed() { a.recent.forget() }
 
-func (a *DiskArchive) open() (err error) {
+func (a *diskArchive) open() (err error) {
 	if a.file == nil {
-		a.file, err = disk.CreateUnlinked(filepath.Join(a.dir, fileName))
+		a.file, err = disk.CreateUnlinked(filepath.Join(a.dir, archiveFile))
 	}
 	return err
 }
 
 // Store stores data, compressed.
-func (a *DiskArchive) Store(data []byte) (frame.Stored, error) {
+func (a *diskArchive) Store(data []byte) (frame.Stored, error) {
 	packed := pack(data)
 	if a.dir == "" {
 		return &inMemory{a, packed}, nil
@@ -105,7 +105,7 @@ func (a *DiskArchive) Store(data []byte) (frame.Stored, error) {
 }
 
 type inMemory struct {
-	in     *DiskArchive
+	in     *diskArchive
 	packed []byte
 }
 

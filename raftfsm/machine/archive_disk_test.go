@@ -67,7 +67,7 @@ func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
 	}
 	var all []frame.Stored
 	for range alwaysKept + 1 {
-		s, err := a.Store(make([]byte, recentBytes))
+		s, err := a.Store(make([]byte, cacheBytes))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,11 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk.
+
 // generation is shared by everything that was stored or kept since the last Wipe. The next one moves what it keeps to a new
 // generation, and leaves a copy of the rest here. So the copy is freed with the last reference to wiped data, and the archive needs
 // no list of what it has stored, which would add a quarter to the memory of an ended event.
 type generation struct {
-	*DiskArchive
+	*diskArchive
 	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten
 }
 
@@ -39,7 +41,7 @@ func (g *generation) copyOf(at, end int64) []byte {
 // Wipe overwrites everything in the file except for keep. The file is only appended to, so it has the old versions of events that
 // were reloaded and changed. Whatever is still referenced stays readable, from memory: a snapshot in flight may need it.
 // Nothing may be stored between the moment at which keep was listed and the call.
-func (a *DiskArchive) Wipe(keep []frame.Stored) error {
+func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	a.ForgetParsed()
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -62,7 +64,7 @@ func (a *DiskArchive) Wipe(keep []frame.Stored) error {
 		}
 	}
 	a.current.copies.Store(&unused)
-	a.current = &generation{DiskArchive: a}
+	a.current = &generation{diskArchive: a}
 	for _, s := range kept {
 		s.in.Store(a.current)
 	}
@@ -83,7 +85,7 @@ func gaps(extents []extent, size int64) (found []extent) {
 }
 
 // overwrite fills extents with zeros. After an error, the next Wipe finds them again.
-func (a *DiskArchive) overwrite(extents []extent) error {
+func (a *diskArchive) overwrite(extents []extent) error {
 	for _, x := range extents {
 		if _, err := a.file.WriteAt(make([]byte, x.end-x.at), x.at); err != nil {
 			return err

@@ -13,7 +13,7 @@ import (
 )
 
 // storeText stores a text that is too short to be compressed.
-func storeText(t *testing.T, a *DiskArchive, n int) frame.Stored {
+func storeText(t *testing.T, a *diskArchive, n int) frame.Stored {
 	t.Helper()
 	s, err := a.Store(textOf(n))
 	if err != nil {

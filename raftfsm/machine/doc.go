@@ -3,7 +3,7 @@
 // and Directory that of group 0 (package directory).
 //
 // A panic halts the FSM (panic.go). It resumes (resume.go) with a replay of the log that skips the command (replay.go).
-// Ended events are evicted from memory to a [DiskArchive].
+// Ended events are evicted from memory to an archive on disk (archive.go).
 //
 // Begin reading at FSM in fsm.go and at Machine in machine.go.
 package machine

@@ -140,7 +140,7 @@ func Append(buf []byte, err error) []byte {
 var errBadError = errors.New("the error that the other node sent cannot be read")
 
 // Read reads what Append wrote. It returns that error and the bytes after it.
-func Read(b []byte) (told error, rest []byte, err error) {
+func Read(b []byte) (remote error, rest []byte, err error) {
 	if len(b) < 5 {
 		return nil, nil, fmt.Errorf("%w: %d bytes", errBadError, len(b))
 	}
@@ -150,14 +150,14 @@ func Read(b []byte) (told error, rest []byte, err error) {
 	}
 	text, is := string(b[:n]), Numbered[no]
 	if is != nil && is.Error() == text {
-		told = is
+		remote = is
 	} else {
-		told = &remoteError{text, is}
+		remote = &remoteError{text, is}
 	}
 	if outcome != 0 {
-		told = &Error{wireOutcomes[outcome], told}
+		remote = &Error{wireOutcomes[outcome], remote}
 	}
-	return told, b[n:], nil
+	return remote, b[n:], nil
 }
 
 // WireErrors writes and reads the errors of calls between nodes.
@@ -169,7 +169,7 @@ var _ peer.Errors = WireErrors{}
 func (WireErrors) AppendError(buf []byte, err error) []byte { return Append(buf, err) }
 
 // ReadError implements peer.Errors.
-func (WireErrors) ReadError(b []byte) (told error, rest []byte, err error) { return Read(b) }
+func (WireErrors) ReadError(b []byte) (remote error, rest []byte, err error) { return Read(b) }
 
 // Overload implements peer.Errors.
 func (WireErrors) Overload() error { return &Error{NotApplied, ErrOverload} }

@@ -27,9 +27,9 @@ type CA struct {
 	text []byte // the certificate as PEM
 }
 
-// headStart is how long before its creation a certificate becomes valid, because other machines' clocks may
+// backdate is how long before its creation a certificate becomes valid, because other machines' clocks may
 // be behind.
-const headStart = time.Hour
+const backdate = time.Hour
 
 // maxName bounds a subject's common name, in bytes (RFC 5280).
 const maxName = 64
@@ -112,7 +112,7 @@ func newTemplate(name string, life time.Duration) (*x509.Certificate, error) {
 	return &x509.Certificate{
 		SerialNumber: serial.Add(serial, big.NewInt(1)),
 		Subject:      pkix.Name{CommonName: name},
-		NotBefore:    now.Add(-headStart), NotAfter: now.Add(life),
+		NotBefore:    now.Add(-backdate), NotAfter: now.Add(life),
 	}, nil
 }
 

@@ -17,7 +17,7 @@ type Security struct {
 	inUse atomic.Pointer[material]
 
 	mu      sync.Mutex
-	looked  time.Time
+	checked time.Time
 	seen    fileStats // as the files were when inUse was read
 	refused string    // the fault that was logged last: a digest or an error's text
 	node    string    // the node that the certificate has to name; "" if not known yet
@@ -36,7 +36,7 @@ func Load(f Files, log *slog.Logger) (*Security, error) {
 		return nil, fmt.Errorf("peer security: certificate %q, key %q and CA %q: all three are needed", f.Cert, f.Key, f.CA)
 	}
 	now := time.Now()
-	s := &Security{files: f, log: log, every: checkInterval, looked: now, seen: f.stat(now)}
+	s := &Security{files: f, log: log, every: checkInterval, checked: now, seen: f.stat(now)}
 	c, err := f.read()
 	if err != nil {
 		return nil, fmt.Errorf("peer security: %w", err)
@@ -69,8 +69,8 @@ func (s *Security) current() *material {
 	// If another goroutine is checking the files, this one need not.
 	if s.mu.TryLock() {
 		defer s.mu.Unlock()
-		if now := time.Now(); now.Sub(s.looked) >= s.every {
-			s.looked = now
+		if now := time.Now(); now.Sub(s.checked) >= s.every {
+			s.checked = now
 			s.reload(now)
 		}
 	}

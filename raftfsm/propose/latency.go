@@ -41,7 +41,7 @@ func (l *latencies) sample(now time.Duration) time.Duration {
 	return now
 }
 
-// record records the latency of a claim right before it completes. came is the result of begin.
+// record records the latency of a claim right before it completes. came is the result of sample.
 func (l *latencies) record(came, now time.Duration) {
 	if came == 0 {
 		return

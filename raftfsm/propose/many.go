@@ -18,7 +18,7 @@ type Batch struct {
 	Failed func(error)
 
 	remaining   atomic.Int64
-	done        chan struct{} // capacity 1; gets a value when unanswered becomes 0
+	done        chan struct{} // capacity 1; gets a value when remaining becomes 0
 	outstanding *atomic.Int64 // counts the requests until Await returns; nil if they are not counted
 }
 
@@ -32,7 +32,7 @@ func NewBatch(rs []*Request) *Batch {
 	return b
 }
 
-// Enter counts the requests in underway until Await returns. It refuses the last ones if that makes more than
+// Enter counts the requests in outstanding until Await returns. It refuses the last ones if that makes more than
 // limit, and returns the others.
 func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
 	b.outstanding = outstanding

@@ -466,8 +466,8 @@ func (p *Proposer) requeue(rs []*Request) {
 // was decided before the call. See lease.
 func (p *Proposer) Current() bool { return p.leads() && p.lease.valid(p.bootNow()) }
 
-// SuspendEvidence makes all claims go through the log until resume is called. A leadership transfer needs this, because followers then
-// vote without waiting for a timeout.
+// SuspendEvidence suspends the leader lease, so that all claims go through the log until resume is called. A leadership transfer
+// needs this, because followers then vote without waiting for a timeout.
 func (p *Proposer) SuspendEvidence() (resume func()) {
 	p.lease.suspend()
 	return func() { p.lease.resume(p.bootNow()) }

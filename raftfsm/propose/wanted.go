@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// sought marks seats that callers of an EarlyCheck claim at the moment, so that the others of a crowd need not propose claims of the same
+// wanted marks the seats that callers of an EarlyCheck are claiming, so that concurrent callers need not propose claims of the same
 // seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed too early.
 type wanted [1 << 10]atomic.Uint64
 

@@ -4,10 +4,10 @@ import "time"
 
 // Watchdog detects a leader that commits nothing: its raft hangs while its heartbeats continue (hashicorp/raft #503),
 // or it refuses all writes after an interrupted leadership transfer (#696). Time counts only while there are requests.
-// It is measured in calls of Look, so that the sleep of a machine does not count as a hang.
+// It is measured in calls of Advise, so that the sleep of a machine does not count as a hang.
 type Watchdog struct {
 	Limit time.Duration // how long a leader may commit nothing
-	Step  time.Duration // the time between two calls of Look
+	Step  time.Duration // the time between two calls of Advise
 	Stuck time.Duration // how long nothing has been committed although there were requests
 
 	done         uint64

@@ -2,7 +2,8 @@
 //
 // Open returns the log and the stable store of a group's directory. Raft gets the log through these wrappers:
 //
-//	raft → WatchedLog (a disk that hangs or fails ends the node)
+//	raft → AheadLog (a leader sends entries while its own disk writes them)
+//	     → WatchedLog (a disk that hangs or fails ends the node)
 //	     → SealedLog  (checks every entry that is written or read)
 //	     → GapLog     (deletes old entries that an interrupted install has left)
 //	     → raft-wal or raft-boltdb

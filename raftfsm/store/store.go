@@ -64,7 +64,7 @@ func WithLogger(l hclog.Logger) Option {
 //
 // Open fails if the directory was made with the other kind. It also fails if there is a stable store without a log, or
 // a log with entries without a stable store: a voter that comes back with an empty log or without its vote loses
-// acknowledged entries . If the files are in use elsewhere, Open fails after a second.
+// acknowledged entries. If the files are in use elsewhere, Open fails after a second.
 func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option) (*Stores, error) {
 	cfg := storeConfig{logger: hclog.NewNullLogger()}
 	for _, o := range opts {

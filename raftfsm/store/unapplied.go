@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file knows whether a replica has never applied a log entry, also before its last start. Only then may a command
+// This file proves that a replica has never applied a log entry, not even before a restart. Only then may a command
 // of the entry be skipped. A panic in a replay proves nothing: another binary may have applied the entry and acknowledged it.
 //
 // An entry that arrived after the start was never applied before. If such an entry panics, a file says so to later starts. The
@@ -21,15 +21,15 @@ import (
 // UnappliedFile is the name of the file in a group's directory.
 const UnappliedFile = "unapplied.json"
 
-// file is the content of UnappliedFile.
-type file struct {
+// unappliedRecord is the content of UnappliedFile.
+type unappliedRecord struct {
 	From uint64 `json:"from"` // this replica has never applied this entry or a later one
 	// Witness is another node that was seen to have applied the entries up to WitnessApplied. It may be gone when a skip is asked for.
 	Witness        string `json:"witness,omitempty"`
 	WitnessApplied uint64 `json:"witness_applied,omitempty"`
 }
 
-// Unapplied is what one replica knows. It is safe for concurrent use.
+// Unapplied records which entries a replica has certainly never applied. It is safe for concurrent use.
 type Unapplied struct {
 	path      string // "" in memory
 	firstNew  uint64 // no entry from this one on was applied before the start
@@ -37,7 +37,7 @@ type Unapplied struct {
 
 	from atomic.Uint64 // file.From, for the apply loop; 0: there is no file
 	mu   sync.Mutex
-	file file
+	file unappliedRecord
 }
 
 // OpenUnapplied reads the record in a group's directory; with "" the record is only in memory. last and term are those of the last entry
@@ -54,7 +54,7 @@ func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	var f file
+	var f unappliedRecord
 	if json.Unmarshal(raw, &f) == nil && f.From > 0 {
 		r.file, r.firstNew = f, min(r.firstNew, f.From)
 		r.from.Store(f.From)
@@ -101,7 +101,7 @@ func (r *Unapplied) Applied(index uint64) error {
 			return err
 		}
 	}
-	r.file = file{}
+	r.file = unappliedRecord{}
 	r.from.Store(0)
 	return nil
 }

@@ -79,8 +79,8 @@ var routine = []string{
 	"clearing log suffix", "skipping application of old log",
 }
 
-// passing lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
-var passing = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now", raft.ErrNothingNewToSnapshot.Error()}
+// transientErrors lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
+var transientErrors = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now", raft.ErrNothingNewToSnapshot.Error()}
 
 func isRoutine(msg string, args []any) bool {
 	if slices.ContainsFunc(routine, func(r string) bool { return strings.HasPrefix(msg, r) }) {
@@ -93,7 +93,7 @@ func isRoutine(msg string, args []any) bool {
 			if msg == "failed to get log" && errors.Is(v, raft.ErrLogNotFound) {
 				return true
 			}
-			if slices.ContainsFunc(passing, func(p string) bool { return strings.Contains(v.Error(), p) }) {
+			if slices.ContainsFunc(transientErrors, func(p string) bool { return strings.Contains(v.Error(), p) }) {
 				return true
 			}
 		case raft.ServerID:

@@ -13,19 +13,19 @@ import (
 // with the number of suppressed lines.
 
 const (
-	firstPause = time.Minute // after a fault's first line; it grows while the fault persists
-	lastPause  = time.Hour
-	pauseGrows = 10
-	endedAfter = 10 * time.Minute // a fault counts as new after this time without an occurrence
-	maxFaults  = 1024             // how many are remembered; with more, all are forgotten and logged again
+	firstInterval  = time.Minute // after a fault's first line; it grows while the fault persists
+	maxInterval    = time.Hour
+	intervalFactor = 10
+	endedAfter     = 10 * time.Minute // a fault counts as new after this time without an occurrence
+	maxFaults      = 1024             // how many are remembered; with more, all are forgotten and logged again
 )
 
-// varying has the attributes that may differ between two lines about the same fault.
-var varying = []string{"err", "error", "remote", "for", "after", "retry_in"}
+// varyingAttrs has the attributes that may differ between two lines about the same fault.
+var varyingAttrs = []string{"err", "error", "remote", "for", "after", "retry_in"}
 
-// ownLimit has the attributes that mark the lines about single requests. Each of these differs from all others, so they would only
+// unthrottledAttrs has the attributes that mark the lines about single requests. Each of these differs from all others, so they would only
 // displace the faults that are remembered. Their writer limits their rate.
-var ownLimit = []string{"request_id", "left_out"}
+var unthrottledAttrs = []string{"request_id", "left_out"}
 
 // Throttle returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a repeated line
 // appears again after a minute, after ten more, and then once an hour. Then it has the attribute "repeated": how many
@@ -33,62 +33,62 @@ var ownLimit = []string{"request_id", "left_out"}
 // cause (err, error) and for what differs each time (remote, for, after, retry_in). Lines below Warn are not changed,
 // and neither are those with request_id or left_out.
 func Throttle(l *slog.Logger) *slog.Logger {
-	if _, ok := l.Handler().(*handler); ok {
+	if _, ok := l.Handler().(*throttleHandler); ok {
 		return l
 	}
-	return slog.New(&handler{Handler: l.Handler(), faults: &faults{now: time.Now, seen: make(map[string]*fault)}})
+	return slog.New(&throttleHandler{Handler: l.Handler(), faults: &faults{now: time.Now, seen: make(map[string]*fault)}})
 }
 
-// handler may be used from any goroutine, as slog requires.
-type handler struct {
+// throttleHandler may be used from any goroutine, as slog requires.
+type throttleHandler struct {
 	slog.Handler
 	faults *faults
 	with   string // groups and attributes that every line has
 }
 
 // Handle logs the record, but at level Debug if it repeats a recent one.
-func (h *handler) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level < slog.LevelWarn || hasOwnLimit(&r) {
+func (h *throttleHandler) Handle(ctx context.Context, r slog.Record) error {
+	if r.Level < slog.LevelWarn || isUnthrottled(&r) {
 		return h.Handler.Handle(ctx, r)
 	}
-	left, tell := h.faults.meet(h.key(&r))
+	suppressed, emit := h.faults.observe(h.key(&r))
 	switch {
-	case !tell:
+	case !emit:
 		r.Level = slog.LevelDebug
 		if !h.Enabled(ctx, r.Level) {
 			return nil
 		}
-	case left > 0:
+	case suppressed > 0:
 		r = r.Clone()
-		r.AddAttrs(slog.Int("repeated", left))
+		r.AddAttrs(slog.Int("repeated", suppressed))
 	}
 	return h.Handler.Handle(ctx, r)
 }
 
-func hasOwnLimit(r *slog.Record) (has bool) {
+func isUnthrottled(r *slog.Record) (has bool) {
 	r.Attrs(func(a slog.Attr) bool {
-		has = slices.Contains(ownLimit, a.Key)
+		has = slices.Contains(unthrottledAttrs, a.Key)
 		return !has
 	})
 	return has
 }
 
 // WithAttrs implements slog.Handler.
-func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
+func (h *throttleHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	var with strings.Builder
 	with.WriteString(h.with)
 	for _, a := range attrs {
 		appendAttr(&with, a)
 	}
-	return &handler{h.Handler.WithAttrs(attrs), h.faults, with.String()}
+	return &throttleHandler{h.Handler.WithAttrs(attrs), h.faults, with.String()}
 }
 
 // WithGroup implements slog.Handler.
-func (h *handler) WithGroup(name string) slog.Handler {
-	return &handler{h.Handler.WithGroup(name), h.faults, h.with + name + "{"}
+func (h *throttleHandler) WithGroup(name string) slog.Handler {
+	return &throttleHandler{h.Handler.WithGroup(name), h.faults, h.with + name + "{"}
 }
 
-func (h *handler) key(r *slog.Record) string {
+func (h *throttleHandler) key(r *slog.Record) string {
 	var key strings.Builder
 	key.WriteString(r.Level.String())
 	key.WriteString(r.Message)
@@ -102,7 +102,7 @@ func (h *handler) key(r *slog.Record) string {
 }
 
 func appendAttr(key *strings.Builder, a slog.Attr) {
-	if slices.Contains(varying, a.Key) {
+	if slices.Contains(varyingAttrs, a.Key) {
 		return
 	}
 	key.WriteString(a.Key)
@@ -120,14 +120,14 @@ type faults struct {
 }
 
 type fault struct {
-	pause time.Duration
-	until time.Time // no line before this time
-	last  time.Time // when it last occurred
-	left  int       // lines suppressed since the last one
+	interval   time.Duration
+	until      time.Time // no line before this time
+	last       time.Time // when it last occurred
+	suppressed int       // lines suppressed since the last one
 }
 
-// meet notes that a fault occurred. It returns whether to log it now, and how many lines were suppressed before.
-func (f *faults) meet(key string) (left int, tell bool) {
+// observe notes that a fault occurred. It returns whether to log it now, and how many lines were suppressed before.
+func (f *faults) observe(key string) (suppressed int, emit bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	now := f.now()
@@ -137,23 +137,23 @@ func (f *faults) meet(key string) (left int, tell bool) {
 	}
 	e.last = now
 	if now.Before(e.until) {
-		e.left++
+		e.suppressed++
 		return 0, false
 	}
-	left, e.left = e.left, 0
-	e.pause = min(e.pause*pauseGrows, lastPause)
-	e.until = now.Add(e.pause)
-	return left, true
+	suppressed, e.suppressed = e.suppressed, 0
+	e.interval = min(e.interval*intervalFactor, maxInterval)
+	e.until = now.Add(e.interval)
+	return suppressed, true
 }
 
 // begin notes a fault that is new, or recurs after endedAfter, and returns how many of its lines were suppressed
 // before.
-func (f *faults) begin(key string, now time.Time) (left int) {
+func (f *faults) begin(key string, now time.Time) (suppressed int) {
 	if e := f.seen[key]; e != nil {
-		left = e.left
+		suppressed = e.suppressed
 	} else if len(f.seen) >= maxFaults {
 		clear(f.seen)
 	}
-	f.seen[key] = &fault{pause: firstPause, until: now.Add(firstPause), last: now}
-	return left
+	f.seen[key] = &fault{interval: firstInterval, until: now.Add(firstInterval), last: now}
+	return suppressed
 }

@@ -90,7 +90,7 @@ func TestFaultsAreBounded(t *testing.T) {
 	if got := strings.Count(out.String(), "\n"); got != 3*maxFaults {
 		t.Errorf("%d lines of %d faults", got, 3*maxFaults)
 	}
-	if seen := len(l.Handler().(*handler).faults.seen); seen > maxFaults {
+	if seen := len(l.Handler().(*throttleHandler).faults.seen); seen > maxFaults {
 		t.Errorf("%d faults are remembered", seen)
 	}
 }

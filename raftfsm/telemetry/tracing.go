@@ -14,8 +14,8 @@ import (
 // This file starts the OpenTelemetry spans of an engine and its nodes. It uses only the API: the application supplies
 // the SDK. Spans leave the cluster, so they have numbers and opaque ids, and never the content of a command.
 
-// TraceScope is the instrumentation scope of the engine's spans.
-const TraceScope = "github.com/usherhq/usher/engine"
+// traceScope is the instrumentation scope of the engine's spans.
+const traceScope = "github.com/usherhq/usher/engine"
 
 // Tracer starts spans. A nil Tracer means that tracing is off. Its methods are safe for concurrent use.
 type Tracer struct {
@@ -30,7 +30,7 @@ func NewTracer(p trace.TracerProvider) *Tracer {
 	if p == nil {
 		return nil
 	}
-	return &Tracer{Tracer: p.Tracer(TraceScope)}
+	return &Tracer{Tracer: p.Tracer(traceScope)}
 }
 
 // Sampled reports whether ctx has a span that is being recorded. Background jobs have none, and so start no traces.

@@ -29,7 +29,7 @@ var errLogEnds = errors.New("the log ends early")
 // auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
 type auditor struct {
 	*session
-	store    place // gives up, and does not count as a failure of shipping
+	store    location // has limited retries, and its errors do not count as failures of shipping
 	spans    map[checkpointID]*span
 	recorded scrubber
 	round    int
@@ -45,7 +45,7 @@ type span struct {
 
 // keepAudited audits the store at once, and then in rounds.
 func (s *session) keepAudited(ctx context.Context) error {
-	a := &auditor{session: s, store: s.quietPlace(auditAttempts), spans: make(map[checkpointID]*span)}
+	a := &auditor{session: s, store: s.quietLocation(auditAttempts), spans: make(map[checkpointID]*span)}
 	s.state.Lock()
 	for i, c := range s.checkpoints { // earlier sessions have read these
 		a.span(c).base.readUpTo = c.at
@@ -127,8 +127,8 @@ func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uin
 	return nil
 }
 
-// auditOlder reports a gap unless the last of some checkpoints leads to the one after it.
-func (a *auditor) auditOlder(ctx context.Context, some []checkpointName, next checkpointName) error {
+// auditOlder reports a gap unless the last of the checkpoints leads to the one after it.
+func (a *auditor) auditOlder(ctx context.Context, checkpoints []checkpointName, next checkpointName) error {
 	if !next.at.After(a.retainedFrom()) { // it is being pruned
 		return nil
 	}
@@ -136,25 +136,25 @@ func (a *auditor) auditOlder(ctx context.Context, some []checkpointName, next ch
 	if err != nil && !isBad(err) {
 		return err
 	}
-	r, err := a.examine(ctx, some, m)
+	r, err := a.examine(ctx, checkpoints, m)
 	if err != nil || !r.until.Before(next.at) {
 		return err
 	}
 	return a.reportGap(ctx, Gap{r.until, next.at}, cmp.Or(r.fault, errLogEnds))
 }
 
-// reach says how far a restore gets from a checkpoint.
-type reach struct {
+// coverage says how far a restore gets from a checkpoint.
+type coverage struct {
 	end      segmentName // the last one that it can apply; zero if there is none
 	until    time.Time   // the last moment; the checkpoint's time if there is no later one
 	bypassed bool        // the checkpoint has a fault, so the restore has to begin with an earlier one
 	fault    error       // the last corrupt or missing object in its way, or nil
 }
 
-// examine follows restorer.loadCut for the moments after the last of some checkpoints. next is the checkpoint after them, or nil.
-func (a *auditor) examine(ctx context.Context, some []checkpointName, next *manifest) (reach, error) {
-	r := reach{until: some[len(some)-1].at}
-	for _, c := range slices.Backward(some) {
+// examine follows restorer.loadCut for the moments after the last of the checkpoints. next is the checkpoint after them, or nil.
+func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
+	r := coverage{until: checkpoints[len(checkpoints)-1].at}
+	for _, c := range slices.Backward(checkpoints) {
 		switch p, err := a.verifiedPlan(ctx, c, next); {
 		case errors.Is(err, errAbandoned):
 		case isBad(err):

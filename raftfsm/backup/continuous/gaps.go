@@ -8,6 +8,8 @@ import (
 	"time"
 )
 
+// This file tracks gaps: periods to which the backup cannot be restored.
+
 // Gap is engine.BackupGap, which documents the fields.
 type Gap struct {
 	From time.Time `json:"from"`
@@ -60,7 +62,7 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-func (p *place) gaps(ctx context.Context) (gaps, error) {
+func (p *location) gaps(ctx context.Context) (gaps, error) {
 	all, err := listParsed(ctx, p, gapDir, parseGapName)
 	return gaps(all).with(), err
 }
@@ -68,7 +70,7 @@ func (p *place) gaps(ctx context.Context) (gaps, error) {
 // retainedFrom returns the oldest moment that the backup should have.
 func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Retention) }
 
-// openGap reports that nothing after a moment can be restored. The next checkpoint that begins closes the gap. It needs s.state once
+// openGap reports that nothing after a moment can be restored. The next checkpoint that begins closes the gap. The caller holds s.state once
 // the session runs.
 func (s *session) openGap(from time.Time, why error) {
 	s.needsRepair = true
@@ -109,7 +111,7 @@ func (s *session) findLosses(ctx context.Context, knew progress, end storeEnd) e
 		return nil
 	}
 	if knew.Segment != "" && knew.Segment != end.segment.String() && end.time().Before(knew.Newest) {
-		if _, err := s.place.get(ctx, knew.Segment); isBad(err) {
+		if _, err := s.location.get(ctx, knew.Segment); isBad(err) {
 			s.openGap(end.time(), err)
 		} else if err != nil {
 			return err

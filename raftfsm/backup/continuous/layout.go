@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The objects of a place:
+// The objects of a location:
 //
 //	owner/CLUSTER                             the cluster that writes here
 //	checkpoints/ID-TIME                       a manifest
@@ -41,7 +41,7 @@ func randomName() string {
 	return hex.EncodeToString(b[:])
 }
 
-// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the place's latest.
+// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the location's latest.
 type checkpointID string
 
 func newCheckpointID(number uint64) checkpointID {

@@ -11,14 +11,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// claim makes sure that the place belongs to this cluster. It needs no conditional write: each of two clusters that claim an
-// empty place writes its name and then lists the names, so at least one sees the other, and withdraws.
+// This file keeps two clusters from writing to the same location.
+
+// claim makes sure that the location belongs to this cluster. It needs no conditional write: each of two clusters that claim an
+// empty location writes its name and then lists the names, so at least one sees the other, and withdraws.
 func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error {
 	if end.latest != nil && end.latest.Cluster != s.cluster {
 		return s.conflictWith(end.latest.Cluster)
 	}
 	mine := ownerDir + s.cluster
-	owners, err := s.place.names(ctx, ownerDir)
+	owners, err := s.location.names(ctx, ownerDir)
 	if err == nil && len(owners) == 0 {
 		if hadBackup {
 			if other := s.findSuccessor(ctx, s.cfg.Node.ID(), hasBackup); other != "" {
@@ -29,7 +31,7 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 			s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
 		}
 		if err = (&uploader{Shipper: s.Shipper}).put(ctx, mine, nil, nil, false); err == nil {
-			owners, err = s.place.names(ctx, ownerDir)
+			owners, err = s.location.names(ctx, ownerDir)
 		}
 	}
 	other := slices.IndexFunc(owners, func(name string) bool { return name != mine })
@@ -37,7 +39,7 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		return err
 	}
 	if slices.Contains(owners, mine) {
-		err = s.place.delete(ctx, mine)
+		err = s.location.delete(ctx, mine)
 	}
 	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
 }

@@ -44,7 +44,7 @@ func (s *session) keepPruned(ctx context.Context) error {
 func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error {
 	neededFrom, kept := make(map[checkpointID]uint64), make(map[checkpointID]bool) // the first by run
 	for _, c := range slices.Backward(keep) {
-		m, err := s.place.manifest(ctx, c)
+		m, err := s.location.manifest(ctx, c)
 		if err == nil {
 			neededFrom[m.Run], kept[c.id] = m.From, true
 		} else if err := s.unlessBad(err); err != nil {
@@ -52,7 +52,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 		}
 	}
 	for _, c := range drop {
-		if err := s.place.delete(ctx, c.String()); err != nil {
+		if err := s.location.delete(ctx, c.String()); err != nil {
 			return err
 		}
 	}
@@ -78,7 +78,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 }
 
 func (s *session) deleteIf(ctx context.Context, dir string, old func(name string) bool) error {
-	names, err := listParsed(ctx, &s.place, dir, func(name string) (string, bool) { return name, old(name) })
+	names, err := listParsed(ctx, &s.location, dir, func(name string) (string, bool) { return name, old(name) })
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (s *session) deleteIf(ctx context.Context, dir string, old func(name string
 		if ctx.Err() != nil {
 			break
 		}
-		deletes.Go(func() error { return s.place.delete(ctx, name) })
+		deletes.Go(func() error { return s.location.delete(ctx, name) })
 	}
 	return deletes.Wait()
 }

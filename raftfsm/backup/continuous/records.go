@@ -14,7 +14,7 @@ type Record struct {
 	Data []byte
 }
 
-func (p *place) records(ctx context.Context) (all []listed, err error) {
+func (p *location) records(ctx context.Context) (all []listed, err error) {
 	for _, dir := range []string{ErasureDir, RecordDir} {
 		if err := p.scan(ctx, dir, "", func(o listed) bool {
 			all = append(all, o)
@@ -61,7 +61,7 @@ func (l *recordList) all() map[string]bool {
 }
 
 // load lists the store. It is called before the session runs.
-func (l *recordList) load(ctx context.Context, p *place) error {
+func (l *recordList) load(ctx context.Context, p *location) error {
 	all, err := p.records(ctx)
 	l.stored = make(map[string]bool, len(all))
 	for _, o := range all {
@@ -88,14 +88,14 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	if err != nil {
 		return err
 	}
-	all, err := r.place.records(ctx)
+	all, err := r.location.records(ctx)
 	if err != nil {
 		return err
 	}
 	if n := len(r.checkpoints); n+len(all) == 0 {
 		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
 	} else if n > 0 {
-		if m, err := r.place.manifest(ctx, r.checkpoints[n-1]); err == nil && !m.Revocations {
+		if m, err := r.location.manifest(ctx, r.checkpoints[n-1]); err == nil && !m.Revocations {
 			s.Warnings = append(s.Warnings, "an older release wrote this backup, so API keys that were revoked after the cut may work again")
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file is the core of a restore: it loads one checkpoint, and applies the segments after it.
+
 // fetchesAtOnce is how many objects a restore reads ahead. Most segments are small, so their time is the store's latency.
 const fetchesAtOnce = 16
 
@@ -38,7 +40,7 @@ type plan struct {
 }
 
 // newPlan leaves out the segments after the number upTo.
-func newPlan(ctx context.Context, in *place, c checkpointName, upTo uint64) (*plan, error) {
+func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (*plan, error) {
 	m, err := in.manifest(ctx, c)
 	if err != nil {
 		return nil, err
@@ -299,7 +301,7 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 				name, result := names[0], make(chan fetched, 1)
 				ahead = append(ahead, result)
 				wg.Go(func() {
-					if o, err := r.place.get(ctx, name); err != nil {
+					if o, err := r.location.get(ctx, name); err != nil {
 						result <- fetched{err: err}
 					} else {
 						result <- fetched{object: *o}

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// ErrNoBackup is wrapped if a place has nothing to restore for the moment that was asked for.
+// ErrNoBackup is wrapped if a location has nothing to restore for the moment that was asked for.
 var ErrNoBackup = errors.New("usher: there is no backup")
 
 // ErrPartial is wrapped if Source.AllowPartial would let the restore succeed.
@@ -41,9 +41,9 @@ type Source struct {
 type State struct {
 	Machines []machine.Machine // by group
 	Indexes  []uint64          // of the last entry in each
-	// Cut is a time by which all these entries were committed. Oldest and Newest are the first and the last cut in the place.
+	// Cut is a time by which all these entries were committed. Oldest and Newest are the first and the last cut in the location.
 	Cut, Oldest, Newest time.Time
-	// Partial says that the place should have a later cut, which cannot be read.
+	// Partial says that the location should have a later cut, which cannot be read.
 	Partial  bool
 	Records  [][]byte // see LoadRecords
 	Warnings []string
@@ -52,14 +52,14 @@ type State struct {
 // restorer is one call of Load.
 type restorer struct {
 	Source
-	place       place
+	location    location
 	checkpoints []checkpointName
 	done, total int // objects
 }
 
 func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
-	r = &restorer{Source: src, place: place{store: src.Store, attempts: restoreAttempts, maxBackoff: restoreBackoff}}
-	r.checkpoints, err = r.place.checkpoints(ctx)
+	r = &restorer{Source: src, location: location{store: src.Store, attempts: restoreAttempts, maxBackoff: restoreBackoff}}
+	r.checkpoints, err = r.location.checkpoints(ctx)
 	return r, err
 }
 
@@ -159,7 +159,7 @@ func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 
 // loadFrom replays a run from a checkpoint. With a *badObject it returns the last cut before that object, or nil if there is none.
 func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, error) {
-	p, err := newPlan(ctx, &r.place, c, maxSeq)
+	p, err := newPlan(ctx, &r.location, c, maxSeq)
 	if err != nil {
 		return nil, err
 	}
@@ -189,10 +189,10 @@ func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, erro
 func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	last := r.checkpoints[len(r.checkpoints)-1]
 	s.Oldest, s.Newest = r.checkpoints[0].at, last.at
-	m, err := r.place.manifest(ctx, last)
+	m, err := r.location.manifest(ctx, last)
 	var chain []listedSegment
 	if err == nil {
-		chain, err = r.place.chain(ctx, m.Run, maxSeq, maxSeq)
+		chain, err = r.location.chain(ctx, m.Run, maxSeq, maxSeq)
 	}
 	if len(chain) > 0 {
 		s.Newest = chain[0].at

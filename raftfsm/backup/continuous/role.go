@@ -15,7 +15,7 @@ import (
 // Nodes may disagree for a moment, which costs only duplicate uploads.
 
 const (
-	// askTimeout limits a question to another node.
+	// askTimeout limits a call to another node.
 	askTimeout = 2 * time.Second
 	// handOverAfter is how long the shipper may fail before another node is tried. It doubles with each handover that does not help,
 	// up to maxHandOverAfter.
@@ -165,7 +165,7 @@ func (s *Shipper) probe(ctx context.Context) access {
 	if err != nil {
 		return noAccess
 	}
-	p, mine := s.quietPlace(1), object{name: ownerDir + id.String()}
+	p, mine := s.quietLocation(1), object{name: ownerDir + id.String()}
 	switch owners, err := p.names(ctx, ownerDir); {
 	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
 		return isEmpty
@@ -175,8 +175,8 @@ func (s *Shipper) probe(ctx context.Context) access {
 	return noAccess
 }
 
-// answer is the other side of ask.
-func (s *Shipper) answer(ctx context.Context, probe bool) any {
+// serveProgress responds to another node's ask.
+func (s *Shipper) serveProgress(ctx context.Context, probe bool) any {
 	p := s.ownProgress()
 	if probe {
 		p.Access = s.probe(ctx)

@@ -23,7 +23,7 @@ type scrubber struct {
 }
 
 // verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.
-func (s *scrubber) verify(ctx context.Context, p *place, all []listed) (first int, _ error) {
+func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first int, _ error) {
 	modified := slices.DeleteFunc(slices.Clone(all), func(o listed) bool { return !o.modified.After(s.readUpTo) })
 	slices.SortStableFunc(modified, func(a, b listed) int { return a.modified.Compare(b.modified) })
 	for _, o := range modified[max(0, len(modified)-maxModified):] {
@@ -50,7 +50,7 @@ func (s *scrubber) verify(ctx context.Context, p *place, all []listed) (first in
 }
 
 // read notes whether an object is intact, and returns its size as far as that is known.
-func (s *scrubber) read(ctx context.Context, p *place, name string) (size int, _ error) {
+func (s *scrubber) read(ctx context.Context, p *location, name string) (size int, _ error) {
 	switch o, err := p.get(ctx, name); {
 	case err == nil:
 		delete(s.bad, name)

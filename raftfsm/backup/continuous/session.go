@@ -24,7 +24,7 @@ var errSuperseded = errors.New("the backup was continued by another node, or cha
 // session ships one run, from where the store ends until the node stops shipping or finds a gap.
 type session struct {
 	*Shipper
-	cluster string // the name under which the cluster owns the place
+	cluster string // the name under which the cluster owns the location
 	writer  string // random
 	run     checkpointID
 
@@ -46,7 +46,8 @@ type cursor struct {
 	segmentHeader
 }
 
-// runSession returns why the session has ended. If the last one has ended with the errGap gap, it begins a new run.
+// runSession runs one session, and returns why it has ended. gap is the errGap that ended the previous session, or nil.
+// After a gap, the session begins a new run.
 func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	var hadBackup bool
 	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { hadBackup = !d.BackupID().IsZero() && !d.Empty() }) // BackupID has the error
@@ -60,7 +61,7 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 		err = ss.claim(ctx, end, hadBackup)
 	}
 	if err == nil {
-		err = ss.records.load(ctx, &s.place)
+		err = ss.records.load(ctx, &s.location)
 	}
 	if err != nil {
 		return err
@@ -81,29 +82,29 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	return jobs.Wait()
 }
 
-// storeEnd is the newest content of a place.
+// storeEnd is the newest content of a location.
 type storeEnd struct {
 	checkpoints []checkpointName
 	latest      *manifest   // the last one that is intact, or nil
 	segment     segmentName // the last of that one's run; seq is 0 if there is none
 }
 
-// time returns the last moment that the place may have. It must have a checkpoint.
+// time returns the last moment that the location may have. It must have a checkpoint.
 func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
 
 func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
-	if end.checkpoints, err = s.place.checkpoints(ctx); err != nil || len(end.checkpoints) == 0 {
+	if end.checkpoints, err = s.location.checkpoints(ctx); err != nil || len(end.checkpoints) == 0 {
 		return end, err
 	}
 	for _, c := range slices.Backward(end.checkpoints) {
-		if end.latest, err = s.place.manifest(ctx, c); !isBad(err) { // else the audit reports it
+		if end.latest, err = s.location.manifest(ctx, c); !isBad(err) { // else the audit reports it
 			break
 		}
 	}
 	if err != nil {
 		return end, s.unlessBad(err)
 	}
-	chain, err := s.place.chain(ctx, end.latest.Run, maxSeq, maxSeq)
+	chain, err := s.location.chain(ctx, end.latest.Run, maxSeq, maxSeq)
 	if len(chain) > 0 {
 		end.segment = chain[0].segmentName
 	}
@@ -126,7 +127,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if err != nil {
 		return err
 	}
-	stored, err := s.place.gaps(ctx)
+	stored, err := s.location.gaps(ctx)
 	if err != nil {
 		return err
 	}
@@ -165,7 +166,7 @@ func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
 		return nil, nil
 	}
 	last := &cursor{name: end.segment}
-	o, err := s.place.get(ctx, end.segment.String())
+	o, err := s.location.get(ctx, end.segment.String())
 	if err == nil {
 		err = o.readHeader(&last.segmentHeader)
 	}
@@ -183,7 +184,7 @@ func (s *session) nextCheckpointID() checkpointID {
 	return newCheckpointID(1)
 }
 
-// report publishes what can be restored. It needs s.state once the session runs.
+// report publishes what can be restored. The caller holds s.state once the session runs.
 func (s *session) report() {
 	if s.latest == nil {
 		return
@@ -237,7 +238,7 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 	}
 	if plain := o.payload; u.cfg.Encrypt != nil && len(payload) > 0 {
 		o.flags |= flagEncrypted
-		if err := u.place.do(ctx, "Encrypt", name, 0, func(context.Context) (err error) {
+		if err := u.location.do(ctx, "Encrypt", name, 0, func(context.Context) (err error) {
 			o.payload, err = u.cfg.Encrypt(plain)
 			return err
 		}); err != nil {
@@ -245,7 +246,7 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 		}
 	}
 	u.encoded = o.encode(u.encoded)
-	if err := u.place.put(ctx, name, u.encoded); err != nil {
+	if err := u.location.put(ctx, name, u.encoded); err != nil {
 		return err
 	}
 	u.metrics.bytes.Add(float64(len(u.encoded)))

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// ErrConflict is wrapped if the place has the backup of another cluster.
+// ErrConflict is wrapped if the location has the backup of another cluster.
 var ErrConflict = errors.New("usher: the backup location belongs to another cluster")
 
 // Config configures a Shipper. Its first fields are those of engine.ContinuousBackup, with the defaults filled in.
@@ -47,12 +47,12 @@ const (
 // Shipper is a node's part in a continuous backup. Every node has one. It either ships, or follows the progress of the
 // node that does. Its methods are safe for concurrent use.
 type Shipper struct {
-	cfg     Config
-	place   place
-	logs    []groupLog
-	metrics metrics
-	tick    time.Duration
-	hurry   atomic.Int32 // callers that wait for the next segment
+	cfg      Config
+	location location
+	logs     []groupLog
+	metrics  metrics
+	tick     time.Duration
+	hurry    atomic.Int32 // callers that wait for the next segment
 
 	mu       sync.Mutex
 	samples  samples
@@ -65,12 +65,12 @@ type Shipper struct {
 // New returns a Shipper, which does nothing before Run.
 func New(cfg Config) *Shipper {
 	s := &Shipper{cfg: cfg, tick: min(cfg.Interval/samplesPerInterval, 100*time.Millisecond), problems: make(map[string]string)}
-	s.place = place{store: cfg.Store, maxBackoff: time.Second, attempt: s.attempt}
+	s.location = location{store: cfg.Store, maxBackoff: time.Second, attempt: s.attempt}
 	for no := range cfg.Node.Groups() {
 		s.logs = append(s.logs, cfg.Node.Group(no))
 	}
 	s.metrics.init()
-	cfg.Node.AnswerBackupProgress(s.answer)
+	cfg.Node.AnswerBackupProgress(s.serveProgress)
 	cfg.Node.BeforePurge(s.Flush)
 	return s
 }

@@ -62,7 +62,7 @@ func (s *Shipper) Status() Status {
 }
 
 // lag returns 0 only if the store has everything that this process knows to be committed. A change since the last sample has no
-// age yet, and counts as a millisecond, the resolution of the lag in JSON. It needs s.mu.
+// age yet, and counts as a millisecond, the resolution of the lag in JSON. The caller holds s.mu.
 func (s *Shipper) lag() time.Duration {
 	if s.progress.has(s.cfg.Node.Causes().Now()) {
 		return 0
@@ -128,9 +128,9 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 	return err
 }
 
-// quietPlace returns the store for calls that shipping does not depend on.
-func (s *Shipper) quietPlace(attempts int) place {
-	p := s.place
+// quietLocation returns the store for calls that shipping does not depend on.
+func (s *Shipper) quietLocation(attempts int) location {
+	p := s.location
 	p.attempts, p.attempt = attempts, func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
 	return p
 }

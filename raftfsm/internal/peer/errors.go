@@ -17,7 +17,7 @@ type Errors interface {
 	// AppendError appends an error, which must be far smaller than a frame.
 	AppendError(buf []byte, err error) []byte
 	// ReadError reads what AppendError wrote. It returns that error and the bytes after it.
-	ReadError(b []byte) (told error, rest []byte, err error)
+	ReadError(b []byte) (remote error, rest []byte, err error)
 	// Overload returns the error for a request that finds no free handler. It wraps ErrOverload.
 	Overload() error
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 )
 
+// This file has the three goroutines of an outgoing connection: they write, read, and detect a silent peer.
+
 func (c *callConn) write() { c.close(c.out.run()) }
 
 // read hands replies to their callers until the connection ends.

@@ -34,12 +34,12 @@ const (
 type InstallWatch struct {
 	applied func() uint64
 	now     func() time.Time
-	tell    func(error) // called at most once
+	report  func(error) // called at most once
 
 	mu        sync.Mutex
 	last      *installSeen
 	fruitless []time.Time // when each had arrived completely
-	told      bool
+	reported  bool
 }
 
 // AppliedIndex returns r's applied index. While the replica starts, r is nil, and the result is so high that
@@ -56,10 +56,10 @@ type installSeen struct {
 	completedAt time.Time // when all its bytes had arrived; zero: not yet
 }
 
-// NewInstallWatch returns a watch that calls tell once, when it finds such a replica. applied returns the index of
+// NewInstallWatch returns a watch that calls report once, when it finds such a replica. applied returns the index of
 // the last entry that raft has applied.
-func NewInstallWatch(applied func() uint64, tell func(error)) *InstallWatch {
-	return &InstallWatch{applied: applied, now: time.Now, tell: tell}
+func NewInstallWatch(applied func() uint64, report func(error)) *InstallWatch {
+	return &InstallWatch{applied: applied, now: time.Now, report: report}
 }
 
 // Follow returns a reader of the snapshot's bytes that notes how far it gets.
@@ -82,9 +82,9 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	for len(w.fruitless) > 0 && w.now().Sub(w.fruitless[0]) > installWindow {
 		w.fruitless = w.fruitless[1:]
 	}
-	if n := len(w.fruitless); n >= maxFruitless-1 && !w.told { // this install will end like the others
-		w.told = true
-		w.tell(fmt.Errorf("usher: this replica received %d snapshots within %v but is stuck at entry %d: restart the node; "+
+	if n := len(w.fruitless); n >= maxFruitless-1 && !w.reported { // this install will end like the others
+		w.reported = true
+		w.report(fmt.Errorf("usher: this replica received %d snapshots within %v but is stuck at entry %d: restart the node; "+
 			"if that does not help, remove it and let it join under a new id", n+1, installWindow, index))
 	}
 	return w.last

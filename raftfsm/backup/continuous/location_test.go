@@ -35,7 +35,7 @@ func (s *slowPages) Scan(ctx context.Context, _, after string, visit func(string
 func TestLongListFetchesEachPageOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := new(slowPages)
-		if names, err := (&place{store: store, attempts: 2}).names(t.Context(), logDir); err != nil || len(names) != pages || store.fetched != pages+1 {
+		if names, err := (&location{store: store, attempts: 2}).names(t.Context(), logDir); err != nil || len(names) != pages || store.fetched != pages+1 {
 			t.Errorf("%d names from %d pages: %v", len(names), store.fetched, err)
 		}
 	})
@@ -51,7 +51,7 @@ func TestScrubberReadsWhatWasOverwrittenFirst(t *testing.T) {
 	rounds := func(bad int) (n int) {
 		w.objects[all[bad].name] = nil
 		for n = 1; n <= 100; n++ {
-			if first, err := s.verify(t.Context(), &place{store: w}, all); isBad(err) && first == bad {
+			if first, err := s.verify(t.Context(), &location{store: w}, all); isBad(err) && first == bad {
 				break
 			}
 		}

@@ -13,7 +13,8 @@ import (
 // part of the directory's state. Package access defines what an entry says.
 //
 // An entry is written before its action runs, and is pending until the result follows. Only then does it go to a pool, so
-// rejected calls never compete with changes. When a pool is full, the share that takes the most of it loses its oldest entry.
+// rejected calls never compete with changes. A share is one caller's entries in a pool. When a pool is full, its largest share
+// loses its oldest entry.
 
 // AuditPool says with which other entries an entry competes for memory.
 type AuditPool uint8
@@ -26,18 +27,18 @@ const (
 	pools
 )
 
-// capacity has the size of each pool, in bytes.
-var capacity = [pools]int{AuditChanges: 32 << 20, AuditRoutine: 16 << 20, AuditRejected: 4 << 20}
+// auditCapacity has the size of each pool, in bytes.
+var auditCapacity = [pools]int{AuditChanges: 32 << 20, AuditRoutine: 16 << 20, AuditRejected: 4 << 20}
 
-// pendingFor is how long an entry waits for its result, in ms. After that its node has probably stopped, and the action may have
+// auditPendingFor is how long an entry waits for its result, in ms. After that its node has probably stopped, and the action may have
 // been taken.
-const pendingFor = 10 * 60 * 1000
+const auditPendingFor = 10 * 60 * 1000
 
 // AuditEntry is one action. It is replaced, never changed.
 type AuditEntry struct {
 	Number  uint32
 	At      int64  // unix ms of log time
-	Share   uint64 // whose entry it is
+	Share   uint64 // identifies the caller: see AuditShareOf
 	Pool    AuditPool
 	Pending bool // it is not in its pool yet
 	Action  string
@@ -62,13 +63,13 @@ type AuditRecord struct {
 	Note      string `json:"note,omitempty"` // from cluster version 16 on
 }
 
-// overhead is the memory of an entry besides its texts, in bytes.
-const overhead = 80
+// auditEntryOverhead is the memory of an entry besides its texts, in bytes.
+const auditEntryOverhead = 80
 
-func (e *AuditEntry) size() int { return overhead + len(e.Action) + len(e.Result) }
+func (e *AuditEntry) size() int { return auditEntryOverhead + len(e.Action) + len(e.Result) }
 
-// AuditStore has the entries. The zero value is empty.
-type AuditStore struct {
+// auditStore has the entries. The zero value is empty.
+type auditStore struct {
 	pending []*AuditEntry // by number; the calls in flight, and those of nodes that stopped
 	pools   [pools]pool
 	notes   notes
@@ -85,8 +86,8 @@ type share struct {
 }
 
 // Begin adds a pending entry. Its number must be higher than all before.
-func (l *AuditStore) Begin(e AuditEntry) {
-	for len(l.pending) > 0 && l.pending[0].At+pendingFor <= e.At {
+func (l *auditStore) Begin(e AuditEntry) {
+	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= e.At {
 		l.End(l.pending[0].Number, false, "")
 	}
 	e.Pending = true
@@ -95,7 +96,7 @@ func (l *AuditStore) Begin(e AuditEntry) {
 }
 
 // End gives a pending entry its result. It does nothing for any other number.
-func (l *AuditStore) End(number uint32, rejected bool, result string) {
+func (l *auditStore) End(number uint32, rejected bool, result string) {
 	at, found := slices.BinarySearchFunc(l.pending, number, func(e *AuditEntry, n uint32) int { return cmp.Compare(e.Number, n) })
 	if !found {
 		return
@@ -109,7 +110,7 @@ func (l *AuditStore) End(number uint32, rejected bool, result string) {
 	}
 	l.notes.add(&e)
 	p := &l.pools[e.Pool]
-	for p.add(&e); p.bytes > capacity[e.Pool]; {
+	for p.add(&e); p.bytes > auditCapacity[e.Pool]; {
 		l.notes.remove(p.evict())
 	}
 }
@@ -148,7 +149,7 @@ func (p *pool) evict() *AuditEntry {
 }
 
 // Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
-func (l *AuditStore) Redact(number uint32, action string) {
+func (l *auditStore) Redact(number uint32, action string) {
 	replace := func(entries []*AuditEntry) (saved int) {
 		at := slices.IndexFunc(entries, func(e *AuditEntry) bool { return e.Number == number })
 		if at < 0 || len(action) > len(entries[at].Action) {
@@ -171,7 +172,7 @@ func (l *AuditStore) Redact(number uint32, action string) {
 }
 
 // Entries returns all entries, in the order in which Restore needs them. Equal logs return the same.
-func (l *AuditStore) Entries() []*AuditEntry {
+func (l *auditStore) Entries() []*AuditEntry {
 	all := slices.Clone(l.pending)
 	for _, p := range l.pools {
 		for _, id := range slices.Sorted(maps.Keys(p.shares)) {
@@ -182,12 +183,12 @@ func (l *AuditStore) Entries() []*AuditEntry {
 }
 
 // Restore adds an entry from a snapshot.
-func (l *AuditStore) Restore(e AuditEntry) error {
+func (l *auditStore) Restore(e AuditEntry) error {
 	switch {
 	case e.Pool >= pools || e.Number == 0 || e.Action == "":
 		return errors.New("an entry of the audit log is invalid")
 	case !e.Pending:
-		if l.pools[e.Pool].add(&e); l.pools[e.Pool].bytes > capacity[e.Pool] {
+		if l.pools[e.Pool].add(&e); l.pools[e.Pool].bytes > auditCapacity[e.Pool] {
 			return errors.New("a pool of the audit log is too large")
 		}
 	case len(l.pending) > 0 && l.pending[len(l.pending)-1].Number >= e.Number:
@@ -204,17 +205,17 @@ func AuditShareOf(organizer, name string) uint64 {
 	return xxhash.Sum64String(organizer + "\x00" + name)
 }
 
-// AuditShareID names the entries that one share has in one pool.
-type AuditShareID struct {
+// auditShareID names the entries that one share has in one pool.
+type auditShareID struct {
 	Pool  AuditPool
 	Share uint64
 }
 
 // Shares returns the shares that have entries, in no order.
-func (l *AuditStore) Shares() (all []AuditShareID) {
+func (l *auditStore) Shares() (all []auditShareID) {
 	for i := range l.pools {
 		for id := range l.pools[i].shares {
-			all = append(all, AuditShareID{AuditPool(i), id})
+			all = append(all, auditShareID{AuditPool(i), id})
 		}
 	}
 	return all
@@ -222,7 +223,7 @@ func (l *AuditStore) Shares() (all []AuditShareID) {
 
 // Of returns the entries of a share. The slice is valid until the log changes. An entry's index in it never grows, so a reader that
 // goes backward can pause without missing any.
-func (l *AuditStore) Of(id AuditShareID) []*AuditEntry {
+func (l *auditStore) Of(id auditShareID) []*AuditEntry {
 	if s := l.pools[id.Pool].shares[id.Share]; s != nil {
 		return s.entries
 	}
@@ -230,4 +231,4 @@ func (l *AuditStore) Of(id AuditShareID) []*AuditEntry {
 }
 
 // Pending returns the entries that are in no pool yet. The slice is valid until the log changes.
-func (l *AuditStore) Pending() []*AuditEntry { return l.pending }
+func (l *auditStore) Pending() []*AuditEntry { return l.pending }

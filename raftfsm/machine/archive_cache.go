@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// recentBytes limits the data whose parsed form stays in memory after a read.
-	recentBytes = 256 << 10
+	// cacheBytes limits the data whose parsed form stays in memory after a read.
+	cacheBytes = 256 << 10
 	// restoringBytes is the initial limit, because a restore checks events against everything that refers to them.
 	restoringBytes = 64 << 20
 	// alwaysKept is how many values are cached regardless of size. One read needs an event and its box office records, and
@@ -17,8 +17,8 @@ const (
 	alwaysKept = 4
 )
 
-// recent caches the parsed form of the most recently read data.
-type recent struct {
+// parseCache caches the parsed form of the most recently read data.
+type parseCache struct {
 	mu    sync.Mutex
 	list  []parsed // the newest first
 	limit int      // of the sizes in list
@@ -30,7 +30,7 @@ type parsed struct {
 	size  int // of the data, in bytes
 }
 
-func (r *recent) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
+func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if i := slices.IndexFunc(r.list, func(p parsed) bool { return p.from == from }); i >= 0 {
@@ -53,7 +53,7 @@ func (r *recent) get(from frame.Stored, parse func([]byte) (any, error)) (any, e
 }
 
 // shrink evicts the oldest values until the rest fit within the limit.
-func (r *recent) shrink() {
+func (r *parseCache) shrink() {
 	sum := 0
 	for i, p := range r.list {
 		if sum += p.size; sum > r.limit && i >= alwaysKept {
@@ -63,8 +63,8 @@ func (r *recent) shrink() {
 	}
 }
 
-func (r *recent) forget() {
+func (r *parseCache) forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.list, r.limit = nil, recentBytes
+	r.list, r.limit = nil, cacheBytes
 }

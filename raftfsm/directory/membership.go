@@ -129,7 +129,7 @@ func InitialVoters(members []Member, groups, voters int) [][]string {
 	for i := range members {
 		nodes[i] = PlacedNode{ID: members[i].NodeID, Zone: members[i].Zone, Eligible: !members[i].ReadReplica, Answers: true}
 	}
-	return InitialPlacement(nodes, groups, voters)
+	return initialPlacement(nodes, groups, voters)
 }
 
 // PutMember adds a node or updates its entry. The node itself asks for it, so it does not change the node's

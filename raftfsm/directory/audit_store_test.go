@@ -8,7 +8,7 @@ import (
 
 // writer numbers the entries of a log.
 type writer struct {
-	AuditStore
+	auditStore
 	last uint32
 	now  int64
 }
@@ -58,7 +58,7 @@ func TestFloodPushesOutOnlyItself(t *testing.T) {
 		if c.rejected {
 			c.pool = AuditRejected
 		}
-		if n, bytes := w.count(c.share, c.pool); n == 0 || bytes > capacity[c.pool] {
+		if n, bytes := w.count(c.share, c.pool); n == 0 || bytes > auditCapacity[c.pool] {
 			t.Errorf("%s: %d entries with %d bytes", name, n, bytes)
 		}
 	}
@@ -94,7 +94,7 @@ func TestNewShareGetsItsPartOfAFullPool(t *testing.T) {
 func TestEntryWithoutResultCountsAsAChange(t *testing.T) {
 	var w writer
 	lost := w.begin(1, AuditChanges)
-	w.now += pendingFor
+	w.now += auditPendingFor
 	w.begin(2, AuditChanges)
 	w.End(lost, true, "too late")
 	if n, _ := w.count(1, AuditChanges); n != 1 {

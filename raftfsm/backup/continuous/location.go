@@ -27,7 +27,7 @@ type scanner interface {
 // listed is an object in a list.
 type listed struct {
 	name     string
-	modified time.Time // by the store's clock; zero if it is no scanner
+	modified time.Time // by the store's clock; zero unless the store implements scanner
 }
 
 const (
@@ -40,8 +40,8 @@ const (
 	firstBackoff = 100 * time.Millisecond
 )
 
-// place is a store with timeouts, retries and checksums.
-type place struct {
+// location wraps a Store with timeouts, retries and checksums.
+type location struct {
 	store      Store
 	attempts   int // of each call; 0: until the context ends
 	maxBackoff time.Duration
@@ -50,7 +50,7 @@ type place struct {
 }
 
 // do calls f until it succeeds. size is the number of bytes that f may transfer.
-func (p *place) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
+func (p *location) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
 	return p.retry(ctx, method, name, size, func(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -59,7 +59,7 @@ func (p *place) do(ctx context.Context, method, name string, size int, f func(co
 }
 
 // retry is do for a function that applies the timeout itself.
-func (p *place) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
+func (p *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
 	timeout, backoff := callTimeout+time.Duration(size)*time.Second/bytesPerSecond, firstBackoff
 	for try := 0; ; try++ {
 		call := func() error {
@@ -86,16 +86,16 @@ func (p *place) retry(ctx context.Context, method, name string, size int, f func
 	}
 }
 
-func (p *place) put(ctx context.Context, name string, data []byte) error {
+func (p *location) put(ctx context.Context, name string, data []byte) error {
 	return p.do(ctx, "Put", name, len(data), func(ctx context.Context) error { return p.store.Put(ctx, name, data) })
 }
 
-func (p *place) delete(ctx context.Context, name string) error {
+func (p *location) delete(ctx context.Context, name string) error {
 	return p.do(ctx, "Delete", name, 0, func(ctx context.Context) error { return p.store.Delete(ctx, name) })
 }
 
 // get returns an object. If that is missing or corrupt, the error is a *badObject.
-func (p *place) get(ctx context.Context, name string) (o *object, err error) {
+func (p *location) get(ctx context.Context, name string) (o *object, err error) {
 	for range 2 { // the bytes may have been corrupted on the way
 		var data []byte
 		missing := false
@@ -122,7 +122,7 @@ func (p *place) get(ctx context.Context, name string) (o *object, err error) {
 // scan calls visit with the objects below dir whose names are greater than after, in order and once each, until it returns false.
 // visit must not block. A list can have thousands of pages, so the timeout is for each name, and a retry continues where the list
 // broke off if the store can do that.
-func (p *place) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
+func (p *location) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
 	return p.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
@@ -152,7 +152,7 @@ func (p *place) scan(ctx context.Context, dir, after string, visit func(listed) 
 }
 
 // listParsed returns the results of parse for the names below dir that it accepts, in order.
-func listParsed[T any](ctx context.Context, p *place, dir string, parse func(name string) (T, bool)) (all []T, err error) {
+func listParsed[T any](ctx context.Context, p *location, dir string, parse func(name string) (T, bool)) (all []T, err error) {
 	err = p.scan(ctx, dir, "", func(o listed) bool {
 		if v, ok := parse(o.name); ok {
 			all = append(all, v)
@@ -163,16 +163,16 @@ func listParsed[T any](ctx context.Context, p *place, dir string, parse func(nam
 }
 
 // names returns the names below dir.
-func (p *place) names(ctx context.Context, dir string) ([]string, error) {
+func (p *location) names(ctx context.Context, dir string) ([]string, error) {
 	return listParsed(ctx, p, dir, func(name string) (string, bool) { return name, true })
 }
 
-// checkpoints returns the place's checkpoints, the oldest first.
-func (p *place) checkpoints(ctx context.Context) ([]checkpointName, error) {
+// checkpoints returns the location's checkpoints, the oldest first.
+func (p *location) checkpoints(ctx context.Context) ([]checkpointName, error) {
 	return listParsed(ctx, p, checkpointDir, parseCheckpointName)
 }
 
-func (p *place) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
+func (p *location) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
 	o, err := p.get(ctx, c.String())
 	if err != nil {
 		return nil, err
@@ -195,7 +195,7 @@ type listedSegment struct {
 
 // chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. Of two segments
 // with one number it takes the one that the next continues. Numbers of missing segments are left out.
-func (p *place) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
+func (p *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
 	after := ""
 	if upTo < maxSeq {
 		after = segmentPrefix(run, upTo)
