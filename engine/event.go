@@ -192,7 +192,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		ev.Status, ev.CancelledAt, ev.CancelReason = EventCancelled, localtime.Optional(cancelled.At), cancelled.Reason
 	}
 	if cancelled.Refund {
-		refunds, err := events.CountRefunds(e.ctx, e.payments.Service, ref, cancelled.At)
+		refunds, err := events.CountRefunds(e.ctx, e.payments, ref, cancelled.At)
 		if err != nil {
 			return Event{}, replicas.AsClosed(err)
 		}

@@ -203,7 +203,7 @@ type Parts struct {
 	Replicas *replicas.Set
 	Bundles  *claims.Coordinator
 	Catalog  *catalog.Catalog
-	Payments *checkout.Payments
+	Payments *checkout.Service
 	Charts   *catalog.ChartStore
 }
 

@@ -49,7 +49,7 @@ type instance struct {
 	router     *claims.Router
 	lines      sync.Map // *queue.Room → *Line
 	watchers   *watch.Table
-	payments   *checkout.Payments
+	payments   *checkout.Service
 	queues     *queue.Queues
 	doorLists  tickets.Lists
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
-	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/records"
@@ -18,33 +17,6 @@ import (
 
 // lateTTL is how long seats that a late payment has reserved again wait to be booked.
 const lateTTL = time.Minute
-
-// checkoutShop implements checkout.Shop for package checkout.
-type checkoutShop struct{ e *instance }
-
-// CheckoutNames implements checkout.Shop.
-func (s checkoutShop) CheckoutNames(ctx context.Context, group int, event, hold uint32) (checkout.Names, error) {
-	ref, err := s.e.catalog.ByNumber(ctx, group, event)
-	if err != nil {
-		return checkout.Names{}, err
-	}
-	return checkout.Names{Event: ref.ID, Hold: ref.HoldID(hold), KeepsHold: ref.Settings.KeepAfterDecline}, nil
-}
-
-// SyncDisputes implements checkout.Shop.
-func (s checkoutShop) SyncDisputes(ctx context.Context, method, paymentID, charge string) error {
-	_, err := s.e.payments.SyncDisputes(ctx, method, paymentID, charge)
-	return err
-}
-
-// ReserveAgain implements checkout.Shop.
-func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, report *shard.Settle) error {
-	ref, err := s.e.catalog.ByNumber(ctx, group, c.Event)
-	if err != nil {
-		return err
-	}
-	return s.e.reserveAgain(ctx, ref, c, report)
-}
 
 // reserveAgain handles a payment that arrived after its hold over several events had expired. It reserves the seats
 // again, in one or more groups, and writes the result to s. After an error the result is not known yet, and the

@@ -85,9 +85,10 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		Providers: cfg.Payments,
 	}
 	e.catalog.Finish = e.events.Finish
-	e.payments = checkout.NewPayments(checkout.New(checkout.Config{
-		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
-	}), e.catalog, e)
+	e.payments = checkout.New(checkout.Config{
+		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
+		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
+	})
 	if t := e.replicas.Tracer; t != nil {
 		t.OnPropose = e.payments.NoteCause
 	}
@@ -116,7 +117,7 @@ func (e *instance) open(ctx context.Context) error {
 	var err error
 	add := e.registered.Add
 	if e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames()); err == nil {
-		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add), e.payments.Refunds.Register(add), add(e.payments.DisputeMetric()))
+		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add))
 	}
 	if err == nil {
 		node.Metrics, err = raftfsm.NewMetrics(e.registered.OrNil())

@@ -17,13 +17,13 @@ func TestCallContextEnds(t *testing.T) {
 	}{
 		"cancelled": {func(c *callContext, _ func()) { c.cancel() }, context.Canceled},
 		"closed":    {func(_ *callContext, closeEngine func()) { closeEngine() }, context.Canceled},
-		"timed out": {func(*callContext, func()) { time.Sleep(CallTimeout) }, context.DeadlineExceeded},
+		"timed out": {func(*callContext, func()) { time.Sleep(callTimeout) }, context.DeadlineExceeded},
 	} {
 		for _, derived := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
 				parent, closeEngine := context.WithCancel(t.Context())
 				defer closeEngine()
-				call := &callContext{parent: parent, deadline: time.Now().Add(CallTimeout)}
+				call := &callContext{parent: parent, deadline: time.Now().Add(callTimeout)}
 				if err := call.Err(); err != nil || call.real != nil {
 					t.Errorf("%s: at first the error is %v; has a timer: %v", name, err, call.real != nil)
 				}

@@ -12,13 +12,14 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file copies chargebacks from the providers into the log: after a webhook, when a driver meets one, and once an hour.
 
 const (
 	// disputesEvery is how often the leader of group 1 asks the providers for disputes. A webhook reports one at once.
@@ -28,14 +29,14 @@ const (
 )
 
 // WatchDisputes starts the job that finds the disputes whose webhooks were lost.
-func (s *Payments) WatchDisputes(r *jobs.Runner) {
+func (s *Service) WatchDisputes(r *jobs.Runner) {
 	r.Go(func() {
 		for ctx := r.Context(); r.Sleep(ctx, disputesEvery); {
-			if s.Replicas.Leader(1) == nil || s.catalog.Ready() != nil {
+			if s.Replicas.Leader(1) == nil || s.Catalog.Ready() != nil {
 				continue
 			}
 			for _, method := range input.SortedKeys(s.Providers) {
-				if _, err := s.SyncDisputes(ctx, method, "", ""); err != nil && ctx.Err() == nil {
+				if _, err := s.syncDisputes(ctx, method, "", ""); err != nil && ctx.Err() == nil {
 					s.Logger.Warn("usher: checkout: a payment provider's disputes could not be recorded", "method", method, "err", err)
 				}
 			}
@@ -43,9 +44,9 @@ func (s *Payments) WatchDisputes(r *jobs.Runner) {
 	})
 }
 
-// SyncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is
+// syncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is
 // new. charge is the payment's, if the caller knows it. known reports whether any dispute is about a payment of this shop.
-func (s *Payments) SyncDisputes(ctx context.Context, method, paymentID, charge string) (known bool, err error) {
+func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge string) (known bool, err error) {
 	all, err := s.askForDisputes(ctx, method, paymentID)
 	if err != nil || len(all) == 0 {
 		return false, err
@@ -62,7 +63,7 @@ func (s *Payments) SyncDisputes(ctx context.Context, method, paymentID, charge s
 	return known, err
 }
 
-func (s *Payments) askForDisputes(ctx context.Context, method, paymentID string) ([]payment.Dispute, error) {
+func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) ([]payment.Dispute, error) {
 	lister, ok := s.Providers[method].(payment.DisputeLister)
 	if !ok {
 		return nil, nil
@@ -72,7 +73,7 @@ func (s *Payments) askForDisputes(ctx context.Context, method, paymentID string)
 		return nil, err
 	}
 	defer turn.End()
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	all, err := lister.Disputes(ctx, paymentID)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
@@ -82,36 +83,32 @@ func (s *Payments) askForDisputes(ctx context.Context, method, paymentID string)
 }
 
 // syncDispute records a provider's dispute, unless the log has it like that.
-func (s *Payments) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
-	hold, try, ok := saga.ParseChargeKey(d.Charge)
-	if !ok {
-		return false, nil
-	}
-	ref, n, err := catalog.HoldID(hold)(ctx, s.catalog)
+func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
+	ref, n, try, err := s.holdOfCharge(ctx, d.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return false, nil
 	} else if err != nil {
 		return false, err
 	}
 	r := shard.DisputeReport{
-		ID: d.ID, Status: statuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
+		ID: d.ID, Status: disputeStatuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
 		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), shard.MaxDisputeText)], ""),
 	}
 	copy(r.Currency[:], d.Amount.Currency)
 	if !d.RespondBy.IsZero() {
 		r.RespondBy = d.RespondBy.UnixMilli()
 	}
-	news := true
+	changed := true
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, has := range st.Disputes().All() {
 			if has.Event == ref.No && has.Method == method && has.PaymentID == r.PaymentID && has.ID == r.ID {
 				if r.DisputedPayment = has.DisputedPayment; has.Reason == shard.ErasedDisputeReason {
 					r.Reason = has.Reason
 				}
-				news = has.ChangedBy(&r)
+				changed = has.ChangedBy(&r)
 			}
 		}
-	}); err != nil || !news {
+	}); err != nil || !changed {
 		return true, err
 	}
 	if r.DisputedPayment == (shard.DisputedPayment{}) {
@@ -135,7 +132,7 @@ func (s *Payments) syncDispute(ctx context.Context, method string, d *payment.Di
 
 // findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered.
-func (s *Payments) findPayment(ctx context.Context, ref *catalog.Event, text string, hold, try uint32) (p shard.DisputedPayment, err error) {
+func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, text string, hold, try uint32) (p shard.DisputedPayment, err error) {
 	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader)
 	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {

@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -24,30 +22,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file validates, records and lists chargebacks. dispute_sync.go fetches them from the providers.
+
 // Withheld tells staff why a refund waits.
 const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
 
-var statuses = map[payment.DisputeStatus]shard.DisputeStatus{payment.DisputeOpen: shard.DisputeOpen, payment.DisputeWon: shard.DisputeWon, payment.DisputeLost: shard.DisputeLost}
+var disputeStatuses = map[payment.DisputeStatus]shard.DisputeStatus{payment.DisputeOpen: shard.DisputeOpen, payment.DisputeWon: shard.DisputeWon, payment.DisputeLost: shard.DisputeLost}
 
-// statusNames has the public names of the states of a dispute.
-var statusNames = [...]payment.DisputeStatus{shard.DisputeOpen: payment.DisputeOpen, shard.DisputeWon: payment.DisputeWon, shard.DisputeLost: payment.DisputeLost}
-
-func newDisputeCounter() *prometheus.CounterVec {
-	c := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Namespace: "usher", Name: "disputes_total", Help: "Chargebacks that this node has recorded, by their new status: open, won or lost.",
-	}, []string{"status"})
-	for status := range statuses {
-		c.WithLabelValues(string(status)) // so that the first one is an increase
-	}
-	return c
-}
-
-// DisputeMetric returns the metric of disputes.
-func (s *Payments) DisputeMetric() prometheus.Collector { return s.disputes }
+// disputeStatusNames has the public names of the states of a dispute.
+var disputeStatusNames = [...]payment.DisputeStatus{shard.DisputeOpen: payment.DisputeOpen, shard.DisputeWon: payment.DisputeWon, shard.DisputeLost: payment.DisputeLost}
 
 // DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
 // once one of them has begun: a buyer who was there would get a refund if the dispute is won.
-func (s *Payments) DisputeCommand(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport) (*shard.RecordDispute, error) {
+func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport) (*shard.RecordDispute, error) {
 	cmd := &shard.RecordDispute{DisputeReport: *r}
 	if r.Booking == 0 || r.Status == shard.DisputeWon {
 		return cmd, nil
@@ -66,7 +53,7 @@ func (s *Payments) DisputeCommand(ctx context.Context, ref *catalog.Event, r *sh
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute
-		return when == payment.DisputeOpen || when == statusNames[r.Status]
+		return when == payment.DisputeOpen || when == disputeStatusNames[r.Status]
 	}
 	parts = append(parts, records.Part{Event: ref})
 	cmd.Cancel = slices.ContainsFunc(parts, cancels) && !slices.ContainsFunc(parts, hasBegun)
@@ -74,7 +61,7 @@ func (s *Payments) DisputeCommand(ctx context.Context, ref *catalog.Event, r *sh
 }
 
 // AfterDispute tells operators of a dispute's new status, and the other groups of a bundle of its cancellation.
-func (s *Payments) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport, res *shard.Result) {
+func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport, res *shard.Result) {
 	booking := ""
 	if res.Number != 0 {
 		booking = ref.BookingID(res.Number)
@@ -83,12 +70,12 @@ func (s *Payments) AfterDispute(ctx context.Context, ref *catalog.Event, r *shar
 	if res.Changed() == 0 || res.Replayed {
 		return
 	}
-	s.disputes.WithLabelValues(string(statusNames[r.Status])).Inc()
+	s.metrics.disputes.WithLabelValues(string(disputeStatusNames[r.Status])).Inc()
 	level := slog.LevelWarn
 	if r.Status == shard.DisputeWon {
 		level = slog.LevelInfo
 	}
-	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(statusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
+	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(disputeStatusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
 		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String()) // no erasure could remove a reason from here
 }
 
@@ -104,7 +91,7 @@ func CheckDispute(q *ledger.DisputeRequest) error {
 }
 
 func checkStatus(s payment.DisputeStatus) error {
-	if _, ok := statuses[s]; !ok && s != "" {
+	if _, ok := disputeStatuses[s]; !ok && s != "" {
 		return input.Invalid("status", "%q is not open, won or lost", s)
 	}
 	return nil
@@ -138,7 +125,7 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shar
 	case q.Amount != nil:
 		r.Amount = q.Amount.Amount
 	}
-	if r.Status = statuses[q.Status]; r.Reason != shard.ErasedDisputeReason {
+	if r.Status = disputeStatuses[q.Status]; r.Reason != shard.ErasedDisputeReason {
 		r.Reason = cmp.Or(q.Reason, r.Reason)
 	}
 	return r, nil
@@ -147,7 +134,7 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shar
 // DescribeDispute converts a record. booking is the one that callers see; 0: none.
 func DescribeDispute(ref *catalog.Event, booking uint32, r *shard.DisputeRecord) ledger.Dispute {
 	d := ledger.Dispute{
-		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: statusNames[r.Status], Reason: r.Reason,
+		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: disputeStatusNames[r.Status], Reason: r.Reason,
 		Amount:    payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])},
 		RespondBy: localtime.Optional(r.RespondBy), OpenedAt: localtime.FromLog(r.OpenedAt), ClosedAt: localtime.Optional(r.ClosedAt),
 	}
@@ -161,7 +148,7 @@ func DescribeDispute(ref *catalog.Event, booking uint32, r *shard.DisputeRecord)
 }
 
 // ListDisputes returns a page of disputes, the oldest first. They are few, so it reads all.
-func (s *Payments) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
+func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
 	const list = "disputes"
 	after, ok := publicid.OpenPosition(q.After, list)
 	if !ok && q.After != "" {
@@ -178,14 +165,14 @@ func (s *Payments) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pa
 	}
 	var only *catalog.Event
 	if q.EventID != "" {
-		only, _ = s.catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
+		only, _ = s.Catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
 	}
 	var found []listed
 	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
 				id := st.Facts(r.Event).ID
-				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != statuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, only) {
+				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != disputeStatuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, only) {
 					continue
 				}
 				if at := positionOf(r, id); at > string(after) {
@@ -204,7 +191,7 @@ func (s *Payments) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pa
 	}
 	page.Items = make([]ledger.Dispute, len(found))
 	for i, f := range found {
-		ref, err := s.catalog.ByNumber(ctx, f.group, f.Event)
+		ref, err := s.Catalog.ByNumber(ctx, f.group, f.Event)
 		if err != nil {
 			return ledger.DisputePage{}, err
 		}

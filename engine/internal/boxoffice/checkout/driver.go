@@ -32,7 +32,7 @@ type driver struct {
 	// while it rests.
 	mem    saga.Memory
 	report *report         // reused for each call; nil while the driver rests, as very many may
-	names  Names           // empty until findNames has succeeded
+	names  names           // empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
 
@@ -46,8 +46,8 @@ type driver struct {
 	updated   bool   // the provider has reported an update that no lookup has seen yet
 	watched   string // the charge under which pendingPayments has the driver; empty: it does not
 
-	// forBuyer says that the driver's place among those at work does not count in providerQueue.withoutBuyer. It changes
-	// only under the service's mu: while the driver is queued, or on the runner that has it.
+	// forBuyer is false if the driver's slot counts in providerQueue.background. It changes only under the service's mu:
+	// while the driver is queued, or on the runner that has it.
 	forBuyer bool
 
 	// Guarded by the worker's mu.
@@ -61,11 +61,11 @@ type driver struct {
 	buyer     json.RawMessage    // what the provider wants from the buyer, while it waits for the buyer
 	problem   string             // the last alarm
 
-	onItsWay bool // the refund was made, and has not arrived
+	refundInFlight bool // the refund was made, and has not arrived
 }
 
-// run works until there is a response to record, or nothing more to do for now. The driver keeps its place among those at
-// work while its response is recorded.
+// run works until there is a response to record, or nothing more to do for now. The driver keeps its slot in the providerQueue
+// while its response is recorded.
 func (d *driver) run() {
 	if d.report != nil {
 		d.afterRecord()
@@ -83,7 +83,7 @@ func (d *driver) run() {
 			stopped = d.end()
 			continue
 		}
-		if d.forBuyer && !d.paying && !d.w.s.continueWithoutBuyer(d) {
+		if d.forBuyer && !d.paying && !d.w.s.continueInBackground(d) {
 			d.requeue()
 			return
 		}
@@ -102,7 +102,7 @@ func (d *driver) run() {
 	d.w.s.finished(d)
 }
 
-// requeue gives the driver's place to the next one, and queues the driver again. The caller must not use it any more.
+// requeue gives the driver's slot to the next one, and queues the driver again. The caller must not use it any more.
 func (d *driver) requeue() {
 	d.endTurn()
 	d.watch(nil)
@@ -179,7 +179,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if step.Ask == saga.None {
 		return false
 	}
-	if !d.itsTurn(info, &step) {
+	if !d.takeTurn(info, &step) {
 		return true // the wait took time, so the checkout must be read again
 	}
 	answer, asked := d.ask(info, step)
@@ -215,7 +215,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 // syncDisputes records the payment's disputes. If that fails, a webhook or the hourly poll finds them.
 func (d *driver) syncDisputes() {
 	s := d.w.s
-	if err := s.Shop.SyncDisputes(s.ctx, d.method, d.disputed.PaymentID, d.disputed.Key); err != nil && s.ctx.Err() == nil {
+	if _, err := s.syncDisputes(s.ctx, d.method, d.disputed.PaymentID, d.disputed.Key); err != nil && s.ctx.Err() == nil {
 		s.logFailedCall(d.method, "disputes", err)
 	}
 	d.disputed, d.synced = nil, true
@@ -228,15 +228,15 @@ func (d *driver) now() saga.Times {
 
 // findNames looks up the ids of the event and the hold, once. It returns false if that fails.
 func (d *driver) findNames(info *shard.CheckoutInfo) bool {
-	if d.names != (Names{}) {
+	if d.names != (names{}) {
 		return true
 	}
 	s := d.w.s
-	names, err := s.Shop.CheckoutNames(s.ctx, d.w.group, info.Event, info.Hold)
+	ref, err := s.Catalog.ByNumber(s.ctx, d.w.group, info.Event)
 	if err != nil {
 		return false // the engine is not ready yet, or is being closed
 	}
-	d.names = names
+	d.names = names{Event: ref.ID, Hold: ref.HoldID(info.Hold), KeepsHold: ref.Settings.KeepAfterDecline}
 	return true
 }
 
@@ -248,10 +248,10 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 		d.alarm(info, "the payment provider is not configured", nil)
 		return a, false
 	}
-	ctx := &callContext{parent: s.ctx, deadline: time.Now().Add(CallTimeout)}
+	ctx := &callContext{parent: s.ctx, deadline: time.Now().Add(callTimeout)}
 	defer ctx.cancel()
 	d.noteCall(info.State, ctx.cancel)
-	a.Payment, a.Err = s.Ask(d.withCause(ctx, info), info.Method, p, step)
+	a.Payment, a.Err = s.callProvider(d.withCause(ctx, info), info.Method, p, step)
 	d.noteCall(0, nil)
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
@@ -278,8 +278,8 @@ func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) 
 	d.asked, d.cancel, d.polls = asked, cancel, false
 }
 
-// Ask makes a step's call to the provider of a method, and counts it.
-func (s *Service) Ask(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
+// callProvider makes a step's call to the provider of a method, and counts it.
+func (s *Service) callProvider(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
 	if s.Replicas.Tracer != nil {
 		var span trace.Span
 		ctx, span = s.startCall(ctx, method, step.Ask)
@@ -310,7 +310,10 @@ func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) b
 	s := d.w.s
 	ctx, cancel := s.writeContext()
 	defer cancel()
-	err := s.Shop.ReserveAgain(ctx, d.w.group, info, settle)
+	ref, err := s.Catalog.ByNumber(ctx, d.w.group, info.Event)
+	if err == nil {
+		err = s.ReserveAgain(ctx, ref, info, settle)
+	}
 	if err != nil {
 		s.Logger.Debug("usher: checkout: late payment; the availability of its seats is not known yet", logAttrs(d.names, info, err)...)
 	}
@@ -330,7 +333,7 @@ func (d *driver) afterRecord() {
 	case r.err != nil:
 		d.report = nil // the proposer may still read it
 	case errors.Is(r.res.Err, shard.ErrOtherPayment):
-		d.alarm(&r.before, OtherPayment, fmt.Errorf("it reports %q", r.settle.Payment))
+		d.alarm(&r.before, otherPaymentAlarm, fmt.Errorf("it reports %q", r.settle.Payment))
 	case r.res.Err != nil:
 		d.alarm(&r.before, "the log rejected the provider's response", r.res.Err)
 	case r.res.Checkout != r.before.State:
@@ -342,7 +345,7 @@ func (d *driver) afterRecord() {
 // bundle.
 func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
 	s := d.w.s
-	s.CountStep(res.Checkout)
+	s.countStep(res.Checkout)
 	switch res.Checkout {
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
@@ -380,18 +383,18 @@ func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.buyer, d.onItsWay = d.mem.Buyer, d.mem.OnItsWay
+	d.buyer, d.refundInFlight = d.mem.Buyer, d.mem.OnItsWay
 	if len(d.buyer) > 0 && len(w.waiting[d.number]) > 0 {
 		w.toInform = append(w.toInform, d.number)
 		w.sleep.Wake()
 	}
 }
 
-// OtherPayment is the alarm for a provider that names another payment for a checkout than the log
+// otherPaymentAlarm is the alarm for a provider that names another payment for a checkout than the log
 // does.
-const OtherPayment = "the provider reports a different payment than before"
+const otherPaymentAlarm = "the provider reports a different payment than before"
 
-// alarm calls Service.Alarm, once for each text.
+// alarm calls Service.alarm, once for each text.
 func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
 	if d.alarms[what] {
 		return
@@ -400,5 +403,5 @@ func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
 		d.alarms = make(map[string]bool)
 	}
 	d.alarms[what] = true
-	d.w.s.Alarm(d.w.group, d.names, info, what, err)
+	d.w.s.alarm(d.w.group, d.names, info, what, err)
 }

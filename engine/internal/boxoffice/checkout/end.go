@@ -15,9 +15,9 @@ import (
 // EndRequest has the fields of engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
-// End ends a payment without its provider: the part that is open in the log, and a refund that failed later. The result has
-// no State if the checkout's record is gone; its booking has the state then.
-func (s *Payments) End(ctx context.Context, r EndRequest) (Payment, error) {
+// End resolves a stuck payment without its provider: both its open checkout, and a refund that failed late. If the checkout's
+// record is gone, the result has no State, and the booking has it instead.
+func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 	if err := cmp.Or(input.CheckText("by", r.By), input.CheckReason(r.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
 	}
@@ -41,11 +41,11 @@ func (s *Payments) End(ctx context.Context, r EndRequest) (Payment, error) {
 }
 
 // endOpen ends the part of a payment that is open in the log.
-func (s *Payments) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
-	ref, c, err := findCharge(ctx, s.catalog, charge)
+func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
+	ref, c, err := s.findCharge(ctx, charge)
 	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet
 		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
-			ref, c, err = findCharge(ctx, s.catalog, charge)
+			ref, c, err = s.findCharge(ctx, charge)
 		}
 	}
 	if err != nil {
@@ -66,7 +66,7 @@ func (s *Payments) endOpen(ctx context.Context, r *EndRequest, charge string, st
 	case err != nil:
 		return Payment{}, err
 	}
-	p.State = stateName(res.Checkout)
+	p.State = stateNames[res.Checkout]
 	if res.Changed() > 0 {
 		s.Logger.Warn("usher: checkout: an operator resolved a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
 			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)

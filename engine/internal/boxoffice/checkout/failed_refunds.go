@@ -7,9 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
@@ -45,9 +42,8 @@ type FailedRefund struct {
 
 // FailedRefunds asks the providers for refunds that failed late, and caches their last response.
 type FailedRefunds struct {
-	checkouts *Service
-	catalog   *catalog.Catalog
-	watchers  map[string]payment.RefundWatcher // the providers that can list failed refunds, by method
+	s        *Service
+	watchers map[string]payment.RefundWatcher // the providers that can list failed refunds, by method
 
 	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
 
@@ -58,23 +54,6 @@ type FailedRefunds struct {
 	err        error
 	alarmed    map[string]bool // refunds that have raised an alarm here, by id
 	lastCount  int             // for metrics: how many refunds this node found last time
-}
-
-func newFailedRefunds(checkouts *Service, c *catalog.Catalog) *FailedRefunds {
-	f := &FailedRefunds{checkouts: checkouts, catalog: c, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
-	for method, p := range checkouts.Providers {
-		if w, ok := p.(payment.RefundWatcher); ok {
-			f.watchers[method] = w
-		}
-	}
-	return f
-}
-
-// Register creates the metric and registers it with add.
-func (f *FailedRefunds) Register(add func(...prometheus.Collector) error) error {
-	return add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued; the buyers must be refunded some other way. Only the leader of group 1 counts them, up to 10 minutes late.",
-	}, f.last))
 }
 
 // Watch starts the job that polls for failed refunds while this process leads group 1. Its schedule does not depend on
@@ -92,13 +71,13 @@ func (f *FailedRefunds) Watch(r *jobs.Runner) {
 
 // Poll raises an alarm for each refund that failed late.
 func (f *FailedRefunds) Poll(ctx context.Context) {
-	if f.checkouts.Replicas.Leader(1) == nil || f.catalog.Ready() != nil {
+	if f.s.Replicas.Leader(1) == nil || f.s.Catalog.Ready() != nil {
 		f.count(0)
 		return
 	}
 	found, err := f.list(ctx)
 	if err != nil && ctx.Err() == nil {
-		f.checkouts.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
+		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
 	}
 	for i := range found {
 		f.alarm(&found[i])
@@ -160,7 +139,7 @@ func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	fresh = !f.outdated && f.checkouts.Jobs.Now() < f.freshUntil
+	fresh = !f.outdated && f.s.Jobs.Now() < f.freshUntil
 	f.outdated = false
 	return f.found, f.err, fresh
 }
@@ -168,23 +147,23 @@ func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 func (f *FailedRefunds) cache(found []FailedRefund, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.freshUntil, f.found, f.err = f.checkouts.Jobs.Now()+failedFresh, found, err
+	f.freshUntil, f.found, f.err = f.s.Jobs.Now()+failedFresh, found, err
 }
 
 // ofProvider returns the failed refunds of one provider, without those that a checkout still retries.
 func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []FailedRefund, err error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	turn, err := f.checkouts.AwaitTurn(ctx, method, "notices", turns.Background)
+	turn, err := f.s.turns[method].Take(ctx, "notices", turns.Background)
 	if err != nil {
 		return nil, err
 	}
 	all, err := f.watchers[method].FailedRefunds(ctx)
 	turn.End()
 	for i := range all {
-		refund, late, lost := f.convert(ctx, method, &all[i])
-		if lost != nil {
-			return found, lost
+		refund, late, convertErr := f.convert(ctx, method, &all[i])
+		if convertErr != nil {
+			return found, convertErr
 		}
 		if late {
 			found = append(found, refund)
@@ -195,19 +174,15 @@ func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []
 
 // convert converts a provider's failed refund. late is false if the payment is not of this shop, or if its
 // checkout is still open and retries the refund itself.
-func (f *FailedRefunds) convert(ctx context.Context, method string, said *payment.FailedRefund) (out FailedRefund, late bool, err error) {
-	hold, _, ok := saga.ParseChargeKey(said.Charge)
-	if !ok {
-		return out, false, nil
-	}
-	ref, n, err := catalog.HoldID(hold)(ctx, f.catalog)
+func (f *FailedRefunds) convert(ctx context.Context, method string, reported *payment.FailedRefund) (out FailedRefund, late bool, err error) {
+	ref, n, _, err := f.s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, nil
 	} else if err != nil {
 		return out, false, err
 	}
 	c := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: n, Method: method} // used if the checkout's record is gone
-	if _, known, err := findCharge(ctx, f.catalog, said.Charge); err == nil {
+	if _, known, err := f.s.findCharge(ctx, reported.Charge); err == nil {
 		c = known
 	} else if !errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, err
@@ -215,19 +190,19 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, said *paymen
 	if c.Busy() {
 		return out, false, nil
 	}
-	out = FailedRefund{Payment: Describe(ref, c), RefundID: said.Refund, Amount: &said.Amount, Reason: said.Reason, FailedAt: said.At}
-	out.CheckoutID, out.PaymentID = said.Charge, said.PaymentID
-	if err := f.checkouts.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+	out = FailedRefund{Payment: Describe(ref, c), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
+	out.CheckoutID, out.PaymentID = reported.Charge, reported.PaymentID
+	if err := f.s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, d := range st.Disputes().All() {
-			if d.Event == ref.No && d.PaymentID == said.PaymentID && d.Status != shard.DisputeWon {
-				out.Reason = said.Reason + "; " + Withheld
+			if d.Event == ref.No && d.PaymentID == reported.PaymentID && d.Status != shard.DisputeWon {
+				out.Reason = reported.Reason + "; " + Withheld
 			}
 		}
 	}); err != nil {
 		return out, false, err
 	}
-	if step, ok := saga.ParseRefundKey(said.Call); ok {
-		out.CheckoutID = checkoutID(said.Charge, 0, step)
+	if step, ok := saga.ParseRefundKey(reported.Call); ok {
+		out.CheckoutID = checkoutID(reported.Charge, 0, step)
 	}
 	return out, true, nil
 }
@@ -237,8 +212,8 @@ func (f *FailedRefunds) alarm(r *FailedRefund) {
 	if !f.isFirstAlarm(r.RefundID) {
 		return
 	}
-	f.checkouts.Alarms.Inc()
-	f.checkouts.Logger.Error("usher: checkout: "+refundFailedLate, "event", r.EventID, "hold", r.HoldID, "booking", r.BookingID, "method", r.Method,
+	f.s.Alarms.Inc()
+	f.s.Logger.Error("usher: checkout: "+refundFailedLate, "event", r.EventID, "hold", r.HoldID, "booking", r.BookingID, "method", r.Method,
 		"payment", r.PaymentID, "refund", r.RefundID, "amount", r.Amount.String(), "reason", r.Reason)
 }
 
@@ -269,12 +244,12 @@ func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, 
 	if len(f.watchers) == 0 {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	f.invalidate()
 	found, err := f.list(ctx)
 	if err != nil { // continue: the part in the log has ended, and the refund stays in the list
-		f.checkouts.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
+		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
 	}
 	for i := range found {
 		refund := &found[i]
@@ -285,7 +260,7 @@ func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, 
 			return nil, fmt.Errorf("usher: payment provider %s: %w", refund.Method, err)
 		}
 		f.invalidate()
-		f.checkouts.Logger.Warn("usher: checkout: an operator has resolved a failed refund", "event", refund.EventID, "checkout", refund.CheckoutID,
+		f.s.Logger.Warn("usher: checkout: an operator has resolved a failed refund", "event", refund.EventID, "checkout", refund.CheckoutID,
 			"method", refund.Method, "payment", refund.PaymentID, "refund", refund.RefundID, "by", r.By, "reason", r.Reason)
 		seen = &refund.Payment
 	}

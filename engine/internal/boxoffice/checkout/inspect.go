@@ -6,7 +6,7 @@ package checkout
 func (s *Service) SetAtWork(n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.atWork = n
+	s.maxActive = n
 }
 
 // Resting returns how many of a group's drivers wait in this process for the time of their next

@@ -20,16 +20,16 @@ type PaymentQuery struct {
 }
 
 // ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
-func (s *Payments) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
+func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "open payments",
 		func(g *raftfsm.Group, after shard.Place, most int) ([]Open, error) {
-			return LongestWaiting(g, after, most, ScanAtOnce)
+			return LongestWaiting(g, after, most, scanAtOnce)
 		},
 		func(c *Open) (uint32, shard.Place) { return c.Event, c.Place() })
 }
 
 // ListEnded returns a page of the payments that operators have ended, the oldest first.
-func (s *Payments) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
+func (s *Service) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "ended payments",
 		func(g *raftfsm.Group, after shard.Place, most int) (found []shard.EndingInfo, err error) {
 			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, most) })
@@ -52,16 +52,16 @@ func (c *Open) Place() shard.Place { return shard.Place{At: c.Since, Number: c.N
 // LongestWaiting returns up to most of a group's open checkouts after a position; those that have waited
 // longest come first. It scans all open checkouts, atOnce under one lock.
 func LongestWaiting(g *raftfsm.Group, after shard.Place, most, atOnce int) (found []Open, err error) {
-	last, looked := uint32(0), atOnce
-	for looked == atOnce && err == nil {
-		looked = 0
+	last, scanned := uint32(0), atOnce
+	for scanned == atOnce && err == nil {
+		scanned = 0
 		err = g.View(func(st *shard.State) {
 			for info := range st.OpenCheckouts(last) {
 				if c := (Open{info, st.OwedSince(&info)}); c.Place().Compare(after) > 0 {
 					found = append(found, c)
 				}
 				last = info.Number
-				if looked++; looked == atOnce {
+				if scanned++; scanned == atOnce {
 					break
 				}
 			}
@@ -86,7 +86,7 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 
 // page merges the entries of all running groups after a position; read returns one page from a group. of
 // returns an entry's event and its position in the group.
-func page[T any](ctx context.Context, s *Payments, q PaymentQuery, list string,
+func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	read func(*raftfsm.Group, shard.Place, int) ([]T, error), of func(*T) (uint32, shard.Place),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
 	var after PaymentEntry[T]
@@ -123,7 +123,7 @@ func page[T any](ctx context.Context, s *Payments, q PaymentQuery, list string,
 	}
 	for i := range found {
 		no, _ := of(&found[i].Item)
-		if found[i].Event, err = s.catalog.ByNumber(ctx, found[i].group, no); err != nil {
+		if found[i].Event, err = s.Catalog.ByNumber(ctx, found[i].group, no); err != nil {
 			return nil, "", false, err
 		}
 	}

@@ -16,17 +16,16 @@ type metrics struct {
 	checkouts *prometheus.CounterVec
 	calls     *prometheus.CounterVec
 	seconds   *prometheus.HistogramVec
+	disputes  *prometheus.CounterVec
 }
 
+// stateNames are the names that operators see.
 var stateNames = [...]string{
 	shard.CheckoutPaying: "paying", shard.CheckoutBooked: "booked", shard.CheckoutCaptured: "captured",
 	shard.CheckoutLapsed: "lapsed", shard.CheckoutUnwinding: "unwinding", shard.CheckoutDeclined: "declined",
 	shard.CheckoutFailed: "failed", shard.CheckoutVoided: "voided", shard.CheckoutRefunding: "refunding",
 	shard.CheckoutRefunded: "refunded", shard.CheckoutUncollected: "uncollected",
 }
-
-// stateName returns a state's name for operators.
-func stateName(s shard.CheckoutState) string { return stateNames[s] }
 
 // Register creates the metrics and registers them with add. Call it before Open.
 func (s *Service) Register(add func(...prometheus.Collector) error) error {
@@ -61,7 +60,16 @@ func (s *Service) Register(add func(...prometheus.Collector) error) error {
 		}
 		return float64(n)
 	})
-	return add(m.checkouts, m.calls, m.seconds, s.Alarms, age, waiting)
+	failedRefunds := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued; the buyers must be refunded some other way. Only the leader of group 1 counts them, up to 10 minutes late.",
+	}, s.Refunds.last)
+	m.disputes = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: "usher", Name: "disputes_total", Help: "Chargebacks that this node has recorded, by their new status: open, won or lost.",
+	}, []string{"status"})
+	for status := range disputeStatuses {
+		m.disputes.WithLabelValues(string(status)) // so that the first one is an increase
+	}
+	return errors.Join(add(m.checkouts, m.calls, m.seconds, s.Alarms, age, waiting), add(failedRefunds), add(m.disputes))
 }
 
 // oldest returns since when the oldest open checkout has waited, in unix ms; 0: there is none. It
@@ -80,9 +88,9 @@ func (s *Service) oldest() (oldest int64) {
 	return oldest
 }
 
-// CountStep counts a checkout's change to the state to.
-func (s *Service) CountStep(to shard.CheckoutState) {
-	s.metrics.checkouts.WithLabelValues(stateName(to)).Inc()
+// countStep counts a checkout's change to the state to.
+func (s *Service) countStep(to shard.CheckoutState) {
+	s.metrics.checkouts.WithLabelValues(stateNames[to]).Inc()
 }
 
 // countCall counts a call to a provider, and its duration.
@@ -95,21 +103,14 @@ func (m *metrics) countCall(ask saga.Ask, began time.Time, p *payment.Payment, e
 func outcomeOf(p *payment.Payment, err error) string {
 	switch {
 	case err == nil:
-		return statusName(p.Status)
+		switch p.Status { // only the known ones, so that a provider cannot create labels
+		case payment.Pending, payment.Authorized, payment.Captured, payment.Voided, payment.Refunded, payment.Declined:
+			return string(p.Status)
+		}
 	case errors.Is(err, payment.ErrUnknownPayment):
 		return "unknown"
 	case errors.Is(err, payment.ErrRejected), errors.Is(err, payment.ErrBadOptions):
 		return "rejected"
-	}
-	return "failed"
-}
-
-// statusName returns the metrics label for a status. A status that package payment does not define
-// becomes "failed", so that a provider cannot create labels.
-func statusName(s payment.Status) string {
-	switch s {
-	case payment.Pending, payment.Authorized, payment.Captured, payment.Voided, payment.Refunded, payment.Declined:
-		return string(s)
 	}
 	return "failed"
 }

@@ -8,42 +8,23 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has what callers and operators do with checkouts: check a payment before it starts, wait for its
-// outcome, handle provider webhooks, and list or end payments that are stuck. A [Service] executes them.
-
-// Payments adds the callers' side to the service that executes checkouts.
-type Payments struct {
-	*Service
-	Refunds *FailedRefunds
-
-	disputes *prometheus.CounterVec // by status
-	catalog  *catalog.Catalog
-	engine   replicas.Owner
-}
-
-// NewPayments returns a service. Waiting calls return when the engine ends.
-func NewPayments(checkouts *Service, c *catalog.Catalog, engine replicas.Owner) *Payments {
-	return &Payments{checkouts, newFailedRefunds(checkouts, c), newDisputeCounter(), c, engine}
-}
+// This file validates a payment before its checkout begins, and converts between checkouts and their public ids.
 
 // Payment has the fields of engine.Payment.
 type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
 
 // Check rejects a payment method that the caller cannot use, and options that its provider does not understand.
-func (s *Payments) Check(caller *access.Identity, method string, options json.RawMessage) error {
+func (s *Service) Check(caller *access.Identity, method string, options json.RawMessage) error {
 	p, ok := s.Providers[method]
 	if !ok {
 		return input.Invalid("payment.method", "%q is not one of %s", method, strings.Join(input.SortedKeys(s.Providers), ", "))
@@ -64,18 +45,18 @@ func (s *Payments) Check(caller *access.Identity, method string, options json.Ra
 }
 
 // Prepaid reports whether a valid payment says that its money has been taken already, as one by the method external does.
-func (s *Payments) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
+func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
 	_, believes := s.Providers[method].(payment.Believer)
 	return believes && s.Check(caller, method, options) == nil
 }
 
 // Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
-func (s *Payments) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
-	var said struct{ Amount payment.Money }
-	if !s.Prepaid(caller, method, options) || json.Unmarshal(options, &said) != nil {
+func (s *Service) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
+	var reported struct{ Amount payment.Money }
+	if !s.Prepaid(caller, method, options) || json.Unmarshal(options, &reported) != nil {
 		return payment.Money{}
 	}
-	return said.Amount
+	return reported.Amount
 }
 
 // badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the
@@ -107,7 +88,7 @@ func checkMethod(name string) error {
 func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	hold := ref.HoldID(c.Hold)
 	p := Payment{
-		CheckoutID: checkoutID(hold, c.Try, c.Returned), EventID: ref.ID, HoldID: hold, State: stateName(c.State),
+		CheckoutID: checkoutID(hold, c.Try, c.Returned), EventID: ref.ID, HoldID: hold, State: stateNames[c.State],
 		Method: c.Method, PaymentID: c.Payment,
 	}
 	if c.Booking != 0 {
@@ -136,30 +117,36 @@ func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 }
 
 // raiseAlarm tells operators that payments and bookings may be inconsistent.
-func (s *Payments) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
-	s.Alarm(ref.Group, Names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
+func (s *Service) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
+	s.alarm(ref.Group, names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
+}
+
+// holdOfCharge returns the hold that a charge pays for, and the number of the attempt. Error: ErrUnknownHold.
+func (s *Service) holdOfCharge(ctx context.Context, charge string) (ref *catalog.Event, hold, try uint32, err error) {
+	id, try, ok := saga.ParseChargeKey(charge)
+	if !ok {
+		return nil, 0, 0, inventory.ErrUnknownHold
+	}
+	ref, hold, err = catalog.HoldID(id)(ctx, s.Catalog)
+	return ref, hold, try, err
 }
 
 // findCharge returns the checkout of a charge, or ErrUnknownHold. If the checkout's record is gone, the
 // result comes from the booking and has Number 0.
-func findCharge(ctx context.Context, c *catalog.Catalog, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
-	hold, try, ok := saga.ParseChargeKey(charge)
-	if !ok {
-		return nil, nil, inventory.ErrUnknownHold
-	}
-	ref, n, err := catalog.HoldID(hold)(ctx, c)
+func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
+	ref, n, try, err := s.holdOfCharge(ctx, charge)
 	if err != nil {
 		return nil, nil, err
 	}
 	var info shard.CheckoutInfo
 	read := func() error {
 		found := false
-		if err := c.Replicas.Reader(ref.Group).View(func(s *shard.State) {
-			if info, found = s.CheckoutTry(ref.No, n, try); found {
+		if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+			if info, found = st.CheckoutTry(ref.No, n, try); found {
 				return
 			}
-			if h, _ := s.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
-				info, found = s.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
+			if h, _ := st.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
+				info, found = st.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
 			}
 		}); err != nil {
 			return err
@@ -169,7 +156,7 @@ func findCharge(ctx context.Context, c *catalog.Catalog, charge string) (*catalo
 		}
 		return nil
 	}
-	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, read); err != nil {
+	if err := s.Replicas.RetryAfterCatchUp(ctx, ref.Group, read); err != nil {
 		return nil, nil, err
 	}
 	return ref, &info, nil

@@ -19,7 +19,7 @@ import (
 
 // Reconcile compares one page of one provider's payments with the checkouts. A cursor is the method, a colon, and the
 // provider's own cursor.
-func (s *Payments) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
+func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
 	if q.Since.IsZero() {
 		return ledger.MismatchPage{}, input.Invalid("since", "is required")
 	}
@@ -62,7 +62,7 @@ func (s *Payments) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledge
 	return page, nil
 }
 
-func (s *Payments) listPayments(ctx context.Context, method string, q *ledger.MismatchQuery, after string) ([]payment.Listed, string, error) {
+func (s *Service) listPayments(ctx context.Context, method string, q *ledger.MismatchQuery, after string) ([]payment.Listed, string, error) {
 	lister, ok := s.Providers[method].(payment.Lister)
 	if !ok {
 		return nil, "", errors.ErrUnsupported
@@ -72,14 +72,14 @@ func (s *Payments) listPayments(ctx context.Context, method string, q *ledger.Mi
 		return nil, "", err
 	}
 	defer turn.End()
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return lister.Payments(ctx, q.Since, after)
 }
 
 // compare returns nil if Usher's record explains a payment. The record is read after the provider's, so a sale or a refund
 // that is made meanwhile is no mismatch.
-func (s *Payments) compare(ctx context.Context, method string, p *payment.Listed) (*ledger.Mismatch, error) {
+func (s *Service) compare(ctx context.Context, method string, p *payment.Listed) (*ledger.Mismatch, error) {
 	if p.Status != payment.Authorized && p.Status != payment.Captured && p.Status != payment.Refunded {
 		return nil, nil
 	}
@@ -99,7 +99,7 @@ func (s *Payments) compare(ctx context.Context, method string, p *payment.Listed
 		m.Kind, m.Difference.Amount = ledger.UnknownRefund, p.Refunded-c.Returned-c.Refunding
 		m.BookingID = Describe(ref, c).BookingID
 	case ref == nil && m.HoldID != "": // the hold may be older than the backup, and only its payment newer
-		if ref, _, err = catalog.HoldID(m.HoldID)(ctx, s.catalog); err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
+		if ref, _, err = catalog.HoldID(m.HoldID)(ctx, s.Catalog); err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
 	}

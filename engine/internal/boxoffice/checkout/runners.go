@@ -18,7 +18,7 @@ type runners struct {
 	free  int       // runners that are not in mayBlock; len(ready) > 0 implies free > 0
 }
 
-// add has the drivers run.
+// add queues drivers for the runners.
 func (r *runners) add(drivers ...*driver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

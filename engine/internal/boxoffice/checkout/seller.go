@@ -13,7 +13,7 @@ import (
 
 // Seller returns who takes a payment or pays a refund out: the name that staff state in this field, or else that of the caller's
 // key. For a buyer it is the key that has signed the token.
-func (s *Payments) Seller(caller *access.Identity, field, stated string) (string, error) {
+func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
 	switch stated = input.NFC(strings.TrimSpace(stated)); {
 	case stated != "" && !caller.May(access.Run):
 		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)

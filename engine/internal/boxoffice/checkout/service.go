@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
@@ -19,31 +20,20 @@ import (
 )
 
 const (
-	// CallTimeout is the timeout for one call to a provider.
-	CallTimeout = 10 * time.Second
-	// maxAtWork bounds the checkouts of one provider that a process works on at the same time. The
+	// callTimeout is the timeout for one call to a provider.
+	callTimeout = 10 * time.Second
+	// defaultMaxActive bounds the checkouts of one provider that a process works on at the same time. The
 	// others wait. They are in the log, so waiting loses nothing.
-	maxAtWork = 4096
+	defaultMaxActive = 4096
 	// failedCallLogEvery is the shortest interval between log entries about failed calls to one
 	// provider.
 	failedCallLogEvery = time.Minute
 )
 
-// Names holds the ids of a checkout's event and hold, as providers and users see them.
-type Names struct {
+// names holds the ids of a checkout's event and hold, as providers and users see them.
+type names struct {
 	Event, Hold string
 	KeepsHold   bool // the hold stays held after a payment was declined
-}
-
-// Shop is what this package needs from the engine.
-type Shop interface {
-	// CheckoutNames returns the ids of an event and one of its holds. After an error the caller retries later.
-	CheckoutNames(ctx context.Context, group int, event, hold uint32) (Names, error)
-	// ReserveAgain handles a response for a checkout that has expired. If it is a payment for several events, it reserves
-	// the seats again and stores the result in word. An error means that the result is not known yet.
-	ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, word *shard.Settle) error
-	// SyncDisputes asks a provider for the disputes of a payment, and records them. charge is the payment's, or empty.
-	SyncDisputes(ctx context.Context, method, paymentID, charge string) error
 }
 
 // Config holds what a Service needs.
@@ -51,16 +41,23 @@ type Config struct {
 	Jobs      *jobs.Runner // ends when the engine is closed
 	Replicas  *replicas.Set
 	Bundles   *claims.Coordinator
-	Shop      Shop
+	Catalog   *catalog.Catalog
+	Engine    replicas.Owner              // waiting calls return when it ends
 	Providers map[string]payment.Provider // by method
 	Logger    *slog.Logger
 	Wall      func() time.Time
 	Alarms    prometheus.Counter
+
+	// ReserveAgain handles a response for a checkout that has expired. If it is a payment for several events, it reserves
+	// the seats again and stores the result in report. An error means that the result is not known yet.
+	ReserveAgain func(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle) error
 }
 
-// Service drives the checkouts of all groups.
+// Service drives the checkouts of all groups, and serves the callers and operators who ask about them.
 type Service struct {
 	Config
+	Refunds *FailedRefunds
+
 	ctx     context.Context             // that of Jobs
 	turns   map[string]*turns.Turns     // by method; only providers with limits
 	pending map[string]*pendingPayments // likewise
@@ -69,27 +66,31 @@ type Service struct {
 
 	mu        sync.Mutex
 	workers   []*worker // by group; nil for group 0, the directory
-	atWork    int       // how many checkouts of one provider may be worked on at the same time
+	maxActive int       // how many checkouts of one provider may be worked on at the same time
 	providers map[string]*providerQueue
 }
 
 // providerQueue holds the drivers of one provider. A provider that does not respond therefore delays only its own
 // checkouts.
 type providerQueue struct {
-	atWork       int // at most Service.atWork
-	withoutBuyer int // those of them for which no buyer waits: at most half
-	queue        queuedDrivers
-	quietUntil   time.Duration // until then, log no further failed call
+	active     int // drivers that have a slot: at most Service.maxActive
+	background int // those of them for which no buyer waits: at most half
+	queue      queuedDrivers
+	quietUntil time.Duration // until then, log no further failed call
 }
 
 // New returns a service that does nothing before Open.
 func New(cfg Config) *Service {
-	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), atWork: maxAtWork, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns), pending: make(map[string]*pendingPayments)}
+	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), maxActive: defaultMaxActive, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns), pending: make(map[string]*pendingPayments)}
+	s.Refunds = &FailedRefunds{s: s, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
 	for method, p := range cfg.Providers {
+		if watcher, ok := p.(payment.RefundWatcher); ok {
+			s.Refunds.watchers[method] = watcher
+		}
 		if limited, ok := p.(payment.Limited); ok {
 			s.turns[method] = turns.New(limited.Limits(), s.share)
 		}
-		if lister, ok := p.(payment.NoticeLister); ok && s.HasLimits(method) {
+		if lister, ok := p.(payment.NoticeLister); ok && s.hasLimits(method) {
 			s.pending[method] = &pendingPayments{s: s, method: method, lister: lister, byCharge: make(map[string]*pendingPayment)}
 		}
 	}
@@ -105,7 +106,7 @@ func (s *Service) Open() {
 	s.mu.Lock()
 	s.workers = workers
 	s.mu.Unlock()
-	s.answerOtherNodes()
+	s.serveOtherNodes()
 	for _, w := range workers[1:] {
 		s.Jobs.Go(w.run)
 	}
@@ -155,61 +156,67 @@ func (s *Service) finished(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := s.providerQueueOf(d.method)
-	if q.atWork--; !d.forBuyer {
-		q.withoutBuyer--
+	if q.active--; !d.forBuyer {
+		q.background--
 	}
 	s.beginNext(q)
 }
 
 // beginNext starts as many queued drivers as there is room for. The caller holds mu.
 func (s *Service) beginNext(q *providerQueue) {
-	for len(q.queue) > 0 && q.atWork < s.atWork {
+	for len(q.queue) > 0 && q.active < s.maxActive {
 		next := q.queue[0]
-		if next.forBuyer = next.paying; !next.forBuyer && !s.admitWithoutBuyer(q) {
+		if next.forBuyer = next.paying; !next.forBuyer && !s.admitBackground(q) {
 			return // no buyer waits for the drivers behind it either
 		}
 		heap.Pop(&q.queue)
-		q.atWork++
+		q.active++
 		next.w.runners.add(next)
 	}
 }
 
-// continueWithoutBuyer reports whether a driver may keep its place now that its buyer has a result. Without this check,
-// slow captures would take one place after the other until none is left for buyers.
-func (s *Service) continueWithoutBuyer(d *driver) bool {
+// continueInBackground reports whether a driver may keep its slot now that its buyer has a result. Without this check, slow
+// captures would take one slot after another until none is left for buyers.
+func (s *Service) continueInBackground(d *driver) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	d.forBuyer = !s.admitWithoutBuyer(s.providerQueueOf(d.method))
+	d.forBuyer = !s.admitBackground(s.providerQueueOf(d.method))
 	return !d.forBuyer
 }
 
-// admitWithoutBuyer counts one more driver for which no buyer waits. It returns false if those already have half of the
-// places. The caller holds mu.
-func (s *Service) admitWithoutBuyer(q *providerQueue) bool {
-	if q.withoutBuyer >= (s.atWork+1)/2 {
+// admitBackground counts one more driver for which no buyer waits. It returns false if those already have half of the slots.
+// The caller holds mu.
+func (s *Service) admitBackground(q *providerQueue) bool {
+	if q.background >= (s.maxActive+1)/2 {
 		return false
 	}
-	q.withoutBuyer++
+	q.background++
 	return true
 }
 
-// Alarm tells operators that money and seats may not agree. It writes to the log and counts in a
+// alarm tells operators that money and seats may not agree. It writes to the log and counts in a
 // metric. On the node that leads the group it also appears in the list of open payments.
-func (s *Service) Alarm(group int, names Names, c *shard.CheckoutInfo, what string, err error) {
+func (s *Service) alarm(group int, names names, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarms.Inc()
 	s.workers[group].noteProblem(c.Number, what, err)
 	s.Logger.Error("usher: checkout: "+what, logAttrs(names, c, err)...)
 }
 
 // logAttrs returns the log attributes of a checkout.
-func logAttrs(names Names, c *shard.CheckoutInfo, err error) []any {
+func logAttrs(names names, c *shard.CheckoutInfo, err error) []any {
 	return []any{"event", names.Event, "hold", names.Hold, "method", c.Method, "payment", c.Payment, "err", err}
 }
 
 // Problem returns a checkout's last alarm, and whether its refund was made but has not arrived.
 // Only the node that leads the group knows them.
-func (s *Service) Problem(group int, number uint32) (what string, onItsWay bool) {
-	return s.workers[group].problem(number)
+func (s *Service) Problem(group int, number uint32) (what string, refundInFlight bool) {
+	w := s.workers[group]
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if d := w.drivers[number]; d != nil {
+		return d.problem, d.refundInFlight
+	}
+	return "", false
 }
 
 // queuedDrivers is a heap. Checkouts for which a buyer waits come first, the oldest of them at the

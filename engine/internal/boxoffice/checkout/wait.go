@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// Timeout is how long a call waits for the provider. The checkout continues after that.
-	Timeout = 10 * time.Second
+	// waitTimeout is how long a call waits for the provider. The checkout continues after that.
+	waitTimeout = 10 * time.Second
 	// firstPoll is when a call on a node that does not execute the checkout first asks what the provider wants the buyer
 	// to do. It asks again each time it has waited twice as long.
 	firstPoll = time.Second
@@ -30,15 +30,15 @@ type Pending struct {
 
 // Await waits for the outcome of a checkout, and returns its state. If done is not nil, the outcome is when done returns
 // true, and the state may be zero.
-func (s *Payments) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (u Update, p *Pending) {
+func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (u Update, p *Pending) {
 	ctx, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
-	w := s.Wait(ref.Group, number)
-	defer w.Leave()
-	began, poll := time.Now(), w.After(firstPoll)
+	w := s.workers[ref.Group].wait(number)
+	defer w.leave()
+	began, poll := time.Now(), w.after(firstPoll)
 	for done == nil || !done() {
 		select {
-		case u = <-w.Updates():
+		case u = <-w.updates:
 			if len(u.Buyer) > 0 {
 				return u, &Pending{Next: u.Buyer}
 			}
@@ -46,18 +46,18 @@ func (s *Payments) Await(ctx context.Context, ref *catalog.Event, number uint32,
 				return u, nil
 			}
 		case <-poll:
-			if time.Since(began) >= Timeout {
+			if time.Since(began) >= waitTimeout {
 				return u, &Pending{}
 			}
 			if next := s.buyerAction(ctx, ref, number); next != nil {
 				return u, &Pending{Next: next}
 			}
 			waited := time.Since(began)
-			poll = w.After(min(waited, Timeout-waited))
+			poll = w.after(min(waited, waitTimeout-waited))
 		case <-ctx.Done():
 			return u, &Pending{Cause: ctx.Err()}
-		case <-s.engine.Done():
-			return u, &Pending{Cause: s.engine.Err()}
+		case <-s.Engine.Done():
+			return u, &Pending{Cause: s.Engine.Err()}
 		}
 	}
 	return u, nil
@@ -65,7 +65,7 @@ func (s *Payments) Await(ctx context.Context, ref *catalog.Event, number uint32,
 
 // buyerAction returns what the provider wants the buyer to do, if another node executes the checkout. It asks
 // that node or, if that is unreachable, the provider.
-func (s *Payments) buyerAction(ctx context.Context, ref *catalog.Event, number uint32) json.RawMessage {
+func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number uint32) json.RawMessage {
 	if s.Replicas.Leader(ref.Group) != nil {
 		return nil
 	}
@@ -77,16 +77,16 @@ func (s *Payments) buyerAction(ctx context.Context, ref *catalog.Event, number u
 	}
 	ctx, cancel := context.WithTimeout(ctx, firstPoll)
 	defer cancel()
-	if told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: number}); err == nil && told.Driven {
-		return told.Buyer
+	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: number}); err == nil && reply.Driven {
+		return reply.Buyer
 	}
 	lookup := saga.Look(ref.HoldID(c.Hold), &c)
-	turn, err := s.AwaitTurn(ctx, c.Method, s.CallOf(c.Method, &lookup), turns.Buyer)
+	turn, err := s.turns[c.Method].Take(ctx, s.callName(c.Method, &lookup), turns.Buyer)
 	if err != nil {
 		return nil
 	}
 	defer turn.End()
-	p, err := s.Ask(ctx, c.Method, s.Providers[c.Method], lookup)
+	p, err := s.callProvider(ctx, c.Method, s.Providers[c.Method], lookup)
 	if err != nil || p.Status != payment.Pending || len(p.Next) == 0 {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (s *Payments) buyerAction(ctx context.Context, ref *catalog.Event, number u
 }
 
 // AwaitRefund waits until the provider has refunded a booking, with the payments for its moves. A slow provider is not an error.
-func (s *Payments) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32) error {
+func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32) error {
 	var extra []uint32
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) { extra = st.ExtraPayments(ref.No, n) }); err != nil {
 		return err
@@ -107,9 +107,9 @@ func (s *Payments) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32
 	return nil
 }
 
-// awaitRefundOf waits until the provider has refunded one booking record, at most for Timeout. A slow
+// awaitRefundOf waits until the provider has refunded one booking record, at most for waitTimeout. A slow
 // provider is not an error.
-func (s *Payments) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint32) error {
+func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint32) error {
 	var info inventory.BookingInfo
 	var c shard.CheckoutInfo
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
@@ -123,12 +123,12 @@ func (s *Payments) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint
 	}
 	_, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
-	w := s.Wait(ref.Group, info.Checkout)
-	defer w.Leave()
-	timeout := w.After(Timeout)
+	w := s.workers[ref.Group].wait(info.Checkout)
+	defer w.leave()
+	timeout := w.after(waitTimeout)
 	for {
 		select {
-		case u := <-w.Updates():
+		case u := <-w.updates:
 			if u.Gone || !u.Info.Busy() || u.Info.Disputes.Open {
 				return nil
 			}
@@ -136,8 +136,8 @@ func (s *Payments) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-s.engine.Done():
-			return s.engine.Err()
+		case <-s.Engine.Done():
+			return s.Engine.Err()
 		}
 	}
 }

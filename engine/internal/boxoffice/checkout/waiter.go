@@ -2,6 +2,7 @@ package checkout
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -10,16 +11,16 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Waiter is a call, on any node, that waits for the result of a checkout.
-type Waiter struct {
-	w      *worker
-	number uint32
-	ch     chan Update // has room for one: the newest
-	timer  *time.Timer // see After
+// waiter is a call, on any node, that waits for the result of a checkout.
+type waiter struct {
+	w       *worker
+	number  uint32
+	updates chan Update // has room for one: the newest
+	timer   *time.Timer // see after
 }
 
 var waiters = reuse.Pool{Pool: sync.Pool{New: func() any {
-	a := &Waiter{ch: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
+	a := &waiter{updates: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
 	a.timer.Stop()
 	return a
 }}}
@@ -31,33 +32,26 @@ type Update struct {
 	Buyer json.RawMessage // while the checkout is paying: what the provider wants from the buyer
 }
 
-// Wait starts waiting for a checkout. If the checkout already has a result, or wants something from
-// the buyer, an update comes at once. End the wait with Leave.
-func (s *Service) Wait(group int, number uint32) *Waiter { return s.workers[group].wait(number) }
-
-// Updates returns a channel with the newest update that a call can return.
-func (a *Waiter) Updates() <-chan Update { return a.ch }
-
-// After is time.After without a new timer for each wait. It cancels the one before.
-func (a *Waiter) After(d time.Duration) <-chan time.Time {
+// after is time.After without a new timer for each wait. It cancels the one before.
+func (a *waiter) after(d time.Duration) <-chan time.Time {
 	a.timer.Reset(d)
 	return a.timer.C
 }
 
 // put replaces an update that was not read yet. An update that no call can return only removes it. The caller holds the
 // worker's mu, or has removed the waiter.
-func (a *Waiter) put(u Update) {
+func (a *waiter) put(u Update) {
 	select {
-	case <-a.ch:
+	case <-a.updates:
 	default:
 	}
-	if u.answers() {
-		a.ch <- u
+	if u.endsWait() {
+		a.updates <- u
 	}
 }
 
-// answers reports whether a waiting call can return with this update.
-func (u *Update) answers() bool {
+// endsWait reports whether a waiting call can return with this update.
+func (u *Update) endsWait() bool {
 	switch u.Info.State {
 	case 0, shard.CheckoutPaying, shard.CheckoutLapsed:
 		return u.Gone || len(u.Buyer) > 0
@@ -65,8 +59,10 @@ func (u *Update) answers() bool {
 	return true
 }
 
-func (w *worker) wait(number uint32) *Waiter {
-	a := waiters.Get().(*Waiter)
+// wait starts waiting for a checkout. If the checkout already has a result, or wants something from the buyer, an update comes
+// at once. End the wait with leave.
+func (w *worker) wait(number uint32) *waiter {
+	a := waiters.Get().(*waiter)
 	a.w, a.number = w, number
 	w.mu.Lock()
 	w.waiting[number] = append(w.waiting[number], a)
@@ -76,8 +72,8 @@ func (w *worker) wait(number uint32) *Waiter {
 	return a
 }
 
-// Leave ends the wait. The waiter must not be used afterwards.
-func (a *Waiter) Leave() {
+// leave ends the wait. The waiter must not be used afterwards.
+func (a *waiter) leave() {
 	a.w.remove(a)
 	a.timer.Stop()
 	a.put(Update{})
@@ -85,13 +81,10 @@ func (a *Waiter) Leave() {
 	waiters.Put(a)
 }
 
-func (w *worker) remove(a *Waiter) {
+func (w *worker) remove(a *waiter) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	all := w.waiting[a.number]
-	if i := slices.Index(all, a); i >= 0 {
-		all = slices.Delete(all, i, i+1)
-	}
+	all := slices.DeleteFunc(w.waiting[a.number], func(other *waiter) bool { return other == a })
 	if len(all) == 0 {
 		delete(w.waiting, a.number)
 	} else {
@@ -104,16 +97,6 @@ func (w *worker) takeToInform() (numbers []uint32) {
 	defer w.mu.Unlock()
 	numbers, w.toInform = w.toInform, nil
 	return numbers
-}
-
-// checkoutsWithWaiters appends the numbers of all checkouts that have waiters.
-func (w *worker) checkoutsWithWaiters(buf []uint32) []uint32 {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for n := range w.waiting {
-		buf = append(buf, n)
-	}
-	return buf
 }
 
 func (w *worker) hasWaiters(n uint32) bool {
@@ -153,4 +136,11 @@ func (w *worker) updateOf(info *shard.CheckoutInfo) Update {
 		u.Buyer = d.buyer
 	}
 	return u
+}
+
+// checkoutsWithWaiters appends the numbers of all checkouts that have waiters.
+func (w *worker) checkoutsWithWaiters(buf []uint32) []uint32 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.AppendSeq(buf, maps.Keys(w.waiting))
 }

@@ -16,16 +16,16 @@ func TestUpdateIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	w := newWorker(New(Config{Jobs: jobs.New(nil).NewRunner(t.Context())}), 1)
 	a := w.wait(7)
-	defer a.Leave()
+	defer a.leave()
 	d := &driver{w: w, number: 7, mem: saga.Memory{Buyer: json.RawMessage(`{}`)}}
 	w.drivers[d.number] = d
 	w.sendUpdates([]shard.CheckoutInfo{{Number: 7, State: shard.CheckoutBooked}})
 	d.publish()
-	if n := <-a.ch; n.Info.State != shard.CheckoutBooked || len(n.Buyer) > 0 {
+	if n := <-a.updates; n.Info.State != shard.CheckoutBooked || len(n.Buyer) > 0 {
 		t.Errorf("%+v", n)
 	}
 	w.sendUpdates([]shard.CheckoutInfo{{Number: 7, State: shard.CheckoutPaying}})
-	if n := <-a.ch; string(n.Buyer) != `{}` {
+	if n := <-a.updates; string(n.Buyer) != `{}` {
 		t.Errorf("of what is paying the buyer is told %+v", n)
 	}
 }
@@ -37,8 +37,8 @@ func TestOnlyAnswersWake(t *testing.T) {
 	of := func(s shard.CheckoutState) Update { return Update{Info: shard.CheckoutInfo{State: s}} }
 	buyer := json.RawMessage(`{"type":"redirect"}`)
 	for name, c := range map[string]struct {
-		told []Update
-		want bool
+		reply []Update
+		want  bool
 	}{
 		"paying":                  {[]Update{of(shard.CheckoutPaying)}, false},
 		"expired":                 {[]Update{of(shard.CheckoutLapsed)}, false},
@@ -51,13 +51,13 @@ func TestOnlyAnswersWake(t *testing.T) {
 		"voided":                  {[]Update{of(shard.CheckoutVoided)}, true},
 		"gone":                    {[]Update{{Gone: true}}, true},
 	} {
-		w := &Waiter{ch: make(chan Update, 1)}
-		for _, n := range c.told {
+		w := &waiter{updates: make(chan Update, 1)}
+		for _, n := range c.reply {
 			w.put(n)
 		}
 		select {
-		case n := <-w.ch:
-			if last := c.told[len(c.told)-1]; !c.want || n.Info.State != last.Info.State {
+		case n := <-w.updates:
+			if last := c.reply[len(c.reply)-1]; !c.want || n.Info.State != last.Info.State {
 				t.Errorf("%s: woken by %+v", name, n)
 			}
 		default:

@@ -21,7 +21,7 @@ import (
 type WebhookResult struct{ Known, Repeated bool }
 
 // HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
-func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Header, body []byte) (WebhookResult, error) {
+func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Header, body []byte) (WebhookResult, error) {
 	p, ok := s.Providers[method].(payment.Notifier)
 	if !ok {
 		return WebhookResult{}, input.Invalid("provider", "%q is not a payment provider that sends webhooks", method)
@@ -31,7 +31,7 @@ func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Head
 		return WebhookResult{}, err
 	}
 	if n.Payment.Disputed && n.Payment.Status == "" {
-		known, err := s.SyncDisputes(ctx, method, n.Payment.ID, n.Charge)
+		known, err := s.syncDisputes(ctx, method, n.Payment.ID, n.Charge)
 		return WebhookResult{Known: known}, err
 	}
 	if n.RefundFailed != nil {
@@ -89,7 +89,7 @@ func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Head
 		report.Key = key
 		res, err := s.Record(ctx, ref.Group, report)
 		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
-			if _, now, err := findCharge(ctx, s.catalog, n.Charge); err == nil {
+			if _, now, err := s.findCharge(ctx, n.Charge); err == nil {
 				c = now
 			}
 		}
@@ -98,7 +98,7 @@ func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Head
 }
 
 // handleRefundFailure handles a webhook that a refund has failed.
-func (s *Payments) handleRefundFailure(ctx context.Context, method string, p payment.Provider, n *payment.Notice) (WebhookResult, error) {
+func (s *Service) handleRefundFailure(ctx context.Context, method string, p payment.Provider, n *payment.Notice) (WebhookResult, error) {
 	charge := n.Charge
 	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
 		var err error
@@ -121,23 +121,23 @@ func (s *Payments) handleRefundFailure(ctx context.Context, method string, p pay
 		return WebhookResult{}, err
 	}
 	// Without this request, the leader would look the payment up only in two hours.
-	told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true})
-	if (err != nil || !told.Driven) && s.Refunds.isFirstAlarm(n.RefundFailed.Refund) {
+	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true})
+	if (err != nil || !reply.Driven) && s.Refunds.isFirstAlarm(n.RefundFailed.Refund) {
 		s.raiseAlarm(ref, c, saga.RefundFailed, n.RefundFailed)
 	}
 	return WebhookResult{Known: true}, nil
 }
 
 // chargeOf asks the provider for the charge of a payment. It is empty if the provider does not know it.
-func (s *Payments) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
+func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
 	turn, err := s.awaitTurn(ctx, method, saga.Lookup.String(), turns.Background)
 	if err != nil {
 		return "", err
 	}
 	defer turn.End()
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	got, err := s.Ask(ctx, method, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
+	got, err := s.callProvider(ctx, method, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
 	if err != nil && !errors.Is(err, payment.ErrUnknownPayment) {
 		return "", fmt.Errorf("usher: payment provider %s: %w", method, err)
 	}
@@ -146,7 +146,7 @@ func (s *Payments) chargeOf(ctx context.Context, method string, p payment.Provid
 
 // alarmIfSumsDiffer raises an alarm if a webhook has another amount than was booked: the seats are sold, but
 // the provider took another sum. Old sales are not compared, because their checkouts are forgotten.
-func (s *Payments) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
+func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
 	due := billing.Money(c.Amount, c.Currency)
 	if c.Number == 0 || c.Booking == 0 || due == nil || reported.ID != c.Payment || reported.Amount == (payment.Money{}) || reported.Amount.Matches(*due) {
 		return
@@ -154,31 +154,20 @@ func (s *Payments) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, 
 	s.raiseAlarm(ref, c, "the provider's webhook has a different amount than the booking", &payment.AmountError{Paid: reported.Amount, Due: *due})
 }
 
-// awaitTurn waits until the provider's limits allow a call, for as long as a call may take.
-func (s *Payments) awaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
-	defer cancel()
-	turn, err := s.AwaitTurn(ctx, method, call, p)
-	if err != nil {
-		err = fmt.Errorf("usher: payment provider %s: too many calls are waiting: %w", method, err)
-	}
-	return turn, err
-}
-
 // leaveToDriver passes a webhook about a payment in progress to its driver, and waits until the log has the outcome. It does so
 // for providers with limits: the driver's node has most of them, and its polls would look the payment up a second time.
-func (s *Payments) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (left bool, err error) {
-	if c.State != shard.CheckoutPaying || !s.HasLimits(c.Method) || reported.Amount.Amount != c.Amount {
+func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (left bool, err error) {
+	if c.State != shard.CheckoutPaying || !s.hasLimits(c.Method) || reported.Amount.Amount != c.Amount {
 		return false, nil
 	}
-	if told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true, PaymentID: reported.ID}); err != nil || !told.Driven {
+	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true, PaymentID: reported.ID}); err != nil || !reply.Driven {
 		return false, nil
 	}
-	w := s.Wait(ref.Group, c.Number)
-	defer w.Leave()
-	for timeout := w.After(CallTimeout); ; {
+	w := s.workers[ref.Group].wait(c.Number)
+	defer w.leave()
+	for timeout := w.after(callTimeout); ; {
 		select {
-		case u := <-w.Updates():
+		case u := <-w.updates:
 			if u.Info.State != shard.CheckoutPaying {
 				return true, nil
 			}
@@ -186,16 +175,16 @@ func (s *Payments) leaveToDriver(ctx context.Context, ref *catalog.Event, c *sha
 			return true, nil
 		case <-ctx.Done():
 			return true, ctx.Err()
-		case <-s.engine.Done():
-			return true, s.engine.Err()
+		case <-s.Engine.Done():
+			return true, s.Engine.Err()
 		}
 	}
 }
 
 // isExpected reports whether a webhook reports nothing new: providers send several for each sale and refund. If the
 // log does not have its content yet, the leader that executes the checkout looks the payment up.
-func (s *Payments) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
-	if s.HasLimits(c.Method) && repeats(c, reported) {
+func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if s.hasLimits(c.Method) && isRedundant(c, reported) {
 		return true
 	}
 	if reported.ID != c.Payment {
@@ -207,15 +196,15 @@ func (s *Payments) isExpected(ctx context.Context, ref *catalog.Event, c *shard.
 	case c.State == shard.CheckoutBooked && reported.Status == payment.Authorized, c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
 		return true
 	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
-		told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true})
-		return err == nil && told.Driven
+		reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true})
+		return err == nil && reply.Driven
 	}
 	return false
 }
 
-// repeats reports whether a webhook is not worth a request within the provider's limits: its status is one that the checkout
-// has seen. Whatever has happened to the payment since has a webhook of its own.
-func repeats(c *shard.CheckoutInfo, reported *payment.Payment) bool {
+// isRedundant reports whether the checkout has already seen a webhook's status, so that a lookup would waste a rate-limited
+// request. Any later change of the payment has a webhook of its own.
+func isRedundant(c *shard.CheckoutInfo, reported *payment.Payment) bool {
 	if reported.Status == payment.Pending {
 		return true
 	}
@@ -236,19 +225,16 @@ func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
 }
 
 // checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
-func (s *Payments) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
-	ref, c, err := findCharge(ctx, s.catalog, charge)
-	switch {
-	case errors.Is(err, inventory.ErrUnknownHold), err == nil && c.Method != method:
+func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
+	ref, c, err := s.findCharge(ctx, charge)
+	if errors.Is(err, inventory.ErrUnknownHold) || err == nil && c.Method != method {
 		return nil, nil, nil
-	case err != nil:
-		return nil, nil, err
 	}
-	return ref, c, nil
+	return ref, c, err
 }
 
 // isHandled reports whether the log already has a webhook.
-func (s *Payments) isHandled(ctx context.Context, ref *catalog.Event, key inventory.Key) (seen bool, err error) {
+func (s *Service) isHandled(ctx context.Context, ref *catalog.Event, key inventory.Key) (seen bool, err error) {
 	g := s.Replicas.Reader(ref.Group)
 	err = g.View(func(st *shard.State) {
 		var res shard.Result
@@ -260,15 +246,15 @@ func (s *Payments) isHandled(ctx context.Context, ref *catalog.Event, key invent
 // lookUpPayment asks the provider for a payment's state, and returns what to record, or nil. The webhook may
 // be the first to name the payment, or may name another one than the log has. In these cases the webhook's
 // amount counts.
-func (s *Payments) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	lookup := saga.Look(ref.HoldID(c.Hold), c)
 	another := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
 	if another || c.Payment == "" {
 		lookup.Charge.PaymentID = reported.ID
 	}
-	got, err := s.Ask(ctx, c.Method, p, lookup)
+	got, err := s.callProvider(ctx, c.Method, p, lookup)
 	switch {
 	case errors.Is(err, payment.ErrUnknownPayment):
 		return nil, nil
@@ -293,19 +279,19 @@ func (s *Payments) lookUpPayment(ctx context.Context, p payment.Provider, ref *c
 }
 
 // webhookResult returns the result of a webhook after its payment was recorded.
-func (s *Payments) webhookResult(ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle, res *shard.Result, err error) (WebhookResult, error) {
+func (s *Service) webhookResult(ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle, res *shard.Result, err error) (WebhookResult, error) {
 	switch {
 	case err != nil:
 		return WebhookResult{Known: true}, err
 	case errors.Is(res.Err, shard.ErrUnknownCheckout) && string(report.Payment) == c.Payment:
 		return WebhookResult{Known: true}, nil // the checkout was completed long ago
 	case errors.Is(res.Err, shard.ErrOtherPayment), errors.Is(res.Err, shard.ErrUnknownCheckout):
-		s.raiseAlarm(ref, c, OtherPayment, fmt.Errorf("it names payment %q", report.Payment))
+		s.raiseAlarm(ref, c, otherPaymentAlarm, fmt.Errorf("it names payment %q", report.Payment))
 		return WebhookResult{Known: true}, nil
 	case res.Err != nil:
 		return WebhookResult{Known: true}, replicas.NotApplied(res.Err)
 	case !res.Replayed && res.Checkout != c.State:
-		s.CountStep(res.Checkout)
+		s.countStep(res.Checkout)
 	}
 	return WebhookResult{Known: true, Repeated: res.Replayed}, nil
 }

@@ -17,9 +17,9 @@ const (
 	scanEvery = 5 * time.Second
 	// takeOverWithin is the time over which a new leader queues its lookups of the payments that are in progress.
 	takeOverWithin = 2 * time.Second
-	// ScanAtOnce is how many checkouts a scan reads under one lock. Claims wait for that lock, and
+	// scanAtOnce is how many checkouts a scan reads under one lock. Claims wait for that lock, and
 	// 100,000 checkouts may be open while a provider is down.
-	ScanAtOnce = 512
+	scanAtOnce = 512
 )
 
 // worker handles the checkouts of one group. It sends their results to waiters in this process.
@@ -35,7 +35,7 @@ type worker struct {
 	mu       sync.Mutex
 	drivers  map[uint32]*driver   // by checkout, of those that this process drives
 	resting  restingDrivers       // those drivers that wait for the time of their next call
-	waiting  map[uint32][]*Waiter // by checkout
+	waiting  map[uint32][]*waiter // by checkout
 	toInform []uint32             // checkouts whose waiters need the present state
 
 	oldest int64 // since when the oldest busy checkout has waited, unix ms, as of the last scan; 0: there is none
@@ -67,7 +67,7 @@ type found struct {
 func newWorker(s *Service, group int) *worker {
 	w := &worker{
 		s: s, group: group, sleep: s.Jobs.NewWaiter(),
-		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*Waiter),
+		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*waiter),
 		last: pollState{seen: make(map[*raftfsm.Group]uint64)},
 	}
 	w.runners.jobs, w.recorder.w = s.Jobs, w
@@ -99,7 +99,7 @@ func (w *worker) nextDue() time.Duration {
 
 // poll does everything that is due.
 func (w *worker) poll() {
-	gained := w.checkLead()
+	gained := w.checkLeadership()
 	l := &w.last
 	toInform := w.takeToInform()
 	g := w.s.Replicas.Reader(w.group)
@@ -121,8 +121,8 @@ func (w *worker) poll() {
 	w.resumeDue()
 }
 
-// checkLead updates whether this process leads the group. It returns true if a new term has begun.
-func (w *worker) checkLead() (gained bool) {
+// checkLeadership updates whether this process leads the group. It returns true if a new term has begun.
+func (w *worker) checkLeadership() (gained bool) {
 	l, g := &w.last, w.s.Replicas.Leader(w.group)
 	if g == nil {
 		if l.leads {
@@ -178,21 +178,21 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 // finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
 	l, oldest := &w.last, int64(0)
-	onItsWay := w.onItsWay()
-	for after := uint32(0); ; after = l.open[ScanAtOnce-1].Number {
+	refundInFlight := w.refundsInFlight()
+	for after := uint32(0); ; after = l.open[scanAtOnce-1].Number {
 		l.open = l.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
-				if since := s.OwedSince(&info); !onItsWay[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
+				if since := s.OwedSince(&info); !refundInFlight[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
 					oldest = since
 				}
-				if l.open = append(l.open, info); len(l.open) == ScanAtOnce {
+				if l.open = append(l.open, info); len(l.open) == scanAtOnce {
 					break
 				}
 			}
 		})
 		w.drive(l.open, l.missed)
-		if len(l.open) < ScanAtOnce {
+		if len(l.open) < scanAtOnce {
 			break
 		}
 	}
@@ -202,14 +202,14 @@ func (w *worker) scan(g *raftfsm.Group) {
 	w.oldest = oldest
 }
 
-// onItsWay returns the checkouts whose refunds were made but have not arrived. A bank may take days, and meanwhile the
+// refundsInFlight returns the checkouts whose refunds were made but have not arrived. A bank may take days, and meanwhile the
 // provider owes no response.
-func (w *worker) onItsWay() map[uint32]bool {
+func (w *worker) refundsInFlight() map[uint32]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := make(map[uint32]bool)
 	for n, d := range w.drivers {
-		if d.onItsWay {
+		if d.refundInFlight {
 			all[n] = true
 		}
 	}
@@ -250,7 +250,7 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			d = &driver{w: w, number: info.Number, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
 			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
 				d.mem = saga.Fresh()
-			} else if d.paying && w.s.HasLimits(d.method) {
+			} else if d.paying && w.s.hasLimits(d.method) {
 				// The newest go first: the older a payment is, the more likely it is pending, and its update gets reported.
 				age := time.Duration(w.last.since-info.Began) * time.Millisecond
 				d.inherited, d.mem.At = true, w.s.Jobs.Now()+min(age/10, takeOverWithin)
@@ -313,15 +313,6 @@ func (w *worker) noteProblem(number uint32, what string, err error) {
 			d.problem += ": " + err.Error()
 		}
 	}
-}
-
-func (w *worker) problem(number uint32) (what string, onItsWay bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if d := w.drivers[number]; d != nil {
-		return d.problem, d.onItsWay
-	}
-	return "", false
 }
 
 // dropResting removes the resting drivers when this process no longer leads the group. Working

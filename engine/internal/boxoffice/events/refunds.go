@@ -39,8 +39,8 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 		// Only the leader knows which refunds the providers reject, and it may be unreachable.
 		ctx, cancel := context.WithTimeout(ctx, askRefunds)
 		defer cancel()
-		if a, err := checkouts.AskDriver(ctx, ref.Group, checkout.Question{Refunds: true, Event: ref.No}); err == nil {
-			c.Failed = min(a.Failed, c.Total-c.Done)
+		if stuck, err := checkouts.CountStuckRefunds(ctx, ref.Group, ref.No); err == nil {
+			c.Failed = min(stuck, c.Total-c.Done)
 		}
 	}
 	return c, nil

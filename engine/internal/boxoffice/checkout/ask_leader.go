@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Question is a request to the node that drives a checkout.
-type Question struct {
+// leaderRequest is a request to the node that drives a checkout.
+type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
 	PaymentID string `json:"payment_id,omitempty"` // with Look: the payment that the webhook names
@@ -21,8 +21,8 @@ type Question struct {
 	Latency bool `json:"latency,omitempty"`
 }
 
-// Answer is what that node knows beyond the log.
-type Answer struct {
+// leaderResponse is what that node knows beyond the log.
+type leaderResponse struct {
 	Driven bool            `json:"driven"`           // false: that node does not drive the checkout
 	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants from the buyer; empty: nothing
 	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not on their way
@@ -30,26 +30,26 @@ type Answer struct {
 	Latency time.Duration `json:"latency,omitempty"`
 }
 
-// answerOtherNodes installs the handler for Questions from other nodes.
-func (s *Service) answerOtherNodes() {
+// serveOtherNodes installs the handler for requests from other nodes.
+func (s *Service) serveOtherNodes() {
 	for _, n := range s.Replicas.Nodes() {
 		n.AnswerAsLeader(func(_ context.Context, group int, raw []byte) (any, error) {
-			var q Question
+			var q leaderRequest
 			if err := json.Unmarshal(raw, &q); err != nil {
 				return nil, err
 			}
 			if !s.Replicas.Has(group) {
 				return nil, errors.New("usher: this group has no checkouts")
 			}
-			return s.workers[group].answer(q), nil
+			return s.workers[group].respond(q), nil
 		})
 	}
 }
 
-// AskDriver sends a question to the node that leads the group, which may be this one.
-func (s *Service) AskDriver(ctx context.Context, group int, q Question) (a Answer, err error) {
+// askLeader sends a request to the node that leads the group, which may be this one.
+func (s *Service) askLeader(ctx context.Context, group int, q leaderRequest) (a leaderResponse, err error) {
 	if s.Replicas.Leader(group) != nil {
-		return s.workers[group].answer(q), nil
+		return s.workers[group].respond(q), nil
 	}
 	err = s.Replicas.Node().AskLeader(ctx, group, q, &a)
 	return a, err
@@ -57,38 +57,44 @@ func (s *Service) AskDriver(ctx context.Context, group int, q Question) (a Answe
 
 // ClaimLatency returns what the leader of a group has measured of its claims; 0 if it has measured nothing.
 func (s *Service) ClaimLatency(ctx context.Context, group int) (time.Duration, error) {
-	a, err := s.AskDriver(ctx, group, Question{Latency: true})
+	a, err := s.askLeader(ctx, group, leaderRequest{Latency: true})
 	return a.Latency, err
 }
 
-func (w *worker) answer(q Question) Answer {
+// CountStuckRefunds asks the leader of an event's group how many of its refunds have raised an alarm, and are not in flight.
+func (s *Service) CountStuckRefunds(ctx context.Context, group int, event uint32) (int, error) {
+	a, err := s.askLeader(ctx, group, leaderRequest{Refunds: true, Event: event})
+	return a.Failed, err
+}
+
+func (w *worker) respond(q leaderRequest) leaderResponse {
 	if q.Latency {
 		if g := w.s.Replicas.Leader(w.group); g != nil {
-			return Answer{Latency: g.ClaimLatency()}
+			return leaderResponse{Latency: g.ClaimLatency()}
 		}
-		return Answer{}
+		return leaderResponse{}
 	}
 	if q.Refunds {
-		return Answer{Driven: true, Failed: w.failedRefunds(q.Event)}
+		return leaderResponse{Driven: true, Failed: w.countStuckRefunds(q.Event)}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	d := w.drivers[q.Checkout]
 	if d == nil {
-		return Answer{}
+		return leaderResponse{}
 	}
 	if q.Look {
 		w.noteUpdate(d, q.PaymentID)
 	}
-	return Answer{Driven: true, Buyer: d.buyer}
+	return leaderResponse{Driven: true, Buyer: d.buyer}
 }
 
-// failedRefunds returns how many refunds of an event have a problem.
-func (w *worker) failedRefunds(event uint32) (n int) {
+// countStuckRefunds returns how many refunds of an event have a problem.
+func (w *worker) countStuckRefunds(event uint32) (n int) {
 	var troubled []uint32
 	w.mu.Lock()
 	for number, d := range w.drivers {
-		if d.problem != "" && !d.onItsWay {
+		if d.problem != "" && !d.refundInFlight {
 			troubled = append(troubled, number)
 		}
 	}

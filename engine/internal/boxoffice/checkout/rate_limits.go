@@ -2,14 +2,17 @@ package checkout
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/shard"
 )
 
-// HasLimits reports whether calls to a provider must wait for their turn.
-func (s *Service) HasLimits(method string) bool { return s.turns[method] != nil }
+// This file keeps the calls to a provider below its rate limits. Each call waits for a turn: see package turns.
+
+// hasLimits reports whether calls to a provider must wait for their turn.
+func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil }
 
 // share returns the part of a provider's limits that this process may use, from 0 to 1. Each group
 // counts by its number of open checkouts plus one, because one event may have all the buyers; the
@@ -27,13 +30,8 @@ func (s *Service) share() float64 {
 	return float64(here) / float64(all)
 }
 
-// AwaitTurn waits until a provider may be called. call is a key of payment.Limits.Kinds. The caller must end the turn.
-func (s *Service) AwaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
-	return s.turns[method].Take(ctx, call, p)
-}
-
-// CallOf returns the name under which a provider's limits list a step.
-func (s *Service) CallOf(method string, step *saga.Step) string {
+// callName returns the name under which a provider's limits list a step.
+func (s *Service) callName(method string, step *saga.Step) string {
 	name := step.Ask.String()
 	if step.Charge.PaymentID == "" && step.Call.PaymentID == "" && s.turns[method].Lists(name+" by key") {
 		return name + " by key"
@@ -41,14 +39,14 @@ func (s *Service) CallOf(method string, step *saga.Step) string {
 	return name
 }
 
-// itsTurn reports whether the driver may call the provider now. If not, it returns after the driver's turn has come, the
+// takeTurn reports whether the driver may call the provider now. If not, it returns after the driver's turn has come, the
 // checkout has changed or the provider has reported an update, and the caller must read the checkout again.
-func (d *driver) itsTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
+func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 	s := d.w.s
-	if !s.HasLimits(d.method) {
+	if !s.hasLimits(d.method) {
 		return true
 	}
-	call := s.CallOf(d.method, step)
+	call := s.callName(d.method, step)
 	if d.turnFor == call {
 		return true
 	}
@@ -61,7 +59,7 @@ func (d *driver) itsTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 	}
 	defer d.noteCall(0, nil)
 	var err error
-	if d.turn, err = s.AwaitTurn(ctx, d.method, call, p); err == nil {
+	if d.turn, err = s.turns[d.method].Take(ctx, call, p); err == nil {
 		d.turnFor = call
 	}
 	return !d.turn.Waited
@@ -95,4 +93,15 @@ func (d *driver) noteWait(asked shard.CheckoutState, cancel context.CancelFunc, 
 func (d *driver) endTurn() {
 	d.turn.End()
 	d.turnFor = ""
+}
+
+// awaitTurn waits until the provider's limits allow a call, for as long as a call may take.
+func (s *Service) awaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	turn, err := s.turns[method].Take(ctx, call, p)
+	if err != nil {
+		err = fmt.Errorf("usher: payment provider %s: too many calls are waiting: %w", method, err)
+	}
+	return turn, err
 }

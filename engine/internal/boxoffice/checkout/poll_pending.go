@@ -24,8 +24,8 @@ const (
 	listBack = time.Minute
 )
 
-// pendingPayments has the payments of one provider that wait for their buyers. While there are any, it lists the provider's
-// notices: one request finds the updates of all of them, whether or not their webhooks arrive.
+// pendingPayments has the payments of one provider that wait for their buyers. While there are any, it polls the provider's
+// list of recent webhooks (notices): one request finds the updates of all of them, even if the webhooks are not delivered.
 type pendingPayments struct {
 	s      *Service
 	method string
@@ -64,7 +64,7 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 	}
 }
 
-// add adds a driver whose payment may have changed within the last unseen.
+// add adds a driver. unseen is how far back its payment may have changed without this node's knowledge.
 func (p *pendingPayments) add(d *driver, unseen time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -124,9 +124,9 @@ func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more boo
 
 // list passes the provider's new notices to their drivers.
 func (p *pendingPayments) list() error {
-	ctx, cancel := context.WithTimeout(p.s.ctx, CallTimeout)
+	ctx, cancel := context.WithTimeout(p.s.ctx, callTimeout)
 	defer cancel()
-	turn, err := p.s.AwaitTurn(ctx, p.method, "notices", turns.Paid)
+	turn, err := p.s.turns[p.method].Take(ctx, "notices", turns.Paid)
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (p *pendingPayments) list() error {
 	}
 	for i := range notices {
 		if d := p.driverFor(&notices[i]); d != nil {
-			d.w.answer(Question{Checkout: d.number, Look: true, PaymentID: notices[i].Payment.ID})
+			d.w.respond(leaderRequest{Checkout: d.number, Look: true, PaymentID: notices[i].Payment.ID})
 		}
 	}
 	return nil
