@@ -48,7 +48,7 @@ func AccountOf(v txn.View, booking uint32) *Account {
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
 		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
 		if isSpent {
-			a.Currency, a.Amount, a.State = p.Currency, a.Amount+p.Amount, stateOfBoth(a.State, p.Money)
+			a.Currency, a.Amount, a.State = p.Currency, a.Amount+p.Amount, combinedState(a.State, p.Money)
 		}
 		if isSpent || p.entry.State == ledger.Succeeded { // money for a change that was not made is refunded
 			a.addPayment(v, &p, isSpent)
@@ -90,8 +90,8 @@ func ledgerOf(v txn.View, p *paymentRecord) *ledger.Ledger {
 	return ledger.New(string(p.Currency[:]), a.entries)
 }
 
-// stateOfBoth returns the state that stands for two payments.
-func stateOfBoth(a, b inventory.MoneyState) inventory.MoneyState {
+// combinedState returns the state that stands for two payments.
+func combinedState(a, b inventory.MoneyState) inventory.MoneyState {
 	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneyTaken} {
 		if a == state || b == state {
 			return state
@@ -234,3 +234,7 @@ func (a *Account) HideStaff() {
 		a.entries[i].Seller, a.entries[i].PaidOutBy = "", ""
 	}
 }
+
+// SaleOf returns the first entry of a booking's ledger, without its voucher. It also tells when, how and by whom a booking was
+// sold that has no price, and so no ledger.
+func SaleOf(v txn.View, booking uint32) ledger.Entry { return paymentOf(v, booking, ledger.Sale).entry }

@@ -1,8 +1,8 @@
 // Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals
 // and terms, so both are computed from the price list that the hold was made with. Package pricing has the arithmetic.
 //
-// refunds.go says who pays a refund out and how much the organizer keeps, account.go builds the ledger of a booking, and
-// orders.go validates what a shop stores with one.
+// account.go builds the ledger of a booking, reprice.go prices an exchange, and orders.go validates what a shop stores with a
+// booking. The amount of a refund is computed in bookings/refund.go.
 package billing
 
 import (
@@ -115,9 +115,8 @@ func AppendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pric
 	return places
 }
 
-// assignTypes sets the ticket types of places whose codes in the log are codes: one for each place, in ascending order, with an
-// ordinal as the quantity of an area's code. Types that are not for a certain place go to the last ones that have none: seats
-// first. So do those for seats that the claim did not get, because it accepted others.
+// assignTypes sets the ticket types of places. codes has their codes, as eachPlace returns them. A type that names no seat, or
+// a seat that the claim did not get, goes to the last place that has no type yet. Seats are filled before standing places.
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
 	rest := make([]boxoffice.TicketType, 0, 4)
 	for _, t := range types {

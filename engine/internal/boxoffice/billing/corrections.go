@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file plans corrections of a ledger by staff: changing a payment between cash and card, and refunding money that was
+// kept.
+
 // maxCorrections limits the corrections of one payment's method, since each stays in memory.
 const maxCorrections = 20
 
@@ -25,7 +28,7 @@ type Correction struct {
 	At         int64 // unix ms
 }
 
-// Corrections returns those of a payment, the oldest first.
+// Corrections returns the corrections of a payment, the oldest first.
 func Corrections(v txn.View, payment uint32) (all []Correction) {
 	for e := range v.Office.Journal(v.No, payment) {
 		if e.Kind == shard.JournalTender {

@@ -14,7 +14,7 @@ func covered(v txn.View, payment uint32) int64 {
 	return v.Seats().Disputes().Totals(shard.DisputedPayment{Event: v.No, Booking: payment}).Covered
 }
 
-// coveredRefunds returns copies of the journal's entries about those refunds, less what has been reversed since.
+// coveredRefunds returns copies of the journal's entries for the refunds that chargebacks have replaced, less any reversals.
 func coveredRefunds(v txn.View, payment uint32) (entries []shard.JournalEntry) {
 	left := covered(v, payment)
 	for e := range v.Office.Journal(v.No, payment) {
@@ -26,8 +26,8 @@ func coveredRefunds(v txn.View, payment uint32) (entries []shard.JournalEntry) {
 	return entries
 }
 
-// addDisputes lists the chargebacks of a payment, and sets them off against its refunds that nobody has made yet. It returns
-// what the bank has taken.
+// addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. It returns what the bank
+// has taken.
 func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (chargedBack int64) {
 	taken, open := int64(0), false
 	for _, d := range v.Seats().Disputes().Of(shard.DisputedPayment{Event: v.No, Booking: p.number}) {

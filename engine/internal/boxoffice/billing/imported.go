@@ -41,7 +41,7 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 			return nil, input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
 		}
 		named[i], b.Places[i].Type = true, input.NFC(t.TicketType)
-		if err := SetName(&b.Order, field+".name", codes[i], t.Name); err != nil {
+		if err := setName(&b.Order, field+".name", codes[i], t.Name); err != nil {
 			return nil, err
 		}
 		if a := t.Amount; a != nil {
@@ -54,7 +54,7 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	if total == nil && sum.Currency != "" {
 		total = &sum
 	}
-	rest, sharing := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(is bool) bool { return is })))
+	rest, sharing := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(is bool) bool { return is }))) // places without an amount share the rest
 	if total != nil {
 		if rest = total.Amount - sum.Amount; rest < 0 {
 			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)

@@ -262,8 +262,8 @@ func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery
 	return o, nil
 }
 
-// SetName puts a name on one place of a single event's order. An empty name changes nothing.
-func SetName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
+// setName puts a name on one place of a single event's order. An empty name changes nothing.
+func setName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
 	n := boxoffice.SeatName{Seat: code}
 	if n.Name, err = orderText(field, name, boxoffice.MaxOrderName); err != nil || n.Name == "" {
 		return err

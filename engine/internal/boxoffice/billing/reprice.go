@@ -22,7 +22,7 @@ type Pricer struct {
 	channels []ticketChannels // by index: see SetChannels
 }
 
-// NewPricer returns the pricer of a booking that was sold as a hold: see boxoffice.Office.SoldAs.
+// NewPricer returns the pricer of a booking. soldAs is the hold of its sale: see boxoffice.Office.SoldAs.
 func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	terms := v.Office.PriceTerms(v.No, soldAs)
 	then, err := v.PricesAt(terms.Hold)
@@ -169,18 +169,4 @@ func (p *Pricer) withoutFees(amount int64) int64 {
 		}
 	}
 	return low
-}
-
-// FeesPaid returns how much of a booking's refundable money belongs to none of its tickets, valid or for resale.
-func FeesPaid(v txn.View, booking uint32, tickets boxoffice.TicketList) int64 {
-	left := v.Seats().Refundable(v.No, booking)
-	for _, t := range tickets.Valid() {
-		left -= t.Amount
-	}
-	for _, r := range v.Office.Resales(v.No, booking) {
-		if r.Status == boxoffice.ResaleOpen {
-			left -= r.Amount
-		}
-	}
-	return max(left, 0)
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file decides which channel's prices apply to each ticket before and after an exchange.
+
 // ticketChannels are the channels whose prices a ticket has before and after an exchange; empty: none.
 type ticketChannels struct {
 	before, after string

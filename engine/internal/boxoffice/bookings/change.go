@@ -2,8 +2,8 @@
 // change it.
 //
 // A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them.
-// All take the same steps, in [PlanChange]: select the tickets, compute the refund or the extra payment, and check the
-// event's rules. The result is one boxoffice.ChangeTickets.
+// All take the same steps, in [PlanChange]: select the tickets (change_pick.go), compute the refund or the extra payment
+// (refund.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets.
 package bookings
 
 import (
@@ -126,52 +126,6 @@ func RefuseBooking(v txn.View, r *Change) error {
 		return boxoffice.ErrBookingCancelled
 	case b.State != inventory.BookingBooked && r.Action != boxoffice.ActionTakeBack:
 		return fmt.Errorf("%w: it is cancelled", inventory.ErrNotOfBooking)
-	}
-	return nil
-}
-
-// price sets what is refunded, kept, or must be paid.
-func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
-	switch p.Action {
-	case boxoffice.ActionCancel:
-		return p.priceCancellation(cmd)
-	case boxoffice.ActionExchange:
-		return p.priceExchange(cmd)
-	}
-	return nil
-}
-
-func (p *planner) priceCancellation(cmd *boxoffice.ChangeTickets) (err error) {
-	for _, c := range cmd.Changes {
-		cmd.Refund += p.tickets.List[c.Index].Amount
-	}
-	refund := cmd.Refund
-	if len(cmd.Changes) == len(p.tickets.List.Valid()) && !p.Office.Resells(p.No, p.Booking) {
-		refund = billing.WholeBooking
-	}
-	cmd.Keep, err = billing.ToKeep(p.View, p.Booking, refund, p.Keep, p.KeepAll)
-	cmd.Refund = max(cmd.Refund-cmd.Keep, 0)
-	return err
-}
-
-func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
-	pricer, err := billing.NewPricer(p.View, p.Booking, p.tickets.SoldAs)
-	if err != nil {
-		return err
-	}
-	before, b := p.tickets.List, p.Inventory().Booking(p.Booking)
-	after := cmd.After(p.Office, p.Now, before)
-	taken := p.openChannel(cmd, after)
-	pricer.SetChannels(p.Inventory(), b.Hold, before, after, cmd.Channel, taken)
-	after, more := pricer.Reprice(before, after, billing.FeesPaid(p.View, p.Booking, before))
-	if paid := billing.Money(b.Amount, b.Currency); more != 0 && paid != nil && paid.Currency != p.Prices.Currency {
-		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid.Currency, p.Prices.Currency)
-	}
-	cmd.Changes = boxoffice.ChangedTickets(before, after, cmd.Changes)
-	if cmd.Refund = max(-more, 0); more > 0 {
-		cmd.Payment = p.Payment
-		cmd.Payment.Amount, cmd.Payment.TTL = more, int64(p.Settings.HoldSeconds)*1000
-		copy(cmd.Payment.Currency[:], p.Prices.Currency)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// checkChannel rejects a channel that the event lacks. To a buyer it lacks all.
+// checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error.
 func (p *planner) checkChannel() error {
 	if p.Channel != "" && (p.Buyer || p.Inventory().KeyOf(p.Channel) == [16]byte{}) {
 		return input.Invalid("channel", "the event has no channel %q", p.Channel)
@@ -25,7 +25,8 @@ func (p *planner) channelsFor(left []uint32) []string {
 	return nil
 }
 
-// openChannel gives an exchange the channel that it needs, if that is open to it. It returns the seats and places that come from there.
+// openChannel sets the channel whose seats an exchange needs, if the request may use it. It returns the seats and places that
+// come from that channel.
 func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, after boxoffice.TicketList) []uint32 {
 	ev := p.Inventory()
 	free, take := boxoffice.TicketDifference(p.tickets.List, after)

@@ -16,6 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file works out the new seats, areas and ticket types of an exchange. refund.go prices them.
+
 // exchanged has the changes of an exchange, by the indexes of their tickets.
 type exchanged map[uint32]*boxoffice.TicketChange
 
@@ -63,7 +65,7 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 }
 
 func (c *candidates) moveSeats(x exchanged) error {
-	for _, from := range sortedKeys(c.Change.Seats) {
+	for _, from := range ticketIDsFirst(c.Change.Seats) {
 		to, err := c.place(c.Change.Seats[from])
 		if err != nil {
 			return err
@@ -128,7 +130,8 @@ func (r *Change) checkBest() error {
 	return nil
 }
 
-// moveToBest gives tickets the best of the free seats that the request gives to no other.
+// moveToBest moves the tickets in BestFor to the best available seats, other than those that the request names for other
+// tickets.
 func (c *candidates) moveToBest(x exchanged) error {
 	if c.Best == nil {
 		return nil
@@ -162,7 +165,7 @@ func (c *candidates) changeTypes(x exchanged) error {
 	if c.Buyer {
 		offered = c.Prices.ForBuyers
 	}
-	for _, id := range sortedKeys(c.Types) {
+	for _, id := range ticketIDsFirst(c.Types) {
 		field, name := "ticket_types."+id, strings.TrimSpace(c.Types[id])
 		if p, unknown := errors.AsType[*pricing.Problem](offered.CheckType(field, name)); unknown && name != "" {
 			return input.Invalid(field, "%s", p.What)

@@ -3,7 +3,6 @@ package bookings
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file resolves a request's Selection to tickets of the booking.
 
 // candidate is a ticket that a request may name.
 type candidate struct {
@@ -23,7 +24,7 @@ type candidate struct {
 	unused bool // it was picked because it is unused
 }
 
-// candidates are in the order of their numbers.
+// candidates are the tickets that a request can choose from, ordered by number.
 type candidates struct {
 	*planner
 	list    []candidate
@@ -155,15 +156,17 @@ func (p *planner) area(id string) (uint32, error) {
 	return inventory.AreaCode(uint32(no), 1), nil
 }
 
-// sortedKeys returns the keys of a request's map with ticket ids first, as in pickNamed.
-func sortedKeys(m map[string]string) []string {
-	rank := func(id string) int {
+// ticketIDsFirst returns the keys of a request's map with ticket ids first, as in pickNamed.
+func ticketIDsFirst(m map[string]string) []string {
+	var ticketIDs, others []string
+	for _, id := range input.SortedKeys(m) {
 		if isTicketID(id) {
-			return 0
+			ticketIDs = append(ticketIDs, id)
+		} else {
+			others = append(others, id)
 		}
-		return 1
 	}
-	return slices.SortedFunc(maps.Keys(m), func(a, b string) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a, b)) })
+	return append(ticketIDs, others...)
 }
 
 func isTicketID(id string) bool {

@@ -21,7 +21,7 @@ func (r *Change) isPositional() bool {
 	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Selection.Types)+len(r.Selection.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
 }
 
-// asPositional translates a command about tickets that are not listed.
+// asPositional translates a change to a positional command. The booking must not have a stored ticket list yet.
 func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 	before, after := p.tickets.List, c.After(p.Office, p.Now, p.tickets.List)
 	free, _ := boxoffice.TicketDifference(before, after)
@@ -33,13 +33,13 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 		}
 		return &cancel
 	case boxoffice.ActionGiveBack:
-		has := slices.DeleteFunc(placesOf(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
+		has := slices.DeleteFunc(positionalPlaces(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
 		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}
 	case boxoffice.ActionTakeBack:
 		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Selection.Places, Key: c.Key}
 	}
 	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
-	places := placesOf(after)
+	places := positionalPlaces(after)
 	for i, t := range before {
 		if !t.Ended && t.Code == after[i].Code {
 			move.Places, _ = boxoffice.WithPlace(move.Places, places[i])
@@ -56,8 +56,8 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 	return move
 }
 
-// placesOf returns a place for each ticket, named by its key.
-func placesOf(tickets boxoffice.TicketList) []boxoffice.Place {
+// positionalPlaces returns a place for each ticket, named by its key.
+func positionalPlaces(tickets boxoffice.TicketList) []boxoffice.Place {
 	places := make([]boxoffice.Place, len(tickets))
 	for i, t := range tickets {
 		places[i] = boxoffice.Place{Seat: t.Key, Type: t.Type, Amount: t.Amount, Off: t.Off}

@@ -13,22 +13,22 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// breaches says how a booking's tickets break the rules that a claim must follow.
-type breaches struct {
+// violations says how a booking's tickets break the rules that a claim must follow.
+type violations struct {
 	missing       *pricing.Missing // the first ticket rule that is broken
 	unaccompanied int              // how many tickets break such rules
-	apart         []uint32         // the other seats of tables that the booking has only a part of
+	restOfTables  []uint32         // the other seats of tables that the booking has only a part of
 }
 
-func breachesOf(v txn.View, tickets boxoffice.TicketList) (b breaches) {
+func violationsOf(v txn.View, tickets boxoffice.TicketList) (b violations) {
 	count := make(map[string]int)
 	for _, t := range tickets.Valid() {
 		count[t.Type]++
 	}
 	b.missing, b.unaccompanied = v.Prices.Company(count), v.Prices.Unaccompanied(count)
 	if plan := v.Inventory().Plan(); plan != nil {
-		b.apart = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
-		b.apart = slices.DeleteFunc(b.apart, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
+		b.restOfTables = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
+		b.restOfTables = slices.DeleteFunc(b.restOfTables, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
 	}
 	return b
 }
@@ -42,7 +42,7 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	if p.overrides() {
 		return nil
 	}
-	before, after := breachesOf(p.View, p.tickets.List), breachesOf(p.View, tickets)
+	before, after := violationsOf(p.View, p.tickets.List), violationsOf(p.View, tickets)
 	field, mayHave := "seat_ids", func(uint32) bool { return true }
 	switch p.Action {
 	case boxoffice.ActionExchange:
@@ -53,43 +53,43 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 			return slices.ContainsFunc(listed, func(t candidate) bool { return t.Seat == seat })
 		}
 	}
-	for _, seat := range after.apart {
-		if !slices.Contains(before.apart, seat) && mayHave(seat) {
+	for _, seat := range after.restOfTables {
+		if !slices.Contains(before.restOfTables, seat) && mayHave(seat) {
 			return input.Invalid(field, "would leave the booking with only some seats of %s, which is sold whole", tableOf(p.Chart, seat))
 		}
 	}
-	if after.unaccompanied > before.unaccompanied && !p.isBoxOfficeWork() {
+	if after.unaccompanied > before.unaccompanied && !p.isStaffOnly() {
 		return after.missing
 	}
 	return nil
 }
 
-// isBoxOfficeWork reports whether the request is one that only staff can make. Ticket rules do not stop those: an adult who
+// isStaffOnly reports whether the request is one that only staff can make. Ticket rules do not stop those: an adult who
 // cannot come must be refunded, whoever then takes the child.
-func (r *Change) isBoxOfficeWork() bool {
+func (r *Change) isStaffOnly() bool {
 	return !r.Buyer && (r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange)
 }
 
 func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " + x.Row(seat) }
 
-// Warnings tells staff which rules a booking breaks after a request that they did not stop.
+// Warnings lists the rules that a booking breaks after a change by staff, whom those rules did not stop.
 func Warnings(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
-	if !r.overrides() && !r.isBoxOfficeWork() || ev.Booking(r.Booking).State != inventory.BookingBooked {
+	if !r.overrides() && !r.isStaffOnly() || ev.Booking(r.Booking).State != inventory.BookingBooked {
 		return nil, nil
 	}
 	tickets, err := billing.Tickets(v, r.Booking)
 	if err != nil {
 		return nil, err
 	}
-	b := breachesOf(v, tickets.List)
+	b := violationsOf(v, tickets.List)
 	if b.missing != nil {
 		all = append(all, chart.Problem{Where: "ticket_rules." + b.missing.Type, Problem: "overridden: " + b.missing.Error()})
 	}
 	if !r.overrides() {
 		return all, nil
 	}
-	for _, seat := range b.apart {
+	for _, seat := range b.restOfTables {
 		p := chart.Problem{Where: "seat_ids", Problem: fmt.Sprintf("overridden: %s is only sold whole", tableOf(v.Chart, seat))}
 		if !slices.Contains(all, p) {
 			all = append(all, p)

@@ -20,15 +20,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file derives a booking's history from what the state has of it.
+// This file derives a booking's history from its ledger, tickets, scans and resale listings. The history itself is not stored.
 
 // timeline collects the items of a history. What has happened in one log entry is one item.
 type timeline struct {
 	history.History
-	index map[key]int
+	index map[itemKey]int
 }
 
-type key struct {
+type itemKey struct {
 	history.Type
 	at   int64
 	door string
@@ -41,25 +41,25 @@ func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.H
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return inventory.ErrUnknownBooking
 		}
-		t.History, t.index = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}, map[key]int{}
+		t.History, t.index = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}, map[itemKey]int{}
 		t.addSale(v, booking)
 		return nil
 	}); err != nil {
 		return history.History{}, err
 	}
 	err := records.EachPart(ctx, records.Ref{Event: ref, Number: booking}, t.addTickets)
-	slices.SortStableFunc(t.Items, func(a, b history.Item) int { return cmp.Or(a.At.Compare(b.At), turn(a.Type)-turn(b.Type)) })
+	slices.SortStableFunc(t.Items, func(a, b history.Item) int { return cmp.Or(a.At.Compare(b.At), tieBreak(a.Type)-tieBreak(b.Type)) })
 	return t.History, err
 }
 
-// turn orders the items of one millisecond: the cancellation of an event comes before that of its booking, and that before a payout.
-func turn(kind history.Type) int {
+// tieBreak orders the items of one millisecond: the cancellation of an event comes before that of its booking, and that before a payout.
+func tieBreak(kind history.Type) int {
 	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.KeptRefunded, history.PaidOut}, kind)
 }
 
 // item returns the item of a type at a time, and adds it if it is new. It is valid until the next call.
 func (t *timeline) item(kind history.Type, at time.Time, door string) *history.Item {
-	k := key{kind, at.UnixMilli(), door}
+	k := itemKey{kind, at.UnixMilli(), door}
 	i, known := t.index[k]
 	if !known {
 		i, t.index[k] = len(t.Items), len(t.Items)
@@ -97,13 +97,13 @@ func (t *timeline) addSale(v txn.View, booking uint32) {
 	for _, d := range account.Disputes {
 		opened := t.logged(history.Disputed, d.OpenedAt)
 		opened.Reason, opened.Disputed = d.Reason, billing.Money(d.Amount, account.Currency)
-		if outcome, closed := outcomes[d.Status]; closed {
+		if outcome, closed := typeByDisputeStatus[d.Status]; closed {
 			t.logged(outcome, d.ClosedAt).Disputed = billing.Money(d.Amount, account.Currency)
 		}
 	}
 }
 
-var outcomes = map[shard.DisputeStatus]history.Type{shard.DisputeWon: history.DisputeWon, shard.DisputeLost: history.DisputeLost}
+var typeByDisputeStatus = map[shard.DisputeStatus]history.Type{shard.DisputeWon: history.DisputeWon, shard.DisputeLost: history.DisputeLost}
 
 func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
@@ -116,7 +116,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 	}
 	b, unspent := v.Inventory().Booking(booking), unspentPayments(v, booking)
 	for _, e := range l.Entries {
-		kind := kinds[e.Reason]
+		kind := typeByReason[e.Reason]
 		switch {
 		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
 			continue // disputes have items of their own, and the refunds of old releases no time
@@ -148,7 +148,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 	}
 }
 
-var kinds = map[ledger.Reason]history.Type{
+var typeByReason = map[ledger.Reason]history.Type{
 	ledger.Sale: history.Booked, ledger.Move: history.Moved, ledger.Cancellation: history.TicketsCancelled, ledger.Resale: history.Resold,
 	ledger.Waived: history.KeptRefunded,
 }
@@ -164,7 +164,7 @@ func unspentPayments(v txn.View, booking uint32) (ids []string) {
 	return ids
 }
 
-var scans = map[boxoffice.ScanKind]history.Type{boxoffice.ScanEntry: history.CheckedIn, boxoffice.ScanExit: history.CheckedOut, boxoffice.ScanDuplicate: history.ScannedTwice}
+var typeByScan = map[boxoffice.ScanKind]history.Type{boxoffice.ScanEntry: history.CheckedIn, boxoffice.ScanExit: history.CheckedOut, boxoffice.ScanDuplicate: history.ScannedTwice}
 
 // addTickets adds what has happened in one event of the booking.
 func (t *timeline) addTickets(v txn.View, booking uint32) error {
@@ -173,25 +173,25 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		return err
 	}
 	b := v.Inventory().Booking(booking)
-	about := func(it *history.Item, seat uint32) { it.Places = append(it.Places, historyPlace(v, seat)) }
+	addPlace := func(it *history.Item, seat uint32) { it.Places = append(it.Places, historyPlace(v, seat)) }
 	for _, one := range tickets.List {
 		if one.ReissuedAt != 0 {
-			about(t.logged(history.Reissued, one.ReissuedAt), one.Seat)
+			addPlace(t.logged(history.Reissued, one.ReissuedAt), one.Seat)
 		}
 		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: one.Key}) {
-			about(t.item(scans[scan.Kind], localtime.FromLog(scan.At), scan.Door), one.Seat)
+			addPlace(t.item(typeByScan[scan.Kind], localtime.FromLog(scan.At), scan.Door), one.Seat)
 		}
 		if one.Ended || b.State == inventory.BookingCancelled {
 			t.Ended = append(t.Ended, historyPlace(v, one.Seat))
 		}
 	}
 	for _, r := range v.Office.Resales(v.No, booking) {
-		about(t.logged(history.Listed, r.GivenAt), r.Seat)
+		addPlace(t.logged(history.Listed, r.GivenAt), r.Seat)
 		switch r.Status {
 		case boxoffice.ResaleSold:
-			about(t.logged(history.Resold, r.EndedAt), r.Seat)
+			addPlace(t.logged(history.Resold, r.EndedAt), r.Seat)
 		case boxoffice.ResaleTakenBack:
-			about(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
+			addPlace(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
 		}
 	}
 	if c := v.Office.Cancellation(v.No); c.At != 0 && (b.State == inventory.BookingBooked || c.At <= b.CancelledAt) {

@@ -48,23 +48,23 @@ func (k *Scan) resume(q *Query) *searcher {
 	return s
 }
 
-// place is where a booking is stored.
-type place struct {
+// location is where a booking is stored.
+type location struct {
 	group         int
 	event, number uint32
 }
 
-func placeOf(r records.Ref) place { return place{r.Event.Group, r.Event.No, r.Number} }
+func locationOf(r records.Ref) location { return location{r.Event.Group, r.Event.No, r.Number} }
 
 // rank is the position of a booking in the results, which are in descending order.
 type rank struct {
 	exact uint8 // 1 if the text names the booking
 	at    int64 // see sortTime
-	place
+	location
 }
 
-// top is above all ranks.
-var top = rank{exact: 2}
+// aboveAll is above all ranks.
+var aboveAll = rank{exact: 2}
 
 func (a rank) compare(b rank) int {
 	return cmp.Or(cmp.Compare(a.exact, b.exact), cmp.Compare(a.at, b.at), cmp.Compare(a.group, b.group), cmp.Compare(a.event, b.event), cmp.Compare(a.number, b.number))
@@ -77,21 +77,21 @@ func (a rank) cursor(list []string) string {
 
 func parseCursor(text string, list []string) (rank, error) {
 	if text == "" {
-		return top, nil
+		return aboveAll, nil
 	}
 	b, valid := publicid.OpenPosition(text, list...)
 	if !valid || len(b) != 18 {
-		return top, input.ErrCursor
+		return aboveAll, input.ErrCursor
 	}
-	return rank{b[0], int64(binary.BigEndian.Uint64(b[2:])), place{int(b[1]), binary.BigEndian.Uint32(b[10:]), binary.BigEndian.Uint32(b[14:])}}, nil
+	return rank{b[0], int64(binary.BigEndian.Uint64(b[2:])), location{int(b[1]), binary.BigEndian.Uint32(b[10:]), binary.BigEndian.Uint32(b[14:])}}, nil
 }
 
 // lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
 const lateSales = 24 * 60 * 60 * 1000
 
-// latest returns the highest sortTime in an event. It is known without reading an archived event, so a list of the newest
+// maxSortTime returns the highest sortTime in an event. It is known without reading an archived event, so a list of the newest
 // bookings can pass over those of the past.
-func latest(event shard.EventFacts) int64 {
+func maxSortTime(event shard.EventFacts) int64 {
 	if event.OffsaleAt == 0 {
 		return math.MaxInt64
 	}
@@ -99,7 +99,7 @@ func latest(event shard.EventFacts) int64 {
 }
 
 // sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
-func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, latest(event)) }
+func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, maxSortTime(event)) }
 
 // searcher has what the rounds of a page share, and the pages of a Scan.
 type searcher struct {
@@ -107,7 +107,7 @@ type searcher struct {
 	catalog *catalog.Catalog
 	only    *catalog.Event // nil: all events in scope
 	words   words
-	exact   map[place]rank // by the place of the whole booking
+	exact   map[location]rank // by the location of the whole booking
 	sources sources
 	buf     []searchCandidate
 	partial bool // a halted group was left out
@@ -123,7 +123,7 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 	q.Scan = cmp.Or(q.Scan, new(Scan))
 	s := q.Scan.resume(&q)
 	if s == nil {
-		s = &searcher{Query: q, catalog: c, words: wordsOf(q.Text), exact: map[place]rank{}}
+		s = &searcher{Query: q, catalog: c, words: wordsOf(q.Text), exact: map[location]rank{}}
 		if err := s.prepare(ctx, secrets); err != nil {
 			return page, err
 		}
@@ -136,7 +136,7 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 			return page, err
 		}
 		for _, after = range found {
-			item, ok, err := readAt(ctx, c, after.place, read)
+			item, ok, err := readAt(ctx, c, after.location, read)
 			switch err = replicas.SkipHalted(err, &s.partial); {
 			case err != nil:
 				return page, err
@@ -155,7 +155,7 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 	}
 }
 
-func readAt[T any](ctx context.Context, c *catalog.Catalog, at place, read records.Read[T]) (item T, ok bool, err error) {
+func readAt[T any](ctx context.Context, c *catalog.Catalog, at location, read records.Read[T]) (item T, ok bool, err error) {
 	ref, err := c.ByNumber(ctx, at.group, at.event)
 	if err == nil {
 		item, ok, err = read(records.Ref{Event: ref, Number: at.number})
@@ -183,18 +183,18 @@ func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err err
 	return s.findExact(ctx, secrets)
 }
 
-// best collects the highest ranks that it is given.
-type best struct {
+// topRanks collects the highest ranks that it is given.
+type topRanks struct {
 	want  int
 	ranks []rank // descending, after trim
 }
 
-func (b *best) trim() {
+func (b *topRanks) trim() {
 	slices.SortFunc(b.ranks, func(x, y rank) int { return y.compare(x) })
 	b.ranks = b.ranks[:min(len(b.ranks), b.want)]
 }
 
-// excludes reports whether it is too late for a rank. It must follow trim.
-func (b *best) excludes(r rank) bool {
+// excludes reports whether enough higher ranks have been collected that r cannot be among the results. Call trim first.
+func (b *topRanks) excludes(r rank) bool {
 	return len(b.ranks) >= b.want && r.compare(b.ranks[b.want-1]) < 0
 }

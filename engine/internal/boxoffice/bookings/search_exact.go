@@ -108,10 +108,10 @@ func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	if err != nil {
 		return err
 	}
-	at := placeOf(whole)
+	at := locationOf(whole)
 	return txn.Group(s.catalog.Replicas, at.group, func(state *shard.State) {
 		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.hasHolderAndState(ev, at.number) {
-			s.exact[at] = rank{exact: 1, at: ev.Booking(at.number).BookedAt, place: at}
+			s.exact[at] = rank{exact: 1, at: ev.Booking(at.number).BookedAt, location: at}
 		}
 	})
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
+// This file compares the text of a search with orders and seat labels.
+
 // word is what stands between spaces in a search, folded as package spelling does.
 type word struct {
 	text   string // with a space for its punctuation
@@ -65,8 +67,8 @@ func (ws words) areIn(o *boxoffice.Order) bool {
 		slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
 }
 
-// mayBeIn reports whether the characters of a text, each folded by itself, have the bytes of a word in their order. Folding the whole
-// text only drops more of them, and takes ten times as long.
+// mayBeIn is a fast prefilter: it reports whether word is a subsequence of text, with each character folded separately. Folding
+// the whole text takes ten times as long, and can only drop more characters.
 func (ws words) mayBeIn(word, text string) bool {
 	n := 0
 	for _, r := range text {
@@ -115,7 +117,7 @@ func (w word) isIn(folded string) bool {
 	return false
 }
 
-// maxLabel is the most tokens that a seat's label is looked for in.
+// maxLabel is the maximum number of tokens in a search for a seat's label.
 const maxLabel = 12
 
 // seatsNamed returns the seats that have a text as their id, or as their row and number. Words of the section's name may come
@@ -124,23 +126,23 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 	if _, ok := x.Find(text); ok {
 		ids = append(ids, text)
 	}
-	said := tokens(text)
-	if len(said) == 0 || len(said) > maxLabel {
+	query := tokens(text)
+	if len(query) == 0 || len(query) > maxLabel {
 		return ids
 	}
 	for _, section := range x.Chart().Sections {
 		name, ofSection := tokens(section.Name), 0
-		for ofSection < len(said) && slices.Contains(name, said[ofSection]) {
+		for ofSection < len(query) && slices.Contains(name, query[ofSection]) {
 			ofSection++
 		}
 		for _, row := range section.Rows {
 			label := tokens(row.Name)
-			for from := 0; from <= ofSection && from+len(label) < len(said); from++ {
-				if from+len(label) == 0 || !slices.Equal(said[from:from+len(label)], label) {
+			for from := 0; from <= ofSection && from+len(label) < len(query); from++ {
+				if from+len(label) == 0 || !slices.Equal(query[from:from+len(label)], label) {
 					continue
 				}
 				for _, seat := range row.Seats {
-					if slices.Equal(tokens(seat.Number), said[from+len(label):]) {
+					if slices.Equal(tokens(seat.Number), query[from+len(label):]) {
 						ids = append(ids, seat.SeatID)
 					}
 				}
@@ -150,7 +152,7 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 	return ids
 }
 
-// tokens splits a label into its runs of letters and of digits, without the words that only say what follows.
+// tokens splits a label into its runs of letters and of digits, without the words "row" and "seat".
 func tokens(label string) (all []string) {
 	for _, f := range strings.FieldsFunc(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 		for f != "" {

@@ -17,11 +17,12 @@ import (
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
 
-// source is an event to scan. It has the event's place, and no result that is left in the event has a higher rank.
+// source is an event to scan. Its rank has the event's location, and is an upper bound for the results that the event still
+// has.
 type source struct{ rank }
 
 func sourceOf(group int, event uint32, newest int64) *source {
-	return &source{rank{at: newest, place: place{group, event, math.MaxUint32}}}
+	return &source{rank{at: newest, location: location{group, event, math.MaxUint32}}}
 }
 
 // sources is a heap with the highest first, so that a page scans only the events that it can have results of.
@@ -41,16 +42,16 @@ func (h *sources) Pop() any {
 // addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
-	archived := map[string]int64{} // the result of latest, by id
+	archived := map[string]int64{} // the result of maxSortTime, by id
 	for no, more := uint32(0), true; more; {
 		if err := g.View(func(state *shard.State) {
 			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
 				switch facts := state.Facts(no); {
 				case facts.Deleted || !s.Scope.Reaches(facts.ID):
 				case state.Archived(no) && s.Text != "":
-					archived[facts.ID] = latest(facts)
+					archived[facts.ID] = maxSortTime(facts)
 				case state.Archived(no):
-					s.sources = append(s.sources, sourceOf(group, no, latest(facts)))
+					s.sources = append(s.sources, sourceOf(group, no, maxSortTime(facts)))
 				case state.Event(no).Bookings() > 0:
 					ev := state.Event(no)
 					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, ev.Booking(ev.Bookings()).BookedAt)))
@@ -81,7 +82,7 @@ func (s *searcher) addSources(group int) error {
 // highest returns the next results below a rank, which must not be higher than in the call before. If there are fewer than
 // wanted, they are the last.
 func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
-	found := &best{want: want}
+	found := &topRanks{want: want}
 	for _, r := range s.exact {
 		if r.compare(below) < 0 {
 			found.ranks = append(found.ranks, r)
@@ -114,14 +115,14 @@ type searchCandidate struct {
 
 // scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
 // can have; zero if there is none.
-func (s *searcher) scan(ctx context.Context, src *source, below rank, found *best) (first rank, _ error) {
+func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	var excluded rank
 	for next := -1; next != 0; {
 		batch := s.buf[:0]
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
 			facts, ev := o.Seats().Facts(src.event), o.Seats().Event(src.event)
 			rankOf := func(n int) rank {
-				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), place: place{src.group, src.event, uint32(n)}}
+				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), location: location{src.group, src.event, uint32(n)}}
 			}
 			if next < 0 || next > int(ev.Bookings()) { // the state may have been replaced between two locks
 				next = sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(i+1).compare(below) >= 0 })
@@ -132,7 +133,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *bes
 					excluded, next = c.rank, 0
 					return
 				}
-				if s.admits(o, ev, &c) {
+				if s.passesFilters(o, ev, &c) {
 					batch = append(batch, c)
 				}
 			}
@@ -156,8 +157,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *bes
 	return cmp.Or(first, excluded), nil
 }
 
-// admits applies the filters to a booking, and completes its candidate.
-func (s *searcher) admits(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
+// passesFilters applies the filters to a booking, and completes its candidate.
+func (s *searcher) passesFilters(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
 	if !s.hasHolderAndState(ev, c.number) {
 		return false
 	}
@@ -191,13 +192,13 @@ func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error
 	if s.Text == "" {
 		return true, nil
 	}
-	home := c.place
+	home := c.location
 	if c.isPart {
 		whole, err := records.WholeBooking(ctx, records.Ref{Event: s.only, Number: c.number})
 		if err != nil {
 			return false, err
 		}
-		home = placeOf(whole)
+		home = locationOf(whole)
 		if err := s.catalog.Replicas.Reader(home.group).ViewOffice(func(o *boxoffice.Office) { c.order = o.Order(home.event, home.number).Order }); err != nil {
 			return false, err
 		}

@@ -8,13 +8,13 @@ import (
 // hiddenCode stands for every voucher's code. Codes can be short, so anything derived from one would give it away.
 const hiddenCode = "(hidden)"
 
-// seesCode reports whether a caller gets the voucher's code of a hold or a booking. A buyer can read only its own.
-func seesCode(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
+// maySeeCodes reports whether a caller gets the voucher's code of a hold or a booking. A buyer can read only its own.
+func maySeeCodes(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
 
 // HideVouchers masks the codes in the ledger, unless the caller may see them.
 func (a *Account) HideVouchers(caller *access.Identity) {
 	for i := 0; a.Ledger != nil && i < len(a.Ledger.Entries); i++ {
-		if e := &a.Ledger.Entries[i]; e.Voucher != "" && !seesCode(caller) {
+		if e := &a.Ledger.Entries[i]; e.Voucher != "" && !maySeeCodes(caller) {
 			e.Voucher = hiddenCode
 		}
 	}
@@ -23,7 +23,7 @@ func (a *Account) HideVouchers(caller *access.Identity) {
 // HideVouchers masks the codes in a price, which may be nil, unless the caller may see them.
 func HideVouchers(p *pricing.Price, caller *access.Identity) {
 	for i := 0; p != nil && i < len(p.Discounts); i++ {
-		if !seesCode(caller) {
+		if !maySeeCodes(caller) {
 			p.Discounts[i].Voucher = hiddenCode
 		}
 	}

@@ -14,11 +14,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Preview returns the money of a planned cancellation or exchange.
+// Preview returns what a planned cancellation or exchange would refund, keep or charge.
 func Preview(v txn.View, plan *PlannedChange) (ledger.Preview, error) {
 	p := ledger.Preview{Currency: currencyOf(v, plan.Booking), Due: plan.Payment.Amount, Refund: plan.Refund, Kept: plan.Keep}
 	if plan.Action != boxoffice.ActionCancel {
-		setOffChargebacks(v, plan.Booking, &p)
+		offsetChargebacks(v, plan.Booking, &p)
 		return p, nil
 	}
 	all, err := billing.Tickets(v, plan.Booking)
@@ -29,17 +29,18 @@ func Preview(v txn.View, plan *PlannedChange) (ledger.Preview, error) {
 	for _, c := range plan.Changes {
 		ended = append(ended, all.List[c.Index])
 	}
-	if left := v.Seats().Refundable(v.No, plan.Booking) - p.Kept; p.Refund > left || len(ended) == len(all.List.Valid()) && !v.Office.Resells(v.No, plan.Booking) {
+	if left := v.Seats().Refundable(v.No, plan.Booking) - p.Kept; p.Refund > left || endsBooking(v, plan.Booking, all.List, len(ended)) {
 		p.Refund = left // the booking ends with its last ticket, and its own fees are refunded too
 	}
 	bare, err := billing.BarePrice(v, plan.Booking, ended)
 	p.Fees = max(p.Refund+p.Kept-bare, 0)
-	setOffChargebacks(v, plan.Booking, &p)
+	offsetChargebacks(v, plan.Booking, &p)
 	return p, err
 }
 
-// setOffChargebacks moves from Refund and Kept to Covered what the buyer already has back. Like shard.State.Refund, it takes disputed money first.
-func setOffChargebacks(v txn.View, booking uint32, p *ledger.Preview) {
+// offsetChargebacks moves the money that a chargeback has already returned from Refund and Kept to Covered. Like
+// shard.State.Refund, it takes disputed money first.
+func offsetChargebacks(v txn.View, booking uint32, p *ledger.Preview) {
 	if len(billing.AccountOf(v, booking).Disputes) == 0 {
 		return
 	}
@@ -49,7 +50,8 @@ func setOffChargebacks(v txn.View, booking uint32, p *ledger.Preview) {
 	p.Refund, p.Kept, p.Covered = p.Refund-p.Covered, p.Kept-lost, p.Covered+lost
 }
 
-// PreviewWhole is Preview for the cancellation of a whole booking, which has no plan. Of r it uses what is kept.
+// PreviewWhole is Preview for the cancellation of a whole booking, which has no plan. It uses only r.Booking, r.Keep and
+// r.KeepAll.
 func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.Preview, err error) {
 	if err := txn.Read(ctx, ref, func(v txn.View) (err error) {
 		if !v.Seats().BookingIsShown(v.No, r.Booking) {
@@ -58,7 +60,7 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.
 		if p = (ledger.Preview{Currency: currencyOf(v, r.Booking)}); v.Inventory().Booking(r.Booking).State == inventory.BookingBooked {
 			p.Kept, err = billing.ToKeep(v, r.Booking, billing.WholeBooking, r.Keep, r.KeepAll)
 			p.Refund = v.Seats().Refundable(v.No, r.Booking) - p.Kept
-			setOffChargebacks(v, r.Booking, &p)
+			offsetChargebacks(v, r.Booking, &p)
 		}
 		return err
 	}); err != nil {

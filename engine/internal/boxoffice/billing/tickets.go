@@ -9,13 +9,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If the
-// office has not listed them, the revision and SoldAs are 0, and the valid tickets come first, in the order of their codes.
+// Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If
+// the state stores no ticket list for the booking, the list is derived from the sale: Revision and SoldAs are then 0, and the
+// valid tickets come first, in the order of their codes.
 func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return ticketsOf(v, booking, false)
 }
 
-// TicketsToChange is Tickets with what the office must store when it lists them: SoldAs, and each ticket's Off.
+// TicketsToChange is like Tickets, but also sets what a stored ticket list needs: SoldAs, and each ticket's Off.
 func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	tickets, err := ticketsOf(v, booking, true)
 	if err == nil {

@@ -2,14 +2,9 @@ package billing
 
 import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
-
-// SaleOf returns the first entry of a booking's ledger, without its voucher. It also tells when, how and by whom a booking was
-// sold that has no price, and so no ledger.
-func SaleOf(v txn.View, booking uint32) ledger.Entry { return paymentOf(v, booking, ledger.Sale).entry }
 
 // Fees returns the fees in the amount of each ticket, and the fees per booking that were neither refunded nor kept. terms are those
 // of the sale.
@@ -27,4 +22,35 @@ func Fees(v txn.View, booking uint32, tickets boxoffice.TicketList, terms *boxof
 		return perTicket, max(b.Amount-ofTickets, 0), nil
 	}
 	return perTicket, FeesPaid(v, booking, tickets), nil
+}
+
+// FeesPaid returns how much of a booking's refundable money belongs to none of its tickets, valid or for resale.
+func FeesPaid(v txn.View, booking uint32, tickets boxoffice.TicketList) int64 {
+	left := v.Seats().Refundable(v.No, booking)
+	for _, t := range tickets.Valid() {
+		left -= t.Amount
+	}
+	for _, r := range v.Office.Resales(v.No, booking) {
+		if r.Status == boxoffice.ResaleOpen {
+			left -= r.Amount
+		}
+	}
+	return max(left, 0)
+}
+
+// BarePrice returns what some tickets of a booking cost without the fees per ticket. An imported ticket's fees are unknown, so
+// its whole amount counts.
+func BarePrice(v txn.View, booking uint32, tickets boxoffice.TicketList) (sum int64, err error) {
+	p, err := NewPricer(v, booking, v.Office.SoldAs(v.No, booking))
+	if err != nil {
+		return 0, err
+	}
+	for _, t := range tickets {
+		if p.foreign {
+			sum += t.Amount
+		} else {
+			sum += p.withoutFees(t.Amount)
+		}
+	}
+	return sum, nil
 }

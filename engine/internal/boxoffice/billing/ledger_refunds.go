@@ -1,0 +1,145 @@
+package billing
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file lists the refunds of a payment in its ledger, each with its state. Their amounts are computed in
+// bookings/refund.go.
+
+// refunds builds the ledger entries for the refunds of one payment. The journal stores their amounts but not their states, so
+// that it cannot disagree with the checkout. A provider makes refunds in order, so the checkout's totals tell which are done.
+type refunds struct {
+	entries    []ledger.Entry
+	returned   int64 // how much the checkout has refunded
+	unfinished int64 // how much it has yet to refund
+
+	done, pending int64                // how much of the checkout's totals is not listed yet
+	covered       []shard.JournalEntry // likewise what chargebacks have replaced
+}
+
+// newRefunds starts the list with the refunds of releases that kept no journal. journaled and kept are the journal's sums.
+func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
+	r := refunds{done: p.Refunded, pending: v.Seats().Refunding(p.Booking)}
+	elsewhere, cancelled := p.Money == inventory.MoneyElsewhere, p.State == inventory.BookingCancelled
+	switch {
+	case elsewhere && cancelled:
+		r.done = p.entry.Amount - kept
+	case elsewhere:
+		r.done = journaled
+	case p.Bundle != 0 && p.Money == inventory.MoneyReturned:
+		r.done = max(p.entry.Amount-covered(v, p.number), 0)
+	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
+		r.done = max(journaled-r.pending-covered(v, p.number), 0)
+	}
+	r.returned, r.unfinished = r.done, r.pending
+	r.covered = coveredRefunds(v, p.number)
+	earlier := p.entry
+	earlier.Reason, earlier.At, earlier.Amount = "", time.Time{}, r.done+r.pending-journaled
+	if cancelled && journaled == 0 {
+		earlier.Reason, earlier.At = ledger.Cancellation, localtime.FromLog(p.CancelledAt)
+	}
+	// Shops were told to pay such refunds, and could not say that they had.
+	r.add(earlier, elsewhere)
+	return r
+}
+
+// add lists a refund, in several entries if its parts have different states. byHand means that no provider moves its money.
+func (r *refunds) add(e ledger.Entry, byHand bool) {
+	rest := e.Amount
+	list := func(state ledger.State, most int64) int64 {
+		e.Type, e.State, e.Amount = ledger.Refund, state, max(min(rest, most), 0)
+		if rest -= e.Amount; e.Amount > 0 {
+			r.entries = append(r.entries, e)
+		}
+		return e.Amount
+	}
+	made := ledger.Succeeded
+	if byHand {
+		made = ledger.Owed
+	}
+	for len(r.covered) > 0 && rest > 0 {
+		next := &r.covered[0]
+		r.done -= list(made, min(next.From-(r.returned-r.done), r.done))
+		if next.Amount -= list(ledger.Cancelled, next.Amount); next.Amount == 0 {
+			r.covered = r.covered[1:]
+		}
+	}
+	if byHand {
+		owed := list(ledger.Owed, r.done+r.pending)
+		r.done, r.pending = max(r.done-owed, 0), r.pending-max(owed-r.done, 0)
+	} else {
+		r.done -= list(ledger.Succeeded, r.done)
+		r.pending -= list(ledger.Pending, r.pending)
+	}
+	list(ledger.Cancelled, rest)
+}
+
+// each yields the refunds that are not cancelled, each with the sum of those before it.
+func (r *refunds) each(yield func(from int64, e *ledger.Entry) bool) {
+	from := int64(0)
+	for i := range r.entries {
+		if e := &r.entries[i]; e.Type == ledger.Refund && e.State != ledger.Cancelled {
+			if !yield(from, e) {
+				return
+			}
+			from += e.Amount
+		}
+	}
+}
+
+// limitKept cancels the entries of kept money that has since been refunded or charged back. kept is the journal's sum, and left
+// is the payment's amount less its chargebacks.
+func (r *refunds) limitKept(kept, left int64) {
+	for _, e := range r.each {
+		left -= e.Amount
+	}
+	kept = max(min(kept, left), 0)
+	for i := 0; i < len(r.entries); i++ {
+		if e := r.entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled {
+			if e.Amount > kept {
+				i = r.split(i, kept)
+				r.entries[i].State = ledger.Cancelled
+			}
+			kept = max(kept-e.Amount, 0)
+		}
+	}
+}
+
+// payOut marks the refunds that a payout settles. method is the one that their payment had at the time.
+func (r *refunds) payOut(p *shard.JournalEntry, method string) {
+	from, end := int64(0), p.From+p.Amount
+	for i := 0; i < len(r.entries) && from < end; i++ {
+		if e := r.entries[i]; e.Type != ledger.Refund || e.State == ledger.Cancelled {
+			continue
+		} else if e.Amount > end-from { // a chargeback had lowered what was owed
+			r.split(i, end-from)
+		}
+		e := &r.entries[i]
+		if p.From <= from {
+			e.State, e.PaidOutAt, e.PaidOutBy, e.PaidOutWith = ledger.Succeeded, localtime.FromLog(p.At), p.By, tenders[p.Reason]
+			if method != e.Method {
+				e.PaidOutWith = cmp.Or(e.PaidOutWith, method)
+			}
+		}
+		from += e.Amount
+	}
+}
+
+// debt returns the payout that would settle the refunds that are owed. They are always the last ones.
+func (r *refunds) debt(payment uint32) shard.JournalEntry {
+	p := shard.JournalEntry{Payment: payment, Kind: shard.JournalPayout}
+	for from, e := range r.each {
+		if e.State == ledger.Owed {
+			p.From, p.Amount = from-p.Amount, p.Amount+e.Amount
+		}
+	}
+	return p
+}
