@@ -6,6 +6,9 @@ import (
 	"slices"
 )
 
+// This file finds the physical order of a row for Arrange. It links neighbouring seats into chains, and then joins the chains
+// into one path.
+
 // chain links seats that sit beside each other, the closest pairs first. Each seat gets at most two neighbours.
 func (w *walk) chain() {
 	w.links, w.ends = w.links[:0], w.ends[:0]

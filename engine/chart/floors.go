@@ -31,7 +31,7 @@ func (v *checker) floors(c *Chart) {
 	named := len(c.Floors()) > 0
 	c.eachFloor(func(p Place, floor string) {
 		v.text(p, floor)
-		if named && joined(floor) == "" {
+		if named && withoutSpaces(floor) == "" {
 			v.note(p, "floor is missing: other sections or areas of the chart name one")
 		}
 	})

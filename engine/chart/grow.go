@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -51,7 +52,7 @@ type goneArea struct {
 func NewGrown(x *Index) *Grown {
 	c := x.Chart()
 	g := &Grown{shown: x, memory: memory{Seats: uint32(x.Len()), Areas: uint32(len(c.Areas))}}
-	g.seats, g.areas = counting(g.Seats), counting(g.Areas)
+	g.seats, g.areas = sequence(g.Seats), sequence(g.Areas)
 	for i := range c.Categories {
 		g.Categories = append(g.Categories, c.Categories[i].Name)
 	}
@@ -61,7 +62,7 @@ func NewGrown(x *Index) *Grown {
 	return g
 }
 
-func counting(n uint32) []uint32 {
+func sequence(n uint32) []uint32 {
 	all := make([]uint32, n)
 	for i := range all {
 		all[i] = uint32(i)
@@ -223,12 +224,8 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 		delete(seats, was)
 		delete(areas, was)
 	}
-	for id, n := range newSeats {
-		seats[id] = n
-	}
-	for id, n := range newAreas {
-		areas[id] = n
-	}
+	maps.Copy(seats, newSeats)
+	maps.Copy(areas, newAreas)
 	return nil
 }
 

@@ -133,9 +133,7 @@ func (x *Index) SectionStarts() []uint32 {
 	starts, n := make([]uint32, len(x.chart.Sections)), 0
 	for i := range x.chart.Sections {
 		starts[i] = uint32(n)
-		for j := range x.chart.Sections[i].Rows {
-			n += len(x.chart.Sections[i].Rows[j].Seats)
-		}
+		n += x.chart.Sections[i].seats()
 	}
 	return starts
 }

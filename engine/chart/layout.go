@@ -26,22 +26,22 @@ const (
 // Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout places there share a position.
 // All new coordinates have two decimals.
 func (c *Chart) Layout() {
-	var bare []*Section
+	var unplaced []*Section
 	drawn := emptyBox()
 	for i := range c.Sections {
 		s := &c.Sections[i]
 		if s.seats() > 0 && !s.hasPositions() {
-			bare = append(bare, s)
+			unplaced = append(unplaced, s)
 		}
 		drawn.section(s)
 	}
 	drawn.areas(c.Areas)
 	switch {
-	case len(bare) > 0 && drawn.empty():
-		c.layoutAfresh(bare)
-	case len(bare) > 0:
+	case len(unplaced) > 0 && drawn.empty():
+		c.layoutFromScratch(unplaced)
+	case len(unplaced) > 0:
 		boundsOf := c.floorBounds()
-		for _, floor := range byFloor(bare) {
+		for _, floor := range byFloor(unplaced) {
 			p := drawHall(floor)
 			p.move(0, boundsOf(floor[0].Floor).bottom+2*Aisle)
 			p.writePositions()
@@ -52,9 +52,9 @@ func (c *Chart) Layout() {
 	c.placeDrawings()
 }
 
-// layoutAfresh draws a chart whose seats and areas have no coordinates. If the chart has a focal point, the drawing is moved so that its own focus lies there.
-func (c *Chart) layoutAfresh(bare []*Section) {
-	p := draw(bare)
+// layoutFromScratch draws a chart whose seats and areas have no coordinates. If the chart has a focal point, the drawing is moved so that its own focus lies there.
+func (c *Chart) layoutFromScratch(unplaced []*Section) {
+	p := draw(unplaced)
 	if len(c.FocalPoints) > 0 {
 		p.move(c.FocalPoints[0].X-p.focus.X, c.FocalPoints[0].Y-p.focus.Y)
 	} else {
@@ -62,10 +62,9 @@ func (c *Chart) layoutAfresh(bare []*Section) {
 		c.FocalPoints = []Point{{Round(p.focus.X), Round(p.focus.Y)}}
 	}
 	p.writePositions()
-	if p.inner.empty() {
-		return
+	if !p.inner.empty() {
+		c.placeOnPitch(p.inner)
 	}
-	c.placeOnPitch(p.inner)
 }
 
 // draw draws the sections as a stadium or as a hall.
@@ -84,14 +83,14 @@ func draw(sections []*Section) *plan {
 
 // placeOnPitch spreads the areas without coordinates over the pitch, side by side.
 func (c *Chart) placeOnPitch(pitch box) {
-	var bare []*Area
+	var unplaced []*Area
 	for i := range c.Areas {
 		if c.Areas[i].X == nil && c.Areas[i].Y == nil {
-			bare = append(bare, &c.Areas[i])
+			unplaced = append(unplaced, &c.Areas[i])
 		}
 	}
-	for i, a := range bare {
-		step := (pitch.right - pitch.left) / float64(len(bare))
+	for i, a := range unplaced {
+		step := (pitch.right - pitch.left) / float64(len(unplaced))
 		a.X, a.Y = coordinates(pitch.left+float64(step*(float64(i)+0.5)), (pitch.top+pitch.bottom)/2)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strconv"
 )
 
+// This file measures a section for Layout: it turns row names and seat numbers into positions on a grid.
+
 // A block is a section measured in seats: the width of each row, and its distance from the front.
 type block struct {
 	section *Section
@@ -98,7 +100,7 @@ func slots(seats []Seat) []int {
 	}
 	step := 0
 	for i := range numbers[1:] {
-		step = divisor(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))
+		step = gcd(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))
 	}
 	places, first := make([]int, len(seats)), numbers[0]
 	for i, n := range numbers {
@@ -126,7 +128,7 @@ func direction(numbers []int) int {
 	return 0
 }
 
-func divisor(a, b int) int {
+func gcd(a, b int) int {
 	for b != 0 {
 		a, b = b, a%b
 	}

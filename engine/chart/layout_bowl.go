@@ -54,7 +54,7 @@ func halfLength(radius float64, sides ...stand) float64 {
 			longest = max(longest, runLength(tier))
 		}
 	}
-	return smallest(shortest, longest, func(half float64) bool {
+	return bisect(shortest, longest, func(half float64) bool {
 		c := curve{half: half, radius: radius}
 		for _, s := range sides {
 			for _, tier := range s.tiers {
@@ -67,9 +67,9 @@ func halfLength(radius float64, sides ...stand) float64 {
 	})
 }
 
-// smallest returns the smallest value in lo…hi, to within 0.01, for which do returns true. do must be true for every value above such a value. It is
+// bisect returns the smallest value in lo…hi, to within 0.01, for which do returns true. do must be true for every value above such a value. It is
 // assumed to be true for hi.
-func smallest(lo, hi float64, do func(float64) bool) float64 {
+func bisect(lo, hi float64, do func(float64) bool) float64 {
 	for hi-lo > 0.01 {
 		if mid := (lo + hi) / 2; do(mid) {
 			hi = mid
@@ -105,7 +105,7 @@ func (s *stand) arrange(c curve) {
 
 // widestAisle returns the widest aisle with which the tier still fits, at most 2 × Aisle. Sections farther apart would look like separate stands.
 func (c curve) widestAisle(tier []*block) float64 {
-	return 3*Aisle - smallest(Aisle, 2*Aisle, func(less float64) bool {
+	return 3*Aisle - bisect(Aisle, 2*Aisle, func(less float64) bool {
 		aisle := 3*Aisle - less
 		return c.run(tier, 0, -c.limit()+aisle/2, aisle) <= c.limit()-aisle/2
 	})
@@ -114,7 +114,7 @@ func (c curve) widestAisle(tier []*block) float64 {
 // center places a tier so that both ends of the side have the same free length. In the corners the size of a section depends on its position, so the
 // start is found by search.
 func (c curve) center(tier []*block, front, aisle float64) {
-	start := -smallest(0, c.limit(), func(left float64) bool { return c.run(tier, front, -left, aisle) <= left })
+	start := -bisect(0, c.limit(), func(left float64) bool { return c.run(tier, front, -left, aisle) <= left })
 	c.run(tier, front, start, aisle)
 }
 

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -111,11 +112,9 @@ func tierOf(tail string) string {
 
 // add appends a section to a tier. The tier without a name is the front one. The others follow in the order in which they first occur.
 func (s *stand) add(tier string, b *block) {
-	for i, name := range s.names {
-		if name == tier {
-			s.tiers[i] = append(s.tiers[i], b)
-			return
-		}
+	if i := slices.Index(s.names, tier); i >= 0 {
+		s.tiers[i] = append(s.tiers[i], b)
+		return
 	}
 	if tier == "" {
 		s.names = append([]string{""}, s.names...)

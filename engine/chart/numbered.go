@@ -6,7 +6,7 @@ import "slices"
 type numbering struct {
 	shown      *Index
 	places     []uint32 // the position of each number; NoSeat if the seat was removed
-	areaPlaces []uint32 // how many area numbers have been assigned
+	areaPlaces []uint32 // likewise for areas
 	numbers    []uint32 // the number at each position
 	gone       []goneSeat
 }
@@ -49,14 +49,6 @@ func (g *Grown) Index() *Index {
 		x.chart.Areas[a.Number] = Area{AreaID: a.AreaID, Name: a.Name, Category: a.Category}
 	}
 	return x
-}
-
-func noSeats(n uint32) []uint32 {
-	all := make([]uint32, n)
-	for i := range all {
-		all[i] = NoSeat
-	}
-	return all
 }
 
 // Shown returns the index of the chart as displayed, in which seats and areas are numbered by position. It is x itself
@@ -123,3 +115,5 @@ func (x *Index) goneSeat(i uint32) goneSeat {
 	s := x.seats[i]
 	return goneSeat{Number: i, SeatID: s.SeatID, Label: s.Number, Category: s.Category, Section: x.Section(i), Row: x.Row(i)}
 }
+
+func noSeats(n uint32) []uint32 { return slices.Repeat([]uint32{NoSeat}, int(n)) }

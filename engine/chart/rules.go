@@ -37,8 +37,8 @@ func isColor(s string) bool {
 	return err == nil && s[1] != '+' && s[1] != '-'
 }
 
-// textFlaw returns why s is unsuitable as a name on pages, in logs and on tickets, or "" if it is fine.
-func textFlaw(s string) string {
+// textProblem returns why s is unsuitable as a name on pages, in logs and on tickets, or "" if it is fine.
+func textProblem(s string) string {
 	if !utf8.ValidString(s) {
 		return "is not valid UTF-8"
 	}

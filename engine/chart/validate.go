@@ -187,7 +187,7 @@ func (v *checker) suggestCategory(category string) string {
 	}
 	names := slices.Sorted(maps.Keys(v.categories))
 	hint := ""
-	if i := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(joined(name), joined(category)) }); i >= 0 && category != "" {
+	if i := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(withoutSpaces(name), withoutSpaces(category)) }); i >= 0 && category != "" {
 		hint = ": write it as " + quoteShort(names[i]) + ", as in the list of categories"
 	} else if len(names) > 0 {
 		var some []string
@@ -206,10 +206,10 @@ func (v *checker) suggestCategory(category string) string {
 	return hint
 }
 
-func joined(text string) string { return strings.Join(strings.Fields(text), "") }
+func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
 
 func (v *checker) text(p Place, s string) {
-	if flaw := textFlaw(s); flaw != "" {
+	if flaw := textProblem(s); flaw != "" {
 		v.note(p, "%s %s", p.Field, flaw)
 	}
 }

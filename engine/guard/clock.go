@@ -31,15 +31,15 @@ type Clock interface {
 // Clock guards a clock. After the first panic, the machine's own clock replaces it. Monotonic then
 // continues from the last value of the given clock, so that no hold ends early.
 func (g *Guard) Clock(c Clock) Clock {
-	return &guardedClock{guard: g, given: c, own: clock.System()}
+	return &guardedClock{guard: g, inner: c, system: clock.System()}
 }
 
 type guardedClock struct {
 	guard  *Guard
-	given  Clock
-	own    Clock
+	inner  Clock
+	system Clock
 	broken atomic.Bool
-	ahead  atomic.Int64 // given.Monotonic − own.Monotonic when last read; nanoseconds
+	ahead  atomic.Int64 // inner.Monotonic − system.Monotonic when last read; nanoseconds
 }
 
 // ask calls one of the given clock's methods. It returns false if the given clock has panicked, now or before.
@@ -55,24 +55,24 @@ func (c *guardedClock) ask(method string, read func()) bool {
 }
 
 func (c *guardedClock) Wall() (t time.Time) {
-	if !c.ask("Wall", func() { t = c.given.Wall() }) {
-		return c.own.Wall()
+	if !c.ask("Wall", func() { t = c.inner.Wall() }) {
+		return c.system.Wall()
 	}
 	return t
 }
 
 func (c *guardedClock) Monotonic() (d time.Duration) {
-	own := c.own.Monotonic()
-	if !c.ask("Monotonic", func() { d = c.given.Monotonic() }) {
-		return own + time.Duration(c.ahead.Load())
+	system := c.system.Monotonic()
+	if !c.ask("Monotonic", func() { d = c.inner.Monotonic() }) {
+		return system + time.Duration(c.ahead.Load())
 	}
-	c.ahead.Store(int64(d - own))
+	c.ahead.Store(int64(d - system))
 	return d
 }
 
 func (c *guardedClock) Boot() (id string, since time.Duration) {
-	if !c.ask("Boot", func() { id, since = c.given.Boot() }) {
-		return c.own.Boot()
+	if !c.ask("Boot", func() { id, since = c.inner.Boot() }) {
+		return c.system.Boot()
 	}
 	return id, since
 }

@@ -20,12 +20,12 @@ func (g *Guard) Listener(name string, l net.Listener) net.Listener {
 type listener struct {
 	guard *Guard
 	name  string
-	given net.Listener
+	inner net.Listener
 }
 
 func (l *listener) Accept() (c net.Conn, err error) {
 	err = l.guard.Run(l.name, "Accept", func() (err error) {
-		if c, err = l.given.Accept(); c == nil && err == nil {
+		if c, err = l.inner.Accept(); c == nil && err == nil {
 			err = errors.New("usher: " + l.name + ".Accept returned neither a connection nor an error")
 		}
 		return err
@@ -40,9 +40,9 @@ func (l *listener) Accept() (c net.Conn, err error) {
 	return &conn{l.guard, l.name, c}, nil
 }
 
-func (l *listener) Close() error { return l.guard.Run(l.name, "Close", l.given.Close) }
+func (l *listener) Close() error { return l.guard.Run(l.name, "Close", l.inner.Close) }
 
-func (l *listener) Addr() net.Addr { return l.guard.addr(l.name, l.given.Addr) }
+func (l *listener) Addr() net.Addr { return l.guard.addr(l.name, l.inner.Addr) }
 
 // addr returns the address that of returns, or a *net.TCPAddr without an IP if that panics.
 func (g *Guard) addr(name string, of func() net.Addr) (a net.Addr) {
@@ -55,7 +55,7 @@ func (g *Guard) addr(name string, of func() net.Addr) (a net.Addr) {
 type conn struct {
 	guard *Guard
 	name  string // of its listener
-	given net.Conn
+	inner net.Conn
 }
 
 func (c *conn) run(method string, f func() error) error {
@@ -63,23 +63,23 @@ func (c *conn) run(method string, f func() error) error {
 }
 
 func (c *conn) Read(b []byte) (n int, err error) {
-	err = c.run("Read", func() (err error) { n, err = c.given.Read(b); return err })
+	err = c.run("Read", func() (err error) { n, err = c.inner.Read(b); return err })
 	return n, err
 }
 
 func (c *conn) Write(b []byte) (n int, err error) {
-	err = c.run("Write", func() (err error) { n, err = c.given.Write(b); return err })
+	err = c.run("Write", func() (err error) { n, err = c.inner.Write(b); return err })
 	return n, err
 }
 
-func (c *conn) Close() error         { return c.run("Close", c.given.Close) }
-func (c *conn) LocalAddr() net.Addr  { return c.guard.addr(c.name, c.given.LocalAddr) }
-func (c *conn) RemoteAddr() net.Addr { return c.guard.addr(c.name, c.given.RemoteAddr) }
+func (c *conn) Close() error         { return c.run("Close", c.inner.Close) }
+func (c *conn) LocalAddr() net.Addr  { return c.guard.addr(c.name, c.inner.LocalAddr) }
+func (c *conn) RemoteAddr() net.Addr { return c.guard.addr(c.name, c.inner.RemoteAddr) }
 
 // CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response before the
 // connection is reset.
 func (c *conn) CloseWrite() error {
-	half, ok := c.given.(interface{ CloseWrite() error })
+	half, ok := c.inner.(interface{ CloseWrite() error })
 	if !ok {
 		return errors.ErrUnsupported
 	}
@@ -87,13 +87,13 @@ func (c *conn) CloseWrite() error {
 }
 
 func (c *conn) SetDeadline(t time.Time) error {
-	return c.run("SetDeadline", func() error { return c.given.SetDeadline(t) })
+	return c.run("SetDeadline", func() error { return c.inner.SetDeadline(t) })
 }
 
 func (c *conn) SetReadDeadline(t time.Time) error {
-	return c.run("SetReadDeadline", func() error { return c.given.SetReadDeadline(t) })
+	return c.run("SetReadDeadline", func() error { return c.inner.SetReadDeadline(t) })
 }
 
 func (c *conn) SetWriteDeadline(t time.Time) error {
-	return c.run("SetWriteDeadline", func() error { return c.given.SetWriteDeadline(t) })
+	return c.run("SetWriteDeadline", func() error { return c.inner.SetWriteDeadline(t) })
 }

@@ -19,9 +19,9 @@ func Logger(l *slog.Logger) *slog.Logger {
 
 // handler wraps the embedder's handler. It must never log through the guarded logger, because that would call it again.
 type handler struct {
-	given slog.Handler
-	spare slog.Handler // with the attributes and groups of given
-	first *sync.Once
+	inner    slog.Handler
+	fallback slog.Handler // with the attributes and groups of inner
+	first    *sync.Once
 }
 
 // runSafely calls f and reports whether f returned without a panic.
@@ -39,16 +39,16 @@ func (h *handler) runSafely(f func()) (done bool) {
 
 // Enabled implements slog.Handler.
 func (h *handler) Enabled(ctx context.Context, level slog.Level) (on bool) {
-	if !h.runSafely(func() { on = h.given.Enabled(ctx, level) }) {
-		return h.spare.Enabled(ctx, level)
+	if !h.runSafely(func() { on = h.inner.Enabled(ctx, level) }) {
+		return h.fallback.Enabled(ctx, level)
 	}
 	return on
 }
 
 // Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) (err error) {
-	if !h.runSafely(func() { err = h.given.Handle(ctx, r) }) {
-		return h.spare.Handle(ctx, r)
+	if !h.runSafely(func() { err = h.inner.Handle(ctx, r) }) {
+		return h.fallback.Handle(ctx, r)
 	}
 	return err
 }
@@ -64,9 +64,9 @@ func (h *handler) WithGroup(name string) slog.Handler {
 }
 
 func (h *handler) with(add func(slog.Handler) slog.Handler) slog.Handler {
-	next := &handler{spare: add(h.spare), first: h.first}
-	if !h.runSafely(func() { next.given = add(h.given) }) {
-		next.given = next.spare
+	next := &handler{fallback: add(h.fallback), first: h.first}
+	if !h.runSafely(func() { next.inner = add(h.inner) }) {
+		next.inner = next.fallback
 	}
 	return next
 }

@@ -30,14 +30,14 @@ func (g *Guard) Provider(method string, p payment.Provider) payment.Provider {
 type provider struct {
 	guard *Guard
 	name  string
-	given payment.Provider
+	inner payment.Provider
 }
 
 // notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends
 // webhooks.
 type notifier struct {
 	provider
-	given payment.Notifier
+	inner payment.Notifier
 }
 
 // Callers also check for payment.Believer, to find out who may pay with a provider.
@@ -49,43 +49,39 @@ type (
 func (believer) BelievesCaller()          {}
 func (believingNotifier) BelievesCaller() {}
 
-// ask calls a method that moves money or looks up a payment.
-func ask[A any](p *provider, method string, call func(payment.Provider, context.Context, A) (payment.Payment, error), ctx context.Context, a A) (got payment.Payment, err error) {
-	err = p.guard.Run(p.name, method, func() (err error) {
-		got, err = call(p.given, ctx, a)
-		return err
-	})
-	return got, err
-}
-
 func (p *provider) Check(options json.RawMessage) error {
-	return p.guard.Run(p.name, "Check", func() error { return p.given.Check(options) })
+	return p.guard.Run(p.name, "Check", func() error { return p.inner.Check(options) })
 }
 
 func (p *provider) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-	return ask(p, "Authorize", payment.Provider.Authorize, ctx, c)
+	return call(p, "Authorize", func() (payment.Payment, error) { return p.inner.Authorize(ctx, c) })
 }
 
 func (p *provider) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return ask(p, "Capture", payment.Provider.Capture, ctx, c)
+	return call(p, "Capture", func() (payment.Payment, error) { return p.inner.Capture(ctx, c) })
 }
 
 func (p *provider) Void(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return ask(p, "Void", payment.Provider.Void, ctx, c)
+	return call(p, "Void", func() (payment.Payment, error) { return p.inner.Void(ctx, c) })
 }
 
 func (p *provider) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return ask(p, "Refund", payment.Provider.Refund, ctx, c)
+	return call(p, "Refund", func() (payment.Payment, error) { return p.inner.Refund(ctx, c) })
 }
 
 func (p *provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-	return ask(p, "Lookup", payment.Provider.Lookup, ctx, c)
+	return call(p, "Lookup", func() (payment.Payment, error) { return p.inner.Lookup(ctx, c) })
 }
 
-func (n *notifier) ReadNotice(h http.Header, body []byte, now time.Time) (notice payment.Notice, err error) {
-	err = n.guard.Run(n.name, "ReadNotice", func() (err error) {
-		notice, err = n.given.ReadNotice(h, body, now)
+func (n *notifier) ReadNotice(h http.Header, body []byte, now time.Time) (payment.Notice, error) {
+	return call(&n.provider, "ReadNotice", func() (payment.Notice, error) { return n.inner.ReadNotice(h, body, now) })
+}
+
+// call is Guard.Run for a method of the provider that has a result.
+func call[T any](p *provider, method string, f func() (T, error)) (result T, err error) {
+	err = p.guard.Run(p.name, method, func() (err error) {
+		result, err = f()
 		return err
 	})
-	return notice, err
+	return result, err
 }

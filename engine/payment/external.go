@@ -114,19 +114,19 @@ func (x *External) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
 	}
-	said, err := x.parseConfirmation(c.Options)
+	confirmed, err := x.parseConfirmation(c.Options)
 	if err != nil {
 		return Payment{}, err
 	}
-	if said.amount != nil && !said.amount.Matches(c.Amount) {
-		return Payment{}, &AmountError{Paid: *said.amount, Due: c.Amount}
+	if confirmed.amount != nil && !confirmed.amount.Matches(c.Amount) {
+		return Payment{}, &AmountError{Paid: *confirmed.amount, Due: c.Amount}
 	}
-	return Payment{ID: cmp.Or(said.reference, c.Key), Status: Captured, Amount: c.Amount}, nil
+	return Payment{ID: cmp.Or(confirmed.reference, c.Key), Status: Captured, Amount: c.Amount}, nil
 }
 
 // Capture reports the payment as captured.
 func (x *External) Capture(ctx context.Context, c Call) (Payment, error) {
-	return x.answer(ctx, c.PaymentID, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
+	return ifKnown(ctx, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
 }
 
 // Void returns ErrWrongState for a payment with an id: the shop has already collected it. Without an id it reports a
@@ -147,7 +147,7 @@ func (x *External) Refund(ctx context.Context, c Call) (Payment, error) {
 	if c.Amount.Amount < 0 {
 		return Payment{}, fmt.Errorf("%w: a refund cannot be negative: %v", ErrRejected, c.Amount)
 	}
-	return x.answer(ctx, c.PaymentID, Payment{ID: c.PaymentID, Status: Refunded, Amount: c.Amount, Refunded: c.Amount.Amount})
+	return ifKnown(ctx, Payment{ID: c.PaymentID, Status: Refunded, Amount: c.Amount, Refunded: c.Amount.Amount})
 }
 
 // Lookup returns the same as Authorize. If only the id is given, Amount is the charge's, because External stores none.
@@ -160,14 +160,15 @@ func (x *External) Lookup(ctx context.Context, c Charge) (Payment, error) {
 		}
 		return p, err
 	}
-	return x.answer(ctx, c.PaymentID, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
+	return ifKnown(ctx, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
 }
 
-func (x *External) answer(ctx context.Context, id string, p Payment) (Payment, error) {
+// ifKnown returns p, or ErrUnknownPayment if its id is not a valid reference.
+func ifKnown(ctx context.Context, p Payment) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
 	}
-	if !fields.Printable(id, maxReference) {
+	if !fields.Printable(p.ID, maxReference) {
 		return Payment{}, ErrUnknownPayment
 	}
 	return p, nil

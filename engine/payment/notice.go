@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -97,10 +98,8 @@ func parseMoney(raw json.RawMessage) (m Money, err error) {
 	if m.Currency, ok = fields.Text(members["currency"]); !ok || len(m.Currency) != 3 {
 		return Money{}, errMoney
 	}
-	for _, c := range m.Currency {
-		if c < 'A' || c > 'Z' {
-			return Money{}, errMoney
-		}
+	if strings.ContainsFunc(m.Currency, func(c rune) bool { return c < 'A' || c > 'Z' }) {
+		return Money{}, errMoney
 	}
 	return m, nil
 }

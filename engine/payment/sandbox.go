@@ -85,14 +85,14 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 			return Payment{}, err
 		}
 	}
-	p, answerAt, err := s.process(id, c.Amount, options)
+	p, respondAt, err := s.process(id, c.Amount, options)
 	if err == nil && options.Outcome == OutcomeTwice {
-		p, answerAt, err = s.process(id, c.Amount, options)
+		p, respondAt, err = s.process(id, c.Amount, options)
 	}
 	if err != nil {
 		return Payment{}, err
 	}
-	return p, sleep(ctx, time.Until(answerAt))
+	return p, sleep(ctx, time.Until(respondAt))
 }
 
 // process makes the payment of a charge, or finds the one made under the same key. It also returns when Authorize may
@@ -108,12 +108,12 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 		if r.payment.Amount != amount {
 			return Payment{}, time.Time{}, fmt.Errorf("%w: %v before, now %v", ErrKeyReused, r.payment.Amount, amount)
 		}
-		return r.payment, r.answerAt, nil
+		return r.payment, r.respondAt, nil
 	}
 	r := &record{made: now, payment: Payment{ID: id, Status: Authorized, Amount: amount}}
 	switch options.Outcome {
 	case OutcomeLate:
-		r.answerAt = now.Add(options.Delay)
+		r.respondAt = now.Add(options.Delay)
 	case OutcomePending:
 		r.readyAt = now.Add(options.Delay)
 		r.payment.Status = Pending
@@ -125,7 +125,7 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 	case OutcomeDecline:
 		r.payment.Status, r.payment.Reason = Declined, "the sandbox was asked to decline"
 	}
-	return r.payment, r.answerAt, s.add(r)
+	return r.payment, r.respondAt, s.add(r)
 }
 
 // Lookup finds a payment by its id, or by its charge's key if there is no id. It returns ErrUnknownPayment if there is

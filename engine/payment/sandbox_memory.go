@@ -21,7 +21,7 @@ const (
 type record struct {
 	payment      Payment
 	made         time.Time
-	answerAt     time.Time        // Authorize returns no earlier than this
+	respondAt    time.Time        // Authorize returns no earlier than this
 	readyAt      time.Time        // when a pending payment becomes authorized
 	captureFails bool             // the capture is rejected, and voids the payment
 	disputes     bool             // the capture opens a dispute

@@ -29,10 +29,10 @@ func suggest(name string, known []string, no, none string) string {
 	var names []string
 	nearest, least := "", -1
 	for _, other := range known {
-		if plain(other) == plain(name) {
+		if normalized(other) == normalized(name) {
 			return fmt.Sprintf("%s %q: did you mean %q?", no, name, other)
 		}
-		if d := editDistance(plain(other), plain(name)); least < 0 || d < least {
+		if d := editDistance(normalized(other), normalized(name)); least < 0 || d < least {
 			nearest, least = other, d
 		}
 		names = append(names, fmt.Sprintf("%q", other))
@@ -49,8 +49,8 @@ func suggest(name string, known []string, no, none string) string {
 	return problem + "it has " + strings.Join(names, ", ") + more
 }
 
-// plain removes letter case and white space from a name, for comparisons.
-func plain(name string) string {
+// normalized removes letter case and white space from a name, for comparisons.
+func normalized(name string) string {
 	return strings.ToLower(strings.Join(strings.Fields(name), ""))
 }
 

@@ -31,7 +31,7 @@ type soldTicket struct {
 	category, section, kind, channel string
 
 	amount    int64 // as in boxoffice.Ticket
-	forMoves  int64 // the part of refunded that is not for its end
+	forMoves  int64 // the part of refunded that is for moves to a cheaper seat
 	exchanged bool  // it was sold with another place or type
 	cancelled bool  // it has ended, and its refund does not depend on a resale
 	resale    resaleState

@@ -15,7 +15,7 @@ import (
 // By says what the items of a report are.
 type By string
 
-// What tickets have. A booking's money is divided among its tickets.
+// Groupings by a property of tickets. A booking's money is divided among its tickets.
 const (
 	ByCategory   By = "category"
 	BySection    By = "section" // a standing area is a section of its own, whose key is its id
@@ -23,20 +23,20 @@ const (
 	ByChannel    By = "channel"
 )
 
-// What bookings have.
+// Groupings by a property of bookings.
 const (
 	ByVoucher By = "voucher" // callers who may not read vouchers get "(hidden 1)" and so on in place of the codes
 	ByEvent   By = "event"   // only for a venue
 )
 
-// What the entries of ledgers have. Tickets count where the payment of their sale does.
+// Groupings by a property of ledger entries. Tickets count where the payment of their sale does.
 const (
 	ByPaymentMethod By = "payment_method"
 	BySeller        By = "seller"
 	ByDay           By = "day" // YYYY-MM-DD in the event's time zone
 )
 
-// What check-ins have. These are only for attendance.
+// Groupings by a property of check-ins. These are only for attendance.
 const (
 	ByDoor By = "door"
 	ByTime By = "time" // the start of a period of five minutes, in RFC 3339 with the offset of the event's time zone

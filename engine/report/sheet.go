@@ -25,7 +25,7 @@ type row struct {
 	ordered   bool // it has its place from a chart, or from the list of events
 }
 
-// fold returns what identifies a key's row. A seller's has the spelling of the first sale.
+// fold normalizes a key. Sellers' names are case-insensitive, and their row shows the spelling of the first sale.
 func (s *sheet) fold(key string) string {
 	if s.by == BySeller {
 		return spelling.Caseless(key)

@@ -54,8 +54,8 @@ type divider struct {
 	weights []int64
 }
 
-// takeBack divides money that was refunded, kept or charged back. It is first that of the cancelled tickets, and then whatever
-// is left of each ticket's. Only a chargeback can exceed that.
+// takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is
+// left of each ticket's payment. Only a chargeback can exceed that.
 func (d divider) takeBack(amount int64, give func(*soldTicket, int64)) {
 	amount = d.upTo(amount, give, func(t *soldTicket) int64 {
 		return onlyIf(t.cancelled, t.amount-(t.refunded-t.forMoves)-t.kept-t.chargedBack)

@@ -75,7 +75,7 @@ func (c *cells) add(h heading, s *sums) {
 	c.list[i].add(s)
 }
 
-// take returns the sums in memory of their own, and empties c.
+// take returns a copy of the sums, and empties c.
 func (c *cells) take() []cell {
 	all := append([]cell(nil), c.list...)
 	c.list = c.list[:0]

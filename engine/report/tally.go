@@ -30,7 +30,7 @@ const (
 	changesAtOnce = 1024
 	// maxBehind is how many changes of the whole group are searched for those of the event. Beyond it, all blocks are read again.
 	maxBehind = 1 << 16
-	// keptBlocks is the number of blocks from which an event's are kept. Smaller events are read again as a whole.
+	// keptBlocks is how many blocks an event needs for their sums to be cached. Smaller events are read again as a whole.
 	keptBlocks = 8
 )
 
@@ -74,7 +74,7 @@ type block struct {
 	movements []Movement
 }
 
-// basis is what all blocks depend on.
+// basis has the inputs that all blocks share. If one of them changes, all blocks are read again.
 type basis struct {
 	epoch     [16]byte
 	era       uint64
@@ -88,8 +88,8 @@ type walk struct {
 	tally
 	ref      *catalog.Event
 	outdated []bool // by block
-	left     int    // how many are
-	next     int    // none before this one is
+	left     int    // how many blocks are outdated
+	next     int    // no earlier block is outdated
 	adder    adder
 	changes  []inventory.FeedEntry
 }

@@ -12,10 +12,10 @@ import (
 // The log stores the reason for a failed payment only as human-readable text, which nodes of every version can show.
 // WrongAmount therefore parses the amounts out of that text, so its wording must not change.
 
-const overWords = "the payment is over "
+const wrongAmountPrefix = "the payment is over "
 
-// amountWords returns the text for a payment whose amount differs from the checkout's.
-func amountWords(c *shard.CheckoutInfo, paid payment.Money) string {
+// wrongAmountReason returns the text for a payment whose amount differs from the checkout's.
+func wrongAmountReason(c *shard.CheckoutInfo, paid payment.Money) string {
 	e := payment.AmountError{Paid: paid, Due: money(c, c.Amount)}
 	return strings.TrimPrefix(e.Error(), "payment: ")
 }
@@ -30,7 +30,7 @@ func WrongAmount(c *shard.CheckoutInfo) *payment.AmountError {
 }
 
 func wrongPaid(c *shard.CheckoutInfo) (paid payment.Money, ok bool) {
-	text, ok := strings.CutPrefix(c.Reason, overWords)
+	text, ok := strings.CutPrefix(c.Reason, wrongAmountPrefix)
 	if !ok {
 		return paid, paidInMinorUnits(c.Reason, &paid)
 	}
@@ -38,7 +38,7 @@ func wrongPaid(c *shard.CheckoutInfo) (paid payment.Money, ok bool) {
 	number, currency, _ := strings.Cut(text, " ")
 	amount, err := strconv.ParseInt(strings.ReplaceAll(number, ".", ""), 10, 64)
 	paid = payment.Money{Amount: amount, Currency: currency}
-	ok = err == nil && amountWords(c, paid) == c.Reason
+	ok = err == nil && wrongAmountReason(c, paid) == c.Reason
 	if currency == "\x00\x00\x00" { // earlier releases wrote this for money without a currency
 		paid.Currency = ""
 	}
@@ -57,10 +57,10 @@ func paidInMinorUnits(reason string, paid *payment.Money) bool {
 // Reason returns a human-readable reason why a checkout failed.
 func Reason(c *shard.CheckoutInfo) string {
 	if e := WrongAmount(c); e != nil {
-		return amountWords(c, e.Paid)
+		return wrongAmountReason(c, e.Paid)
 	}
 	if KeptHold(c) {
-		return strings.TrimPrefix(c.Reason, keptWords)
+		return strings.TrimPrefix(c.Reason, keptDeclinePrefix)
 	}
 	return c.Reason
 }

@@ -15,7 +15,7 @@ func TestWrongAmountIsReadBack(t *testing.T) {
 	for _, paid := range []payment.Money{{Amount: 6000, Currency: "EUR"}, {Amount: 6000, Currency: "JPY"}, {Amount: 5, Currency: "KWD"}, {Currency: "EUR"}, {}} {
 		for _, due := range []int64{0, 12_50} {
 			c := &shard.CheckoutInfo{State: shard.CheckoutPaying, Amount: due, Currency: [3]byte{'E', 'U', 'R'}}
-			c.Reason = amountWords(c, paid)
+			c.Reason = wrongAmountReason(c, paid)
 			if got := WrongAmount(c); got == nil || got.Paid != paid || got.Due.Amount != due || Reason(c) != c.Reason {
 				t.Errorf("%q was read as %+v", c.Reason, got)
 			}

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file interprets a provider's response, by the checkout's state: what to write to the log, when to call again, and when
+// to raise an alarm.
+
 // Answer is the result of a call.
 type Answer struct {
 	Payment payment.Payment
@@ -172,7 +175,7 @@ func (h *judge) whilePaying() Verdict {
 	}
 	v := h.report(shard.ReportVoided) // a voided payment is final
 	if v.Settle.Reason == nil || h.m.OtherSeen {
-		v.Settle.Reason = reason(cmp.Or(h.m.Words, givenUpWords))
+		v.Settle.Reason = reason(cmp.Or(h.m.Words, cancelledReason))
 	}
 	return v
 }
@@ -185,7 +188,7 @@ func (h *judge) wrongAmount(known Verdict) Verdict {
 		return known
 	}
 	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(h.p), true, false, false
-	h.m.Words = amountWords(h.c, h.p.Amount)
+	h.m.Words = wrongAmountReason(h.c, h.p.Amount)
 	h.noteLeft()
 	return Verdict{}
 }
@@ -411,7 +414,7 @@ func (h *judge) callRejected(ask Ask, err error) Verdict {
 	h.m.Refused, h.m.Doubt = err.Error(), true
 	h.m.Words = h.p.Reason
 	if other := (*payment.AmountError)(nil); errors.As(err, &other) {
-		h.m.Words = amountWords(h.c, other.Paid)
+		h.m.Words = wrongAmountReason(h.c, other.Paid)
 	}
 	return Verdict{}
 }
@@ -421,15 +424,15 @@ func (h *judge) paymentFailed() Verdict {
 	return Verdict{Settled: true, Settle: shard.Settle{Checkout: h.c.Number, Word: shard.ReportFailed, Reason: h.refusal()}}
 }
 
-// refusedWords is shown to buyers for a rejection that has no buyer-facing reason. The provider's error is technical
+// refusedReason is shown to buyers for a rejection that has no buyer-facing reason. The provider's error is technical
 // and may contain confidential data.
-const refusedWords = "the payment provider refused it"
+const refusedReason = "the payment provider refused it"
 
-// givenUpWords tells buyers that their payment was cancelled at the provider.
-const givenUpWords = "it was cancelled at the payment provider"
+// cancelledReason tells buyers that their payment was cancelled at the provider.
+const cancelledReason = "it was cancelled at the payment provider"
 
 // refusal returns a human-readable reason why a call was rejected.
-func (h *judge) refusal() []byte { return reason(cmp.Or(h.m.Words, refusedWords)) }
+func (h *judge) refusal() []byte { return reason(cmp.Or(h.m.Words, refusedReason)) }
 
 func (h *judge) report(w shard.Report) Verdict {
 	h.m.Spoken = true

@@ -35,7 +35,7 @@ func RefusedFirst(c *shard.CheckoutInfo, word *shard.Settle) *shard.Settle {
 	if c.State != shard.CheckoutPaying || word.Word != shard.ReportAuthorized && word.Word != shard.ReportCaptured || paid.Matches(money(c, c.Amount)) {
 		return nil
 	}
-	return &shard.Settle{Checkout: c.Number, Word: shard.ReportFailed, Reason: reason(amountWords(c, paid))}
+	return &shard.Settle{Checkout: c.Number, Word: shard.ReportFailed, Reason: reason(wrongAmountReason(c, paid))}
 }
 
 // cannotBook reports whether a checkout can no longer become booked. ReportUncollected has an effect

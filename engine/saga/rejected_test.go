@@ -36,7 +36,7 @@ func TestRefusedChargeIsLookedUp(t *testing.T) {
 func TestRefusalsAreToldInWordsForPeople(t *testing.T) {
 	refused := fmt.Errorf("stripe: confirm: invalid_request_error 400 (request req_1): %w", payment.ErrRejected)
 	for _, words := range []string{"", "This card cannot be used here."} {
-		want := cmp.Or(words, refusedWords)
+		want := cmp.Or(words, refusedReason)
 		for _, c := range []*shard.CheckoutInfo{
 			{Number: 1, State: shard.CheckoutPaying, Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Until: 1000},
 			{Number: 1, State: shard.CheckoutBooked, Payment: "pi_1", Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Until: 1000},
@@ -58,12 +58,12 @@ func TestRefusalsAreToldInWordsForPeople(t *testing.T) {
 	}
 }
 
-// A payment that the provider ended without a reason gets givenUpWords as its reason.
+// A payment that the provider ended without a reason gets cancelledReason as its reason.
 func TestGivenUpIsSaid(t *testing.T) {
 	c, m := &shard.CheckoutInfo{Number: 1, State: shard.CheckoutPaying, Until: 1000}, New()
 	s := Next("h", c, &m, Times{})
 	v := JudgeAnswer(c, &m, s, Answer{Payment: payment.Payment{ID: "pi_1", Status: payment.Voided}}, Times{})
-	if v.Settle.Word != shard.ReportVoided || string(v.Settle.Reason) != givenUpWords {
+	if v.Settle.Word != shard.ReportVoided || string(v.Settle.Reason) != cancelledReason {
 		t.Errorf("word %d, %q", v.Settle.Word, v.Settle.Reason)
 	}
 }

@@ -102,19 +102,19 @@ func (r *record) overlaps(earlier record) bool {
 	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
 }
 
-// beginnings says when a span begins in each venue.
-type beginnings struct {
+// spanStarts says when a span begins in each venue.
+type spanStarts struct {
 	byVenue map[string]time.Time
 	others  time.Time
 }
 
-// beginningsOf returns from for all venues, unless a closing has ended then. In that case each venue goes on from the last closing
-// that has covered it. Otherwise one organizer's closing would hide what a namesake has taken in other venues.
-func beginningsOf(from time.Time, closings []record) beginnings {
+// spanStartsOf returns from for all venues, unless a closing ended exactly then. In that case each venue continues from the
+// last closing that covered it. Otherwise one organizer's closing would hide what a till of the same name took in other venues.
+func spanStartsOf(from time.Time, closings []record) spanStarts {
 	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
-		return beginnings{others: from}
+		return spanStarts{others: from}
 	}
-	b := beginnings{byVenue: map[string]time.Time{}}
+	b := spanStarts{byVenue: map[string]time.Time{}}
 	for _, r := range slices.SortedStableFunc(slices.Values(closings), func(x, y record) int { return x.To.Compare(y.To) }) {
 		if r.To.After(from) {
 			continue
@@ -130,10 +130,10 @@ func beginningsOf(from time.Time, closings []record) beginnings {
 	return b
 }
 
-func (b beginnings) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
+func (b spanStarts) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
 
 // earliest returns the first beginning in these venues, or in all.
-func (b beginnings) earliest(venues []string) time.Time {
+func (b spanStarts) earliest(venues []string) time.Time {
 	if len(venues) == 0 {
 		return b.others
 	}

@@ -107,7 +107,7 @@ func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, 
 	return r, err
 }
 
-// complete checks a span, and gives it the form in which ledgers have names and times.
+// complete validates a span, and normalizes its seller and times to the form that ledgers use.
 func (q *Span) complete(ctx context.Context) (err error) {
 	if !localtime.InRange(q.From) {
 		return input.Invalid("from", "%v", localtime.ErrRange)
@@ -145,7 +145,7 @@ const entryBytes = 300
 
 // sum reads the money of a span, and keeps up to limit entries. closings are those of its till.
 func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
-	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, beginningsOf(q.From, closings)
+	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var noMemory error

@@ -17,11 +17,11 @@ import (
 const (
 	// shareEvery is the shortest time between two calls of Turns.share.
 	shareEvery = 100 * time.Millisecond
-	// leastShare is the minimum share of a node, even one that should make no calls, because webhooks can still tell it
+	// minShare is the minimum share of a node, even one that should make no calls, because webhooks can still tell it
 	// about payments.
-	leastShare = 0.05
-	// While buyers wait, one in oneOf turns goes to other calls.
-	oneOf = 10
+	minShare = 0.05
+	// While buyers wait, one in backgroundEvery turns goes to other calls.
+	backgroundEvery = 10
 )
 
 // Priority says which of the waiting calls go first.
@@ -46,7 +46,7 @@ type Turns struct {
 	shareReadAt time.Time // when share was last called
 	lines       [Paid + 1]line
 	inFlight    int // turns that have not ended
-	inRow       int // turns in a row that went to buyers while others waited
+	buyerStreak int // turns in a row that went to buyers while others waited
 	arrivals    uint64
 	wake        *time.Timer
 }
@@ -183,12 +183,12 @@ func (t *Turns) dispatch() {
 	t.updateLimits(now)
 	for {
 		order, wait := [...]Priority{Paid, Buyer, Background}, noCallWaits
-		if t.inRow >= oneOf-1 {
+		if t.buyerStreak >= backgroundEvery-1 {
 			order = [...]Priority{Background, Paid, Buyer}
 		}
 		for _, p := range order {
-			lack, short := t.dispatchFirst(t.lines[p], now)
-			if wait = min(wait, lack); wait == 0 || short {
+			delay, exhausted := t.dispatchFirst(t.lines[p], now)
+			if wait = min(wait, delay); wait == 0 || exhausted {
 				break // otherwise only some kinds are at their limit, and a call of another line may still go
 			}
 		}
@@ -214,19 +214,19 @@ func (t *Turns) dispatch() {
 const noCallWaits = time.Duration(1<<63 - 1)
 
 // dispatchFirst lets the first call of a line go whose kinds of requests are below their limits. If there is none, dispatchFirst
-// returns how long it takes until a call can go. short means that a limit for all kinds together is reached.
+// returns how long it takes until a call can go. exhausted means that a limit for all kinds together is reached.
 // Then calls behind this one must not use up what becomes free.
-func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, short bool) {
+func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, exhausted bool) {
 	wait = noCallWaits
 	var next *call
 	for _, calls := range l {
-		c, lack := calls[0], time.Duration(0)
+		c, delay := calls[0], time.Duration(0)
 		for _, kind := range c.kinds {
-			lack = max(lack, untilTokens(t.kind(kind), now, 1))
+			delay = max(delay, untilTokens(t.kind(kind), now, 1))
 		}
 		switch {
-		case lack > 0:
-			wait = min(wait, lack)
+		case delay > 0:
+			wait = min(wait, delay)
 		case next == nil || c.arrival < next.arrival:
 			next = c
 		}
@@ -234,8 +234,8 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, short 
 	if next == nil {
 		return wait, false
 	}
-	if lack := untilTokens(t.all, now, len(next.kinds)); lack > 0 {
-		return lack, true
+	if delay := untilTokens(t.all, now, len(next.kinds)); delay > 0 {
+		return delay, true
 	}
 	if t.limits.AtOnce > 0 && t.inFlight >= max(1, int(float64(t.limits.AtOnce)*t.current)) {
 		return shareEvery, true // or until a turn ends
@@ -245,8 +245,8 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, short 
 	for _, kind := range next.kinds {
 		t.kind(kind).AllowN(now, 1)
 	}
-	if t.inRow++; next.line == Background || len(t.lines[Background]) == 0 {
-		t.inRow = 0
+	if t.buyerStreak++; next.line == Background || len(t.lines[Background]) == 0 {
+		t.buyerStreak = 0
 	}
 	l.remove(next.name, 0)
 	close(next.turn)
@@ -277,7 +277,7 @@ func (t *Turns) updateLimits(now time.Time) {
 		return
 	}
 	t.shareReadAt = now
-	share := min(max(t.share(), leastShare), 1)
+	share := min(max(t.share(), minShare), 1)
 	if share == t.current {
 		return
 	}

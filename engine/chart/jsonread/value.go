@@ -23,23 +23,14 @@ func (r *Reader) Shared() string {
 		r.wrong("a string")
 		return ""
 	}
+	// A backslash in the document starts an escape, so with one, equal bytes do not mean equal text.
 	end := r.at + 1 + len(r.lastText)
-	if end < len(r.data) && r.data[end] == '"' && string(r.data[r.at+1:end]) == r.lastText && plain(r.lastText) {
+	if end < len(r.data) && r.data[end] == '"' && string(r.data[r.at+1:end]) == r.lastText && !strings.Contains(r.lastText, `\`) {
 		r.at = end + 1
 		return r.lastText
 	}
 	r.lastText = r.quoted()
 	return r.lastText
-}
-
-// plain reports whether s has no backslash. A backslash in the document starts an escape, so there equal bytes do not mean equal text.
-func plain(s string) bool {
-	for i := range len(s) {
-		if s[i] == '\\' {
-			return false
-		}
-	}
-	return true
 }
 
 // Numbered reads a string and returns its number in Texts, counted from 1. Equal strings have the same number. The empty one has 0.
@@ -152,11 +143,9 @@ func (r *Reader) quoted() string {
 
 // wrong notes that the next value does not have the wanted type, and skips it.
 func (r *Reader) wrong(want string) {
-	r.Note("must be " + want + ", not " + r.kind())
+	r.Note("must be " + want + ", not " + Kind(r.next()))
 	r.Skip()
 }
-
-func (r *Reader) kind() string { return Kind(r.next()) }
 
 // Kind describes the type of a JSON value, given its first byte, for use in messages.
 func Kind(first byte) string {

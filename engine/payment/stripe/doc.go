@@ -24,7 +24,7 @@
 //	requires_action                                  pending; Next is {"type","client_secret","url"?}
 //	processing                                       pending
 //	requires_capture                                 authorized
-//	succeeded                                        captured, or refunded if all of it went back
+//	succeeded                                        captured, or refunded if all of it was refunded
 //	canceled                                         voided; Stripe cancels uncaptured intents after 7 days
 //
 // After a decline, a buyer's page with the client_secret can try another card. A provider webhook reports

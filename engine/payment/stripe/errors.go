@@ -36,7 +36,7 @@ func asError(what string, err error) error {
 			err = &refusal{err, words}
 		}
 		return err
-	case nothingDone(e):
+	case hadNoEffect(e):
 		return &payment.NotDoneError{After: retryAfter(e), Err: errors.New(text)}
 	case retryAfter(e) > 0:
 		return &payment.BusyError{After: retryAfter(e), Err: errors.New(text)}
@@ -44,9 +44,9 @@ func asError(what string, err error) error {
 	return errors.New(text)
 }
 
-// nothingDone reports whether Stripe did not start on a request and may accept it later. After a
+// hadNoEffect reports whether Stripe did not start on a request and may accept it later. After a
 // 409 (another request uses the same key) the outcome is unknown.
-func nothingDone(e *stripego.Error) bool {
+func hadNoEffect(e *stripego.Error) bool {
 	switch e.HTTPStatusCode {
 	case http.StatusTooManyRequests, http.StatusUnauthorized, http.StatusForbidden:
 		return true
@@ -112,19 +112,19 @@ func replayed(r *stripego.APIResponse) bool {
 	return r != nil && r.Header.Get("Idempotent-Replayed") == "true"
 }
 
-// keptFailure reports whether err is a failure that Stripe stored under the idempotency key. The
+// isStoredFailure reports whether err is a failure that Stripe stored under the idempotency key. The
 // same request may succeed under another key.
-func keptFailure(err error) bool {
+func isStoredFailure(err error) bool {
 	var e *stripego.Error
 	return errors.As(err, &e) && replayed(e.LastResponse) &&
-		(serverError(e) || nothingDone(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
+		(serverError(e) || hadNoEffect(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
 }
 
-// keptRefusal is keptFailure for captures and refunds, which are also retried after a temporary decline or a dispute. A confirmation is not:
+// isStoredRefusal is isStoredFailure for captures and refunds, which are also retried after a temporary decline or a dispute. A confirmation is not:
 // whether to try the card again is up to the buyer.
-func keptRefusal(err error) bool {
+func isStoredRefusal(err error) bool {
 	var e *stripego.Error
-	return keptFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && (isTemporary(e) || isDisputed(e))
+	return isStoredFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && (isTemporary(e) || isDisputed(e))
 }
 
 // temporaryBackoff is how long a capture or refund waits after a temporary decline under its nth key. Each attempt uses up a key

@@ -132,12 +132,12 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 			continue
 		}
 		// A chargeback may have lowered the amount since the key was refused.
-		if n == maxKeys || !keptRefusal(err) && !errors.Is(classifyAny(err), payment.ErrKeyReused) {
+		if n == maxKeys || !isStoredRefusal(err) && !errors.Is(classifyAny(err), payment.ErrKeyReused) {
 			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
 		}
-		all, lost := p.listRefunds(ctx, id)
-		if lost != nil {
-			return nil, lost
+		all, readErr := p.listRefunds(ctx, id)
+		if readErr != nil {
+			return nil, readErr
 		}
 		if made := refundOfCall(all, c.Key); made != nil {
 			return made, nil

@@ -26,7 +26,7 @@ const maxKeys = 4
 // withFreshKeys makes a request under key, or under further keys while Stripe replays a stored failure. The
 // request must be safe to retry.
 func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, error) {
-	out, _, err := withKeysWhile(keptFailure, key, request)
+	out, _, err := withKeysWhile(isStoredFailure, key, request)
 	return out, err
 }
 
@@ -63,9 +63,9 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 		return nil, err
 	}
 	hold, _, _ := strings.Cut(key, ".")
-	pi, err := withFreshKeys(key, func(key2 string) (*stripego.PaymentIntent, error) {
+	pi, err := withFreshKeys(key, func(attemptKey string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, "/v1/payment_intents", &stripego.PaymentIntentCreateParams{
-			Params:             params(key2),
+			Params:             params(attemptKey),
 			Amount:             &amount,
 			Currency:           stripego.String(strings.ToLower(m.Currency)),
 			CaptureMethod:      stripego.String(string(stripego.PaymentIntentCaptureMethodManual)),

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	stripego "github.com/stripe/stripe-go/v84"
 
@@ -22,7 +23,7 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	pi, n, err := withKeysWhile(keptRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
+	pi, n, err := withKeysWhile(isStoredRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/capture"), &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
 	})
 	if later := laterIfTemporary("capture", n, err); later != nil {
@@ -61,17 +62,15 @@ func (p *Provider) outcome(ctx context.Context, what, id string, pi *stripego.Pa
 	case err != nil && !errors.Is(classifyAny(err), errState):
 		return payment.Payment{}, asError(what, err)
 	}
-	now, lost := p.retrieve(ctx, id)
+	now, readErr := p.retrieve(ctx, id)
 	switch {
-	case errors.Is(lost, payment.ErrUnknownPayment): // created, never confirmed
+	case errors.Is(readErr, payment.ErrUnknownPayment): // created, never confirmed
 		return payment.Payment{}, fmt.Errorf("stripe: %s: %w: it was never confirmed", what, payment.ErrWrongState)
-	case lost != nil:
-		return payment.Payment{}, lost
+	case readErr != nil:
+		return payment.Payment{}, readErr
 	}
-	for _, s := range want {
-		if now.Status == s {
-			return now, nil
-		}
+	if slices.Contains(want, now.Status) {
+		return now, nil
 	}
 	return payment.Payment{}, fmt.Errorf("stripe: %s: %w: it is %s", what, payment.ErrWrongState, now.Status)
 }

@@ -196,15 +196,15 @@ func (s *Service) admitBackground(q *providerQueue) bool {
 
 // alarm tells operators that money and seats may not agree. It writes to the log and counts in a
 // metric. On the node that leads the group it also appears in the list of open payments.
-func (s *Service) alarm(group int, names names, c *shard.CheckoutInfo, what string, err error) {
+func (s *Service) alarm(group int, ids names, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarms.Inc()
 	s.workers[group].noteProblem(c.Number, what, err)
-	s.Logger.Error("usher: checkout: "+what, logAttrs(names, c, err)...)
+	s.Logger.Error("usher: checkout: "+what, logAttrs(ids, c, err)...)
 }
 
 // logAttrs returns the log attributes of a checkout.
-func logAttrs(names names, c *shard.CheckoutInfo, err error) []any {
-	return []any{"event", names.Event, "hold", names.Hold, "method", c.Method, "payment", c.Payment, "err", err}
+func logAttrs(ids names, c *shard.CheckoutInfo, err error) []any {
+	return []any{"event", ids.Event, "hold", ids.Hold, "method", c.Method, "payment", c.Payment, "err", err}
 }
 
 // Problem returns a checkout's last alarm, and whether its refund was made but has not arrived.

@@ -37,8 +37,8 @@ func TestOnlyAnswersWake(t *testing.T) {
 	of := func(s shard.CheckoutState) Update { return Update{Info: shard.CheckoutInfo{State: s}} }
 	buyer := json.RawMessage(`{"type":"redirect"}`)
 	for name, c := range map[string]struct {
-		reply []Update
-		want  bool
+		updates []Update
+		want    bool
 	}{
 		"paying":                  {[]Update{of(shard.CheckoutPaying)}, false},
 		"expired":                 {[]Update{of(shard.CheckoutLapsed)}, false},
@@ -52,12 +52,12 @@ func TestOnlyAnswersWake(t *testing.T) {
 		"gone":                    {[]Update{{Gone: true}}, true},
 	} {
 		w := &waiter{updates: make(chan Update, 1)}
-		for _, n := range c.reply {
+		for _, n := range c.updates {
 			w.put(n)
 		}
 		select {
 		case n := <-w.updates:
-			if last := c.reply[len(c.reply)-1]; !c.want || n.Info.State != last.Info.State {
+			if last := c.updates[len(c.updates)-1]; !c.want || n.Info.State != last.Info.State {
 				t.Errorf("%s: woken by %+v", name, n)
 			}
 		default:

@@ -61,7 +61,7 @@ func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 	}
 	order := o.Order(f.at.event, n)
 	if !order.Imported && !slices.ContainsFunc(order.Free, mayBeCopied) ||
-		!f.inTime(o.Seats().Event(f.at.event).Booking(n).BookedAt) || !o.Seats().BookingIsShown(f.at.event, n) {
+		!f.predatesErasure(o.Seats().Event(f.at.event).Booking(n).BookedAt) || !o.Seats().BookingIsShown(f.at.event, n) {
 		return
 	}
 	m := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: n}}

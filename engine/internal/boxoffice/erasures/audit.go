@@ -39,7 +39,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 		if err != nil {
 			return errors.Join(err, commits.Wait())
 		}
-		isOwn := s.ownKeys[was.KeyID] || was.Venues != "" && r.hasAll(strings.Split(was.Venues, ","))
+		isOwn := s.ownKeys[was.KeyID] || was.Venues != "" && r.coversVenues(strings.Split(was.Venues, ","))
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}
@@ -69,12 +69,12 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 		}
 		for _, kind := range kindsInPaths {
 			if id, ok := publicid.Parse(kind, part); ok {
-				at := place{id.Group, id.Event}
+				at := eventRef{id.Group, id.Event}
 				searched = searched || r.searches(at)
 				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
 			}
 		}
-		if id, ok := publicid.ParseCheckin(part); ok && r.searches(place{id.Group, id.Event}) {
+		if id, ok := publicid.ParseCheckin(part); ok && r.searches(eventRef{id.Group, id.Event}) {
 			of, err := r.isErasedCheckin(id)
 			if err != nil {
 				return false, false, err
@@ -90,12 +90,12 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	var scan boxoffice.Checkin
 	var known bool
-	at := place{id.Group, id.Event}
+	at := eventRef{id.Group, id.Event}
 	if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, known = o.Checkin(id.Event, id.Number) }); err != nil || known {
 		return r.erased[record{at, true, scan.Ticket.Booking}], err
 	}
 	for one := range r.erased {
-		if one.place == at && one.booking {
+		if one.eventRef == at && one.booking {
 			return true, nil
 		}
 	}

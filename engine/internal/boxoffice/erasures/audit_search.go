@@ -24,7 +24,7 @@ func (r *run) searchAudit() (s *auditSearch, err error) {
 	s = &auditSearch{run: r, ownKeys: make(map[string]bool)}
 	if err := r.viewDirectory(func(d *directory.Directory) {
 		for _, k := range d.Keys() {
-			if r.hasAll(k.Venues) {
+			if r.coversVenues(k.Venues) {
 				s.ownKeys[k.ID] = true
 			}
 		}
@@ -35,8 +35,8 @@ func (r *run) searchAudit() (s *auditSearch, err error) {
 	return s, err
 }
 
-// hasAll reports whether a caller is limited to venues of the erasure.
-func (r *run) hasAll(venues []string) bool {
+// coversVenues reports whether a caller is limited to venues of the erasure.
+func (r *run) coversVenues(venues []string) bool {
 	return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
 }
 
@@ -67,7 +67,7 @@ func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 	return s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result)
 }
 
-// rawField returns a field of an directory.AuditRecord whose value needs no escapes. opening cannot occur inside a JSON string.
+// rawField returns a field of a directory.AuditRecord whose value needs no escapes. opening cannot occur inside a JSON string.
 func rawField(text, opening string) string {
 	_, value, _ := strings.Cut(text, opening)
 	value, _, _ = strings.Cut(value, `"`)
@@ -85,11 +85,11 @@ func (s *auditSearch) mayReferTo(text string) bool {
 			}
 		}
 		for _, kind := range kindsInPaths {
-			if id, ok := publicid.Parse(kind, part); ok && s.knows(place{id.Group, id.Event}) {
+			if id, ok := publicid.Parse(kind, part); ok && s.knows(eventRef{id.Group, id.Event}) {
 				return true
 			}
 		}
-		if id, ok := publicid.ParseCheckin(part); ok && s.knows(place{id.Group, id.Event}) {
+		if id, ok := publicid.ParseCheckin(part); ok && s.knows(eventRef{id.Group, id.Event}) {
 			return true
 		}
 		previous = part
@@ -97,7 +97,7 @@ func (s *auditSearch) mayReferTo(text string) bool {
 	return false
 }
 
-func (r *run) knows(at place) bool {
+func (r *run) knows(at eventRef) bool {
 	_, ok := r.events[at]
 	return ok
 }

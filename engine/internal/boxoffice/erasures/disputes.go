@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// eraseReasonsOfBookings erases the notes on the chargebacks of the bookings that were found. It runs before these are erased, so
-// that the feed's last word on each is booking.changed.
+// eraseReasonsOfBookings erases the reasons of the chargebacks of the bookings that were found. It runs before the bookings are
+// erased, so that each one's last entry in the feed is booking.changed.
 func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
@@ -21,14 +21,15 @@ func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	})
 }
 
-// eraseOtherReasons erases the notes in a group that have the person's address, and those of bookings that were erased earlier.
+// eraseOtherReasons erases the chargeback reasons in a group that contain the person's address, or whose bookings were erased
+// earlier.
 func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
 	return r.eraseReasons(ctx, g, func(s *shard.State, d *shard.DisputeRecord) bool {
-		return r.searches(place{g, d.Event}) && (r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
+		return r.searches(eventRef{g, d.Event}) && (r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
 	})
 }
 
-// eraseReasons records the selected disputes again, each as it is just then, without its note.
+// eraseReasons removes the reasons of the selected disputes, by recording each again in its current state without the reason.
 func (r *run) eraseReasons(ctx context.Context, g int, selected func(*shard.State, *shard.DisputeRecord) bool) error {
 	var noted []shard.DisputeReport
 	err := r.viewOffice(g, func(o *boxoffice.Office) {

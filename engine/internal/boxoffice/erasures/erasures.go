@@ -155,7 +155,7 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 		late = dir.WaitApplied(wait, seen+1) != nil
 	}
 	for g := 1; g < s.Replicas.Groups() && err == nil; g++ {
-		err = s.Replicas.CatchUp(ctx, g, replicas.Linearizable)
+		err = s.catchUp(ctx, g)
 	}
 	return p, err
 }
@@ -167,7 +167,7 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 	}
 	var events []*directory.Listed
 	read := func(d *directory.Directory) { k, events = d.ErasureKey(), d.Events() }
-	if err := s.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := s.catchUp(ctx, 0); err != nil {
 		return k, err
 	}
 	if err := s.viewDirectory(read); err != nil || k != (key{}) {

@@ -60,18 +60,18 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 // others must still get their turn in the remaining groups.
 func (j *job) waiting() []*directory.Erasure {
 	_, open := j.open()
-	open = slices.DeleteFunc(open, func(e *directory.Erasure) bool { return e.Erased || j.backsOff(e) })
+	open = slices.DeleteFunc(open, func(e *directory.Erasure) bool { return e.Erased || j.isBackingOff(e) })
 	slices.SortStableFunc(open, func(a, b *directory.Erasure) int { return j.failedAt[a.ID].Compare(j.failedAt[b.ID]) })
 	return open
 }
 
-func (j *job) backsOff(e *directory.Erasure) bool {
+func (j *job) isBackingOff(e *directory.Erasure) bool {
 	at, failed := j.failedAt[e.ID]
 	return failed && time.Since(at) < retryBackoff
 }
 
 func (j *job) attempt(ctx context.Context, k key, e *directory.Erasure) {
-	if j.backsOff(e) || ctx.Err() != nil {
+	if j.isBackingOff(e) || ctx.Err() != nil {
 		return
 	}
 	delete(j.failedAt, e.ID)

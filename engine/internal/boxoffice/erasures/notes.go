@@ -14,11 +14,12 @@ import (
 // A booking's e-mail address can change, so the address alone may not find it in a restored state. An erasure by address therefore
 // notes the records that it finds. Holders and events never change.
 
-func (at place) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
+func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
 	return directory.ErasedRecord{Group: uint8(at.group), Kind: uint8(kind), Event: at.event, Number: n}
 }
 
-// tagOf returns the Tag of a record. That of a hold does not need the hold, which is forgotten a day after its end.
+// tagOf returns a value that tells a record from another one that got the same number after a restore. A hold's tag does not
+// depend on the hold itself, which is forgotten a day after it ends.
 func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
 	kind, e := group.EraseKind(r.Kind), o.Seats().Event(r.Event)
 	if kind == group.EraseParty {
@@ -56,7 +57,8 @@ func (f *findings) isNoted(o *boxoffice.Office, kind group.EraseKind, n uint32) 
 
 func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && r.canNote() }
 
-// note records the findings. A booking's holds count too, for a cut at which they were not paid yet.
+// note stores the findings in the directory. It includes each booking's holds, since a restored state may be from before the
+// payment.
 func (f *findings) note(ctx context.Context) error {
 	if !f.takesNotes() {
 		return nil

@@ -28,8 +28,8 @@ type cluster interface {
 	canNote() bool
 }
 
-// place is an event in the cluster.
-type place struct {
+// eventRef identifies an event by its group and its number there.
+type eventRef struct {
 	group int
 	event uint32
 }
@@ -40,21 +40,21 @@ type run struct {
 	*subject
 	progress directory.AdvanceErasure
 
-	events map[place]string                    // the ids of the events in the erasure's venues
+	events map[eventRef]string                 // the ids of the events in the erasure's venues
 	erased map[record]bool                     // the holds and bookings that this run has erased
 	noted  map[directory.ErasedRecord][]uint64 // see notedTags
 }
 
 // record is a hold or a booking.
 type record struct {
-	place
+	eventRef
 	booking bool
 	number  uint32
 }
 
 // apply takes an erasure as far as it can go. now is the directory's time, in unix ms.
 func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int64) error {
-	r := &run{cluster: c, subject: newSubject(k, &e.ErasureSpec), events: make(map[place]string), erased: make(map[record]bool), noted: notedTags(e)}
+	r := &run{cluster: c, subject: newSubject(k, &e.ErasureSpec), events: make(map[eventRef]string), erased: make(map[record]bool), noted: notedTags(e)}
 	r.progress = directory.AdvanceErasure{ID: e.ID, Erased: e.Erased, Found: e.Found, Payments: slices.Clone(e.Payments)}
 	var err error
 	if !e.Erased {
@@ -81,7 +81,7 @@ func (r *run) saveProgress(ctx context.Context) error {
 // eraseState erases in all groups. One that fails does not keep the others waiting.
 func (r *run) eraseState(ctx context.Context) error {
 	errs := make([]error, len(r.Until))
-	events := make([][]place, len(r.Until))
+	events := make([][]eventRef, len(r.Until))
 	for g := 1; g < len(r.Until); g++ { // first of all groups, because a booking can span them
 		events[g], errs[g] = r.listEvents(ctx, g)
 	}
@@ -98,17 +98,17 @@ func (r *run) eraseState(ctx context.Context) error {
 }
 
 // listEvents returns the events of a group that must be searched.
-func (r *run) listEvents(ctx context.Context, g int) (search []place, err error) {
+func (r *run) listEvents(ctx context.Context, g int) (search []eventRef, err error) {
 	if err := r.catchUp(ctx, g); err != nil {
 		return nil, err
 	}
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
 		for no := range uint32(o.Seats().Events()) {
 			if id := o.Seats().Facts(no).ID; r.hasVenueOf(id) {
-				r.events[place{g, no}] = id
+				r.events[eventRef{g, no}] = id
 			}
-			if r.searches(place{g, no}) {
-				search = append(search, place{g, no})
+			if r.searches(eventRef{g, no}) {
+				search = append(search, eventRef{g, no})
 			}
 		}
 	})
@@ -121,13 +121,13 @@ func (r *run) hasVenueOf(eventID string) bool {
 
 // searches reports whether an event is searched. The other events of the erasure's venues are changed only for a booking that
 // spans several.
-func (r *run) searches(at place) bool {
+func (r *run) searches(at eventRef) bool {
 	id, ok := r.events[at]
 	return ok && (r.Kind != directory.OfEvent || id == r.EventID)
 }
 
 // eraseGroup erases orders that wait for their payment before the bookings that they may become.
-func (r *run) eraseGroup(ctx context.Context, g int, events []place) error {
+func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	if err := r.eraseCheckouts(ctx, g); err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (r *run) endPayments(ctx context.Context, force bool) error {
 }
 
 // erase commits items of one event in order, in commands that delay sales by about a millisecond each.
-func (r *run) erase(ctx context.Context, at place, items []group.EraseItem) error {
+func (r *run) erase(ctx context.Context, at eventRef, items []group.EraseItem) error {
 	for some := range slices.Chunk(items, group.MaxErase) {
 		if err := r.commit(ctx, at.group, &group.Erase{Event: at.event, Items: some}); err != nil {
 			return err
@@ -176,7 +176,7 @@ func (r *run) erase(ctx context.Context, at place, items []group.EraseItem) erro
 	return nil
 }
 
-func (r *run) count(at place, it group.EraseItem) {
+func (r *run) count(at eventRef, it group.EraseItem) {
 	switch found := &r.progress.Found; it.Kind {
 	case group.EraseHold:
 		r.erased[record{at, false, it.Number}] = true

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file finds a person's bookings, holds, waiting-list parties, checkouts and invitations in a group, and erases them.
+
 // searchAtOnce is how many records are compared while a group applies no entry. That takes about a millisecond.
 const searchAtOnce = 1024
 
@@ -38,7 +40,7 @@ func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last
 // findings is what a search has found in one event.
 type findings struct {
 	*run
-	at place
+	at eventRef
 
 	parties, holds, bookings []group.EraseItem
 	shown                    uint32   // how many of the bookings callers see as such
@@ -49,15 +51,16 @@ type findings struct {
 	linkedHolds, linkedBookings map[uint32]bool
 }
 
-func (r *run) newFindings(at place) *findings {
+func (r *run) newFindings(at eventRef) *findings {
 	return &findings{run: r, at: at, linkedHolds: make(map[uint32]bool), linkedBookings: make(map[uint32]bool)}
 }
 
-// inTime reports whether a record of this age is covered. created is in unix ms of the group's time.
-func (f *findings) inTime(created int64) bool { return created <= f.Until[f.at.group] }
+// predatesErasure reports whether a record is old enough for the erasure to cover it. created is in unix ms of the group's
+// time.
+func (f *findings) predatesErasure(created int64) bool { return created <= f.Until[f.at.group] }
 
 // eraseEvent searches twice if it finds anything: a hold may have become a booking between the search and the command.
-func (r *run) eraseEvent(ctx context.Context, at place) error {
+func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	for range 2 {
 		f := r.newFindings(at)
 		if err := f.search(ctx); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
@@ -114,7 +117,7 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 		return false // another holder's reference can be any number
 	}
 	c, ok := o.Seats().Checkout(b.Checkout)
-	return f.inTime(b.BookedAt) || ok && c.Booking == n && f.inTime(c.Began)
+	return f.predatesErasure(b.BookedAt) || ok && c.Booking == n && f.predatesErasure(c.Began)
 }
 
 func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
@@ -162,7 +165,7 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 
 func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	p, ok := o.Party(f.at.event, n)
-	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n) || f.inTime(p.JoinedAt) && f.owns(holder, "")) {
+	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n) || f.predatesErasure(p.JoinedAt) && f.owns(holder, "")) {
 		f.parties = append(f.parties, group.EraseItem{Kind: group.EraseParty, Number: n, Holder: f.pseudonym(holder)})
 		f.linkedHolds[p.Hold] = true
 	}
@@ -171,7 +174,7 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
 	if ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()] ||
-		f.isNoted(o, group.EraseHold, n) || f.inTime(h.HeldAt()) && f.owns(h.Holder(), "")) {
+		f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "")) {
 		f.addHold(h, n)
 	}
 }
@@ -201,7 +204,7 @@ func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
 				b, _ = o.Seats().Bundle(home.Bundle)
 			}
 			for _, p := range b.Parts {
-				if at := (place{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" {
+				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" {
 					parts = append(parts, f.newFindings(at).addPart(o, p))
 				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
 					groups = append(groups, int(p.Group))
@@ -234,7 +237,7 @@ func (f *findings) addPart(o *boxoffice.Office, p shard.Part) *findings {
 func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	var numbers []uint32
 	if err := r.viewOffice(g, func(o *boxoffice.Office) {
-		searched := func(event uint32) bool { return r.searches(place{g, event}) }
+		searched := func(event uint32) bool { return r.searches(eventRef{g, event}) }
 		numbers = o.UnpaidCheckoutsOf(searched)
 		for c := range o.Seats().OpenCheckouts(0) {
 			if len(c.Options) > 0 && searched(c.Event) && o.UnpaidOrder(c.Number) == nil {
@@ -265,7 +268,7 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 			return err
 		}
 	}
-	return r.erase(ctx, place{group: g}, items)
+	return r.erase(ctx, eventRef{group: g}, items)
 }
 
 // visitCheckout appends what to erase of checkout n. It also returns its hold, if the search of the event would miss that.
@@ -275,8 +278,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	if !known { // nothing tells whose order it is, and it can no longer become that of a booking
 		return append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n}), nil
 	}
-	f := &findings{run: r, at: place{g, c.Event}}
-	if !r.searches(f.at) || !f.inTime(c.Began) {
+	f := &findings{run: r, at: eventRef{g, c.Event}}
+	if !r.searches(f.at) || !f.predatesErasure(c.Began) {
 		return items, nil
 	}
 	var holder []byte
@@ -312,19 +315,19 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 }
 
 // eraseInvitations erases in the waiting rooms of some events of a group.
-func (r *run) eraseInvitations(ctx context.Context, g int, events []place) error {
+func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) error {
 	seen := make(map[uint32]bool)
 	for _, at := range events {
 		var room uint32
-		var nights []uint32
+		var roomEvents []uint32
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
 			if no, ok := rs.ForEvent(at.event); ok && !seen[no] {
-				room, nights, seen[no] = no, slices.Clone(rs.EventsWith(at.event)), true
+				room, roomEvents, seen[no] = no, slices.Clone(rs.EventsWith(at.event)), true
 			}
 		}); err != nil {
 			return err
 		}
-		if covered, err := r.coversRoom(g, nights); err != nil {
+		if covered, err := r.coversRoom(g, roomEvents); err != nil {
 			return err
 		} else if !covered {
 			continue
@@ -351,14 +354,14 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []place) error
 
 // coversRoom reports whether the invitations for these events may be erased. Those of a series are needed until the sales of all its
 // events that the erasure does not search have ended.
-func (r *run) coversRoom(g int, nights []uint32) (covered bool, err error) {
-	if len(nights) == 0 {
+func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
+	if len(events) == 0 {
 		return false, nil
 	}
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
-		covered = !slices.ContainsFunc(nights, func(no uint32) bool {
+		covered = !slices.ContainsFunc(events, func(no uint32) bool {
 			end := o.Seats().Facts(no).OffsaleAt
-			return r.events[place{g, no}] == "" || !r.searches(place{g, no}) && (end == 0 || end > max(o.Seats().Now(), r.Until[g]))
+			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && (end == 0 || end > max(o.Seats().Now(), r.Until[g]))
 		})
 	})
 	return covered, err

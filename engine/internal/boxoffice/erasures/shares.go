@@ -55,8 +55,8 @@ func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), 
 	return nil, overloaded("too many erasures of the caller are being recorded")
 }
 
-// rotation gives turns to the first venues of erasures, and then to the lists that begin with that venue. So an organizer gets no
-// more turns than it has venues, however many keys it has. The zero value has served nobody.
+// rotation schedules erasures round-robin: by their first venue, and then by their whole list of venues. So an organizer gets
+// no more turns than it has venues, however many keys it has. The zero value is ready to use.
 type rotation struct {
 	turns         int
 	venues, lists map[string]int // their latest turns

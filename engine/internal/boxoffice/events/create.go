@@ -47,7 +47,7 @@ type Manager struct {
 	Venues    func(context.Context) []string // of a request's caller; none: it has all
 	Providers map[string]payment.Provider    // by method: at least one must accept each price of an event
 
-	planning sync.Map // a caller's venues → chan struct{}: see planAlone
+	planning sync.Map // a caller's venues → chan struct{}: see lockPlanning
 }
 
 // Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
@@ -66,8 +66,8 @@ func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key)
 	return created, nil, err
 }
 
-// createdBefore returns the settings of the event that an earlier attempt of a rejected request has created, on a chart that was
-// changed since, for example. If there is none, the error is why.
+// createdBefore handles a retry that was rejected, for example because the chart has changed since the first attempt. It
+// returns the settings of the event that the first attempt created, or the error why if there is none.
 func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, why error) (*settings.Settings, error) {
 	id := set.EventID()
 	var p *directory.Placement
@@ -170,7 +170,8 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 	}
 	p := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID}
 	p.Create = shard.CreateEvent{ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), OnsaleAt: set.Onsale()}
-	randomize(p.Create.Secret[:], p.Create.Epoch[:])
+	rand.Read(p.Create.Secret[:])
+	rand.Read(p.Create.Epoch[:])
 	if key.MayRetryAnonymous {
 		key.Caller = "" // the same request gives the same event, with or without a caller's name
 	}
@@ -178,12 +179,6 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 		p.Create.Epoch = keyEpoch(key.Caller, p.Create.ID, key.Value)
 	}
 	return p, nil
-}
-
-func randomize(fields ...[]byte) {
-	for _, b := range fields {
-		_, _ = rand.Read(b) // it never fails
-	}
 }
 
 // checkPossible rejects a new event that conflicts with the payment methods, the cluster's version or other events.
@@ -231,7 +226,8 @@ func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
 	return inventory.HoldLimits{}
 }
 
-// checkSeries keeps organizers out of each other's series while the cluster has nodes whose directory does not.
+// checkSeries rejects a series that has events of other venues. It is needed only during an upgrade: afterwards the directory
+// keeps the series of organizers apart.
 func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	venues := m.Venues(ctx)
 	if set.Series == "" || len(venues) == 0 || len(by) > 0 {
@@ -245,10 +241,9 @@ func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by di
 }
 
 // keyEpoch returns the epoch of an event that a caller creates with an idempotency key.
-func keyEpoch(caller, eventID, key string) (epoch [16]byte) {
+func keyEpoch(caller, eventID, key string) [16]byte {
 	h := sha256.Sum256([]byte("epoch\x00" + caller + "\x00" + eventID + "\x00" + key))
-	copy(epoch[:], h[:])
-	return epoch
+	return [16]byte(h[:])
 }
 
 // Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
@@ -332,7 +327,7 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 		if err != nil || end == 0 {
 			return 0, err
 		}
-		if reads, err := m.reads(ctx, raftfsm.SaleEndsVersion); err != nil || !reads {
+		if ok, err := m.clusterSupports(ctx, raftfsm.SaleEndsVersion); err != nil || !ok {
 			return 0, err
 		}
 		return end, nil
@@ -349,9 +344,9 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	return max(set.OffsaleAt.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
 }
 
-// reads reports whether all nodes support a cluster version. A cluster that was just bootstrapped has no
-// version yet, so reads waits for that briefly. It does not wait for an upgrade to finish.
-func (m *Manager) reads(ctx context.Context, want uint32) (bool, error) {
+// clusterSupports reports whether all nodes support a cluster version. A cluster that was just bootstrapped has no
+// version yet, so it waits for that briefly. It does not wait for an upgrade to finish.
+func (m *Manager) clusterSupports(ctx context.Context, want uint32) (bool, error) {
 	version, err := m.Replicas.Version(ctx, want)
 	if err == nil && version == 0 {
 		if err = m.Replicas.AwaitVersion(ctx, 1, "new events"); errors.Is(err, outcome.ErrStarting) {

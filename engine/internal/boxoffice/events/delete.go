@@ -113,7 +113,8 @@ func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err
 	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return false, err
 	}
-	l, err := m.listed(id)
+	var l *directory.Listed
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { l = d.Listed(id) })
 	if err != nil || l == nil {
 		return err == nil, err
 	}
@@ -126,10 +127,4 @@ func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err
 	}
 	_, err = m.Replicas.Commit(ctx, 0, (*directory.RemoveEvent)(&cmd))
 	return err == nil, err
-}
-
-// listed returns an event's entry in this replica of the directory, or nil.
-func (m *Manager) listed(id string) (l *directory.Listed, err error) {
-	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { l = d.Listed(id) })
-	return l, err
 }

@@ -21,10 +21,10 @@ const PollInterval = 10 * time.Second
 // the end of every event that it ever had.
 const notifyWithin = 7 * 24 * time.Hour
 
-// Watch starts the job that does what a group's log cannot do by itself: it publishes that events have ended, and has
-// other groups cancel the bookings of cancelled events that they decide about.
+// Watch starts the job that publishes the end of a group's events. The job also cancels those multi-event bookings of cancelled
+// events whose home is another group.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
-	ctx, starts := term.Context(), make(map[uint32]start)
+	ctx, starts := term.Context(), make(map[uint32]cachedStart)
 	term.Poll(PollInterval, func() time.Duration {
 		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
 			m.endEvents(ctx, group, starts)
@@ -34,9 +34,9 @@ func (m *Manager) Watch(term *jobs.Runner, group int) {
 	})
 }
 
-// endEvents publishes which events of a group have ended. starts has the events whose sale was found to be over outside the
-// time for a notification, so that their settings are not decoded at each poll.
-func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]start) {
+// endEvents publishes which events of a group have ended. starts caches the start times of events whose sale is over but whose
+// notification is not due, so that their settings are not decoded at each poll.
+func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]cachedStart) {
 	type event struct {
 		no      uint32
 		version uint32
@@ -66,9 +66,9 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]st
 		var s settings.Settings
 		switch err := json.Unmarshal(ev.meta, &s); {
 		case err != nil:
-			starts[ev.no] = start{version: ev.version}
+			starts[ev.no] = cachedStart{version: ev.version}
 		case !isTimeToNotify(s.StartsAt, now):
-			starts[ev.no] = start{s.StartsAt, ev.version}
+			starts[ev.no] = cachedStart{s.StartsAt, ev.version}
 		case settings.HasEnded(s.StartsAt, ev.offsale, now):
 			cmd.Events = append(cmd.Events, ev.no)
 		}
@@ -88,21 +88,17 @@ func isTimeToNotify(startsAt, now time.Time) bool {
 
 // cancelElsewhere cancels bookings over several events whose first event is in another group.
 func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
-	type booking struct {
-		home int
-		at   uint32
-	}
-	var found []booking
+	var found []bundleAt
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		for event, n := range o.CancelElsewhere() {
 			b := o.Seats().Event(event).Booking(n)
 			if r, ok := o.Seats().Bundle(b.Bundle); ok && b.State == inventory.BookingBooked {
-				found = append(found, booking{int(r.Home), r.At})
+				found = append(found, bundleAt{int(r.Home), r.At})
 			}
 		}
 	})
 	for _, b := range found {
-		if err := m.cancelBundle(ctx, b.home, b.at); err != nil {
+		if err := m.cancelBundle(ctx, b.home, b.number); err != nil {
 			m.Logger.Debug("usher: a booking of a cancelled event could not be cancelled in another group; retrying", "group", b.home, "err", err)
 		}
 	}

@@ -14,11 +14,11 @@ import (
 )
 
 // This file reads the live figures of a sale. Under the group's lock it only looks up counters and searches by bisection.
-// What takes all bookings comes from the cached sums of package report.
+// Totals over all bookings come from the cached sums of package report.
 
 const (
-	recent = 5 * time.Minute
-	day    = inventory.Retention * time.Millisecond
+	recentWindow = 5 * time.Minute
+	day          = inventory.Retention * time.Millisecond
 	// latencyWindow is that of raftfsm.Group.ClaimLatency.
 	latencyWindow = 5 * time.Second
 	// leaderWait keeps a leader that has failed from delaying the other figures.
@@ -34,7 +34,7 @@ func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx conte
 		claimed = ok && now.Sub(time.UnixMilli(newest.HeldAt())) < latencyWindow
 		return onsale.Figures{
 			EventID: v.ID, ServerTime: now, Bookings: int(ev.Bookings()), BookingsLastMinute: bookedSince(ev, now.Add(-time.Minute)),
-			Recent: checkouts(v, now.Add(-recent)), LastDay: checkouts(v, now.Add(-day)),
+			Recent: countCheckouts(v, now.Add(-recentWindow)), LastDay: countCheckouts(v, now.Add(-day)),
 		}, nil
 	})
 	// Without claims of its own, the latency would only show when another organiser sells.
@@ -49,8 +49,8 @@ func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx conte
 	return f, nil
 }
 
-// checkouts counts from the first whole minute after from.
-func checkouts(v txn.View, from time.Time) onsale.Checkouts {
+// countCheckouts counts from the first whole minute after from.
+func countCheckouts(v txn.View, from time.Time) onsale.Checkouts {
 	since := from.Truncate(time.Minute).Add(time.Minute)
 	failures := v.Seats().FailuresSince(v.No, since.UnixMilli())
 	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
@@ -96,16 +96,16 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 	}
 	for i, places := range areas {
 		c := category(x.Areas()[i].Category)
-		add(&c.Places, places)
+		addPlaces(&c.Places, places)
 		c.Standing += places.Total
 	}
 	for _, c := range list {
-		add(&all, c.Places)
+		addPlaces(&all, c.Places)
 	}
 	return all, append([]onsale.Category{}, slices.DeleteFunc(list, func(c onsale.Category) bool { return c.Total == 0 })...)
 }
 
-func add(to *onsale.Places, p onsale.Places) {
+func addPlaces(to *onsale.Places, p onsale.Places) {
 	to.Total += p.Total
 	to.Free += p.Free
 	to.Held += p.Held

@@ -11,20 +11,22 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
+// This file turns a sale's bookings and queue samples into a time series of at most about maxSteps points.
+
 const (
 	maxSteps = 180
 	hour     = 3600 // seconds, like all times in this file
 )
 
-// course is what a history is made from.
-type course struct {
+// saleSeries is what a history is made from.
+type saleSeries struct {
 	movements iter.Seq[report.Movement]
 	currency  string
 	line      []queue.Sample
 }
 
 // span returns the first and the last second to show. An import does not begin a sale: it may be from years ago.
-func (c course) span(now int64, minutes int) (first, last int64, begun bool) {
+func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool) {
 	first = math.MaxInt64
 	for m := range c.movements {
 		if last = max(last, m.At); m.Bookings > 0 {
@@ -55,7 +57,7 @@ func stepFor(span int64) int64 {
 }
 
 // history returns points at multiples of the step, so that they stay the same from one poll to the next.
-func (c course) history(now int64, minutes int) (_ []onsale.Point, stepSeconds int) {
+func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSeconds int) {
 	first, last, begun := c.span(now, minutes)
 	step := stepFor(last - first)
 	if !begun {

@@ -31,7 +31,7 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 	if err != nil {
 		return onsale.Summary{}, err
 	}
-	s, c := onsale.Summary{Revenue: revenueOf(&totals)}, course{movements: movements, currency: totals.Total.Net.Currency}
+	s, c := onsale.Summary{Revenue: revenueOf(&totals)}, saleSeries{movements: movements, currency: totals.Total.Net.Currency}
 	for m := range movements {
 		if s.Tickets, s.Bookings = s.Tickets+int(m.Tickets), s.Bookings+int(m.Bookings); m.At > now-60 {
 			s.TicketsLastMinute, s.BookingsLastMinute = s.TicketsLastMinute+int(m.Tickets), s.BookingsLastMinute+int(m.Bookings)
@@ -69,19 +69,19 @@ func demandOf(info *waitroom.RoomInfo, s *onsale.Summary, left int) *onsale.Dema
 }
 
 const (
-	// fewestBookings in a minute make a pace. One group's order does not.
-	fewestBookings = 5
-	// blindForecast is how far a pace is extrapolated if no line shows who is still to come, in seconds.
-	blindForecast = 30 * 60
+	// minBookingsForForecast is per minute, so that one large order does not count as a trend.
+	minBookingsForForecast = 5
+	// maxForecastWithoutQueue is how far sales are extrapolated if no waiting room shows the demand, in seconds.
+	maxForecastWithoutQueue = 30 * 60
 )
 
 // sellOut returns onsale.Summary.SellOutSeconds.
 func sellOut(s *onsale.Summary, left int) int {
-	if s.BookingsLastMinute < fewestBookings {
+	if s.BookingsLastMinute < minBookingsForForecast {
 		return 0
 	}
 	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute
-	if d := s.Demand; d == nil && seconds <= blindForecast || d != nil && d.Wait != nil && d.Tickets >= d.PlacesLeft {
+	if d := s.Demand; d == nil && seconds <= maxForecastWithoutQueue || d != nil && d.Wait != nil && d.Tickets >= d.PlacesLeft {
 		return seconds
 	}
 	return 0

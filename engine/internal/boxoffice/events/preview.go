@@ -18,10 +18,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file has the dry runs of cancelling an event and of changing its chart.
+
 // previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
 const previewedAtOnce = 128
 
-// bundleAt is a multi-event booking in the group that decides about it and refunds it.
+// bundleAt locates a multi-event booking in its home group, which coordinates and refunds it.
 type bundleAt struct {
 	home   int
 	number uint32
@@ -64,14 +66,7 @@ func (c *cancellation) addRecord(v txn.View, n uint32) {
 	if b.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
 		return
 	}
-	tickets := 0
-	for _, code := range v.Inventory().BookingSeats(n) {
-		if _, places, inArea := inventory.SplitCode(code); inArea {
-			tickets += int(places)
-		} else {
-			tickets++
-		}
-	}
+	tickets := int(inventory.People(v.Inventory().BookingSeats(n)))
 	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
 	case !ok:
 		c.add(tickets, billing.RemainingOf(v, n))
@@ -149,7 +144,7 @@ func (c *cancellation) add(tickets int, left billing.Remaining) {
 // PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
 // are not checked, because only a reservation does that.
 func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move) (p preview.ChartChange, res shard.Result, err error) {
-	done, err := m.planAlone(ctx)
+	done, err := m.lockPlanning(ctx)
 	if err != nil {
 		return p, res, err
 	}

@@ -2,6 +2,7 @@ package events
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 
@@ -44,20 +45,15 @@ func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, 
 	return found, nil
 }
 
-// readsRooms returns nil if all nodes can read the commands of waiting rooms, else ErrNoWaitingRoom.
-func (m *Manager) readsRooms(ctx context.Context) error {
-	version, err := m.Replicas.Version(ctx, raftfsm.RoomsVersion)
-	if err == nil && version < raftfsm.RoomsVersion {
-		err = fmt.Errorf("%w: the cluster's version is %d, waiting rooms need %d: some nodes run an older version of usher", ErrNoWaitingRoom, version, raftfsm.RoomsVersion)
-	}
-	return err
-}
-
 // openRoom creates the event's waiting room, or adds the event to its series' room. It is safe to retry: the
 // random values of later calls have no effect.
 func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id string, seriesNo uint32, s *settings.Settings) error {
-	if err := m.readsRooms(ctx); err != nil {
+	version, err := m.Replicas.Version(ctx, raftfsm.RoomsVersion)
+	if err != nil {
 		return err
+	}
+	if version < raftfsm.RoomsVersion {
+		return fmt.Errorf("%w: the cluster's version is %d, waiting rooms need %d: some nodes run an older version of usher", ErrNoWaitingRoom, version, raftfsm.RoomsVersion)
 	}
 	room := &waitroom.OpenRoom{ID: "event/" + id, Event: event, Config: s.RoomConfig()}
 	if s.WaitingRoom.Scope == eventspec.ScopeSeries {
@@ -65,7 +61,9 @@ func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id stri
 			room.ID += fmt.Sprint("/", seriesNo)
 		}
 	}
-	randomize(room.Secret[:], room.Seed[:], room.Epoch[:])
+	rand.Read(room.Secret[:])
+	rand.Read(room.Seed[:])
+	rand.Read(room.Epoch[:])
 	if _, err := m.Replicas.Commit(ctx, group, room); err != nil {
 		return fmt.Errorf("usher: cannot open waiting room %s in group %d: %w", room.ID, group, err)
 	}

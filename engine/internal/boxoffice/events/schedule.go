@@ -38,7 +38,7 @@ func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next
 	was, now := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}, m.Replicas.Reader(ref.Group).Now()
 	all := settings.Schedule{Settings: next, Offsale: offsale}.Warnings(was, time.UnixMilli(now))
 	if next.MovedFrom(was.Settings) {
-		stay, err := leftBehind(ctx, ref, next)
+		stay, err := postponementWarnings(ctx, ref, next)
 		if err != nil {
 			return nil, err
 		}
@@ -94,7 +94,7 @@ func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a
 // checkTimeIsFree returns ErrEventExists if an event other than own takes place at the venue, date and time of these settings.
 // Cancelled events do not count. It reads this node's replicas, so it misses a change of the same moment.
 func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, own string) error {
-	candidates, err := mayBeAt(c, s)
+	candidates, err := eventsPossiblyAt(c, s)
 	if err != nil {
 		return err
 	}
@@ -123,13 +123,13 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 	return nil
 }
 
-// mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
+// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
 // created so, and the venue's events in memory whose settings were changed.
-func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
-	createdSo, byGroup := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups())
+func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
+	idPrefix, byGroup := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups())
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		for _, id := range d.EventsAt(s.VenueID) {
-			if p := d.Listed(id); strings.HasPrefix(id, createdSo) {
+			if p := d.Listed(id); strings.HasPrefix(id, idPrefix) {
 				ids = append(ids, id)
 			} else {
 				byGroup[p.Group] = append(byGroup[p.Group], p)

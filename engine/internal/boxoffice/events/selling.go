@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Sales knows which groups have an event on sale. Their voters do not move.
+// Sales tells which groups have an event on sale, so that the cluster does not move their voters.
 type Sales struct {
 	Catalog *catalog.Catalog
 	Opened  <-chan struct{} // closed once all nodes are open
@@ -19,11 +19,11 @@ type Sales struct {
 	mu     sync.Mutex
 	at     time.Time
 	groups map[int]bool
-	starts map[[16]byte]start // of events whose sale has no end, by their nonces
+	starts map[[16]byte]cachedStart // of events whose sale has no end, by their nonces
 }
 
-// start is when an event starts by one version of its settings.
-type start struct {
+// cachedStart is an event's start time, with the version of the settings that it was read from.
+type cachedStart struct {
 	at      time.Time
 	version uint32
 }
@@ -89,9 +89,9 @@ func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err err
 			return false, err
 		}
 		if s.starts == nil {
-			s.starts = make(map[[16]byte]start)
+			s.starts = make(map[[16]byte]cachedStart)
 		}
-		s.starts[p.Nonce] = start{set.StartsAt, version}
+		s.starts[p.Nonce] = cachedStart{set.StartsAt, version}
 	}
 	return now.Before(s.starts[p.Nonce].at), nil
 }

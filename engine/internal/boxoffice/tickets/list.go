@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -162,4 +163,26 @@ func inSections(c *chart.Index, names []string) (places []span, areas []uint32, 
 	slices.SortFunc(places, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
 	slices.Sort(areas)
 	return slices.Compact(places), slices.Compact(areas), nil
+}
+
+// maxCommas bounds the search for a name that has commas.
+const maxCommas = 8
+
+// splitSections splits lists of names at their commas, except for those within the name of a section, as in "Stalls, left".
+func splitSections(c *chart.Index, lists []string) (names []string) {
+	for _, list := range lists {
+		for parts := strings.Split(list, ","); len(parts) > 0; {
+			n := min(len(parts), maxCommas+1)
+			for ; n > 1; n-- {
+				if _, _, ok := c.Shown().SectionRange(strings.TrimSpace(strings.Join(parts[:n], ","))); ok {
+					break
+				}
+			}
+			if name := strings.TrimSpace(strings.Join(parts[:n], ",")); name != "" {
+				names = append(names, name)
+			}
+			parts = parts[n:]
+		}
+	}
+	return names
 }

@@ -65,12 +65,12 @@ type header struct {
 }
 
 // Sign returns the signed text.
-func (k *SigningKey) Sign(said Payload) (string, error) {
+func (k *SigningKey) Sign(payload Payload) (string, error) {
 	head, err := json.Marshal(header{"EdDSA", k.id})
 	if err != nil {
 		return "", err
 	}
-	body, err := json.Marshal(said)
+	body, err := json.Marshal(payload)
 	if err != nil {
 		return "", err
 	}
@@ -82,23 +82,23 @@ func (k *SigningKey) Sign(said Payload) (string, error) {
 	return text + "." + base64.RawURLEncoding.EncodeToString(signature), nil
 }
 
-// ErrForged means that a text is not a signed ticket, or that this key did not sign it.
-var ErrForged = errors.New("the text is not signed with the event's key")
+// errForged means that a text is not a signed ticket, or that this key did not sign it.
+var errForged = errors.New("the text is not signed with the event's key")
 
 // signedTicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
 func signedTicketID(text string) (string, error) {
-	var said jwt.RegisteredClaims
-	if _, _, err := jwt.NewParser().ParseUnverified(text, &said); err != nil {
-		return "", fmt.Errorf("%w: %w", ErrForged, err)
+	var payload jwt.RegisteredClaims
+	if _, _, err := jwt.NewParser().ParseUnverified(text, &payload); err != nil {
+		return "", fmt.Errorf("%w: %w", errForged, err)
 	}
-	return said.ID, nil
+	return payload.ID, nil
 }
 
-// Check returns ErrForged unless the key has signed the text.
+// Check returns errForged unless the key has signed the text.
 func (k *SigningKey) Check(text string) error {
 	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &jwt.RegisteredClaims{}, func(*jwt.Token) (any, error) { return k.public(), nil })
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrForged, err)
+		return fmt.Errorf("%w: %w", errForged, err)
 	}
 	return nil
 }

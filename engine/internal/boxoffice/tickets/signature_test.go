@@ -23,7 +23,7 @@ func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {
 		"no signature":        key.Check(encode(`{"alg":"none"}`) + "." + parts[1] + "."),
 		"cut off":             key.Check(text[:len(text)-5]),
 	} {
-		if !errors.Is(err, ErrForged) {
+		if !errors.Is(err, errForged) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

@@ -24,9 +24,7 @@ var ErrInvalid = errors.New("usher: this ticket was not issued by this server")
 // ErrLost means that a ticket is genuine, but from after the backup that was restored.
 var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its last change was lost when the data was restored from a backup")
 
-// Lost returns an ErrLost that also matches kind, for callers that do not know ErrLost.
-func Lost(kind error) error { return lostError{kind} }
-
+// lostError is an ErrLost that also matches kind, for callers that do not know ErrLost.
 type lostError struct{ kind error }
 
 func (lostError) Error() string     { return ErrLost.Error() }
@@ -76,7 +74,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		}
 	}
 	if !current {
-		return nil, t, Lost(ErrInvalid)
+		return nil, t, lostError{ErrInvalid}
 	}
 	return ref, boxoffice.TicketRef{Event: ref.No, Booking: raw.Booking, Code: raw.Code}, nil
 }
@@ -84,7 +82,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 // Explain returns a rejection of a genuine ticket, as an ErrLost if its code comes from a move or a reissue that a restore has lost.
 func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
 	if errors.Is(rejection, boxoffice.ErrTicketEnded) && v.Inventory().WasRestored() && v.Office.Tickets(v.No, t.Booking).List.Lacks(t.Code) {
-		return Lost(rejection)
+		return lostError{rejection}
 	}
 	return rejection
 }

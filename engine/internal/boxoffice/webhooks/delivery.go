@@ -24,9 +24,9 @@ const (
 // delivery sends one group's feed to one receiver. The fields belong to one goroutine. A second
 // goroutine, resendLoop, uses only those that never change.
 type delivery struct {
-	box   *Outbox
-	to    *receiver
-	group int
+	outbox *Outbox
+	to     *receiver
+	group  int
 
 	idle, idleResend *jobs.Waiter // on which run and resendLoop wait for work
 
@@ -36,11 +36,11 @@ type delivery struct {
 	since    int    // deliveries since stored
 	storedAt time.Duration
 	buf      []inventory.FeedEntry
-	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver took them
+	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
 }
 
 func (o *Outbox) newDelivery(to *receiver, group int) *delivery {
-	return &delivery{box: o, to: to, group: group, idle: o.Jobs.NewWaiter(), idleResend: o.Jobs.NewWaiter(), view: view{scope: to.first}}
+	return &delivery{outbox: o, to: to, group: group, idle: o.Jobs.NewWaiter(), idleResend: o.Jobs.NewWaiter(), view: view{scope: to.first}}
 }
 
 // changed returns a channel that the group's next change closes. It is nil for a venue's webhook, which the fanout wakes.
@@ -48,7 +48,7 @@ func (d *delivery) changed() <-chan struct{} {
 	if d.to.webhook != nil {
 		return nil
 	}
-	return d.box.Replicas.Changes.Group(d.group)
+	return d.outbox.Replicas.Changes.Group(d.group)
 }
 
 // run delivers until ctx ends or the receiver is gone.
@@ -63,7 +63,7 @@ func (d *delivery) run(ctx context.Context) {
 	ctx, stop := context.WithCancel(ctx)
 	var again sync.WaitGroup
 	again.Add(1)
-	d.box.Jobs.Go(func() {
+	d.outbox.Jobs.Go(func() {
 		defer again.Done()
 		d.resendLoop(ctx)
 	})
@@ -92,16 +92,16 @@ func (d *delivery) run(ctx context.Context) {
 // again. It returns false if ctx has ended.
 func (d *delivery) findPosition(ctx context.Context) bool {
 	for ctx.Err() == nil {
-		err := d.box.Replicas.CatchUp(ctx, d.group, replicas.Linearizable)
+		err := d.outbox.Replicas.CatchUp(ctx, d.group, replicas.Linearizable)
 		if err == nil {
-			err = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
+			err = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
 		}
 		if err == nil {
-			d.stored, d.storedAt, d.probed = d.at, d.box.Jobs.Now(), make(map[uint64]bool)
+			d.stored, d.storedAt, d.probed = d.at, d.outbox.Jobs.Now(), make(map[uint64]bool)
 			d.to.lastSeq[d.group].Store(d.at)
 			return true
 		}
-		d.box.Jobs.Sleep(ctx, retryBackoff.Min)
+		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min)
 	}
 	return false
 }
@@ -109,34 +109,34 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 // readNext reads the next changes into buf. It reads nothing if the replica has halted.
 func (d *delivery) readNext() (feed Feed) {
 	d.buf = d.buf[:0]
-	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) {
+	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
 		feed, d.buf = feedOf(d.group, s), d.view.next(s, d.at, pageSize, d.buf)
 	})
 	return feed
 }
 
-// deliver sends one change until the receiver has taken it, no longer needs it, or has refused it for so long that it
+// deliver sends one change until the receiver has accepted it, no longer needs it, or has refused it for so long that it
 // was dead-lettered. It returns false if ctx has ended or the receiver is gone.
 func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntry) bool {
-	t := trial{d: d, feed: feed, change: f, setAsideAfter: d.to.setAsideAfter, probe: d.probe}
+	out := outgoing{d: d, feed: feed, change: f, setAsideAfter: d.to.setAsideAfter}
 	if d.probed[f.Seq] {
-		t.result = resultTaken
+		out.result = resultAccepted
 	}
 	delete(d.probed, f.Seq)
-	for t.result == resultOpen && ctx.Err() == nil && !d.to.gone.Load() {
-		t.try(ctx)
+	for out.result == resultOpen && ctx.Err() == nil && !d.to.gone.Load() {
+		out.try(ctx)
 	}
-	switch t.result {
+	switch out.result {
 	case resultOpen:
 		return false
-	case resultTaken:
+	case resultAccepted:
 		d.since++
-	case resultSetAside: // dead-lettering has moved the position in the log
-		d.stored, d.storedAt, d.since = f.Seq, d.box.Jobs.Now(), 0
+	case resultDeadLettered: // dead-lettering has moved the position in the log
+		d.stored, d.storedAt, d.since = f.Seq, d.outbox.Jobs.Now(), 0
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	if d.since >= progressMessages || d.box.Jobs.Now()-d.storedAt >= progressEvery {
+	if d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
 		d.storeProgress(ctx)
 	}
 	return true
@@ -148,7 +148,7 @@ func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}) {
 	if d.at > d.stored {
 		due = d.storedAt + progressEvery
 	}
-	if d.idle.Wait(ctx, changed, due); ctx.Err() == nil && d.box.Jobs.Now() >= due {
+	if d.idle.Wait(ctx, changed, due); ctx.Err() == nil && d.outbox.Jobs.Now() >= due {
 		d.storeProgress(ctx)
 	}
 }
@@ -159,7 +159,7 @@ func (d *delivery) storeProgress(ctx context.Context) {
 	if d.at <= d.stored {
 		return
 	}
-	d.storedAt = d.box.Jobs.Now()
+	d.storedAt = d.outbox.Jobs.Now()
 	_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: d.to.id, Seq: d.at})
 	if err != nil {
 		d.to.log.Debug("usher: could not store the progress of a webhook", "group", d.group, "err", err)
@@ -173,24 +173,20 @@ func (d *delivery) storeProgress(ctx context.Context) {
 func (d *delivery) writeToLog(ctx context.Context, c command.Command) (shard.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	res, err := d.propose(ctx, c)
+	res, err := d.outbox.Replicas.Commit(ctx, d.group, c)
 	if errors.Is(err, inventory.ErrBadRequest) && d.makeRoom(ctx) {
-		res, err = d.propose(ctx, c)
+		res, err = d.outbox.Replicas.Commit(ctx, d.group, c)
 	}
 	return res, err
 }
 
-func (d *delivery) propose(ctx context.Context, c command.Command) (shard.Result, error) {
-	return d.box.Replicas.Commit(ctx, d.group, c)
-}
-
-// makeRoom deletes the hooks of the receiver's kind from the log that no longer exist, or are not configured here. It returns
-// false if it deleted none.
+// makeRoom frees subscriber slots in the log: those of deleted webhooks if the receiver is a venue's, and otherwise those of
+// hooks that are not configured here. It reports whether it freed any.
 func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 	if d.to.webhook != nil {
-		return d.box.forgetDeleted(ctx, d.group)
+		return d.outbox.forgetDeleted(ctx, d.group)
 	}
-	known, configured := slices.DeleteFunc(d.box.subscribers(d.group), shard.IsVenueSubscriber), d.box.Configured()
+	known, configured := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber), d.outbox.Configured()
 	return len(known) >= shard.MaxSubscribers &&
-		d.box.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
+		d.outbox.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
 }

@@ -5,6 +5,5 @@
 // Whoever configures a hook decides where a server sends requests. A host name could later be
 // made to point to an internal address (DNS rebinding). So the address is checked at every
 // connection, after the name was resolved: see [Hook.Private] and [Networks].
-// Redirects are not followed, and
-// proxies from the environment are not used.
+// Redirects are not followed, and proxies from the environment are not used.
 package webhooks

@@ -16,9 +16,9 @@ import (
 // fanout follows the feed of a group that this process leads, and wakes the deliveries of the venues that have changes. So a
 // sale costs the same however many webhooks other venues have. It never waits for a delivery.
 type fanout struct {
-	box   *Outbox
-	term  *jobs.Runner
-	group *raftfsm.Group
+	outbox *Outbox
+	term   *jobs.Runner
+	group  *raftfsm.Group
 
 	hooks   *venueHooks
 	running map[*receiver]runningDelivery // only of venues that have events in the group
@@ -34,13 +34,13 @@ type runningDelivery struct {
 
 func (f *fanout) run(ctx context.Context) {
 	for idle := f.term.NewWaiter(); ctx.Err() == nil; {
-		changed := f.box.Replicas.Changes.Group(f.group.No())
-		if hooks := f.box.venues.Load(); hooks != f.hooks {
+		changed := f.outbox.Replicas.Changes.Group(f.group.No())
+		if hooks := f.outbox.venues.Load(); hooks != f.hooks {
 			f.follow(hooks)
 		}
 		if len(f.hooks.byID) == 0 {
 			changed = f.hooks.replaced
-		} else if f.handOn() {
+		} else if f.wakeDeliveries() {
 			continue
 		}
 		idle.Wait(ctx, changed, jobs.Never)
@@ -74,8 +74,8 @@ func (f *fanout) follow(hooks *venueHooks) {
 	}
 }
 
-// handOn wakes the deliveries that the next changes are for. It reports whether there may be more.
-func (f *fanout) handOn() (more bool) {
+// wakeDeliveries wakes the deliveries that the next changes are for. It reports whether there may be more.
+func (f *fanout) wakeDeliveries() (more bool) {
 	var venues []string
 	retries := f.retries
 	f.buf = f.buf[:0]
@@ -108,7 +108,7 @@ func (f *fanout) deliveryTo(r *receiver) *delivery {
 		return d.delivery
 	}
 	ctx, stop := context.WithCancel(f.term.Context())
-	d := f.box.newDelivery(r, f.group.No())
+	d := f.outbox.newDelivery(r, f.group.No())
 	f.running[r] = runningDelivery{d, stop}
 	f.term.Go(func() { d.run(ctx) })
 	return d

@@ -47,8 +47,7 @@ type Hook struct {
 // ID returns what identifies the hook in the log.
 func (h *Hook) ID() (id [16]byte) {
 	sum := sha256.Sum256([]byte(h.URL))
-	copy(id[:], sum[:])
-	return id
+	return [16]byte(sum[:])
 }
 
 // Host returns the part of the URL that may be shown. Paths and queries sometimes contain secrets.

@@ -7,7 +7,7 @@ import (
 )
 
 // resultCounters counts the results of deliveries to one receiver.
-type resultCounters struct{ delivered, failed, gone, setAside prometheus.Counter }
+type resultCounters struct{ delivered, failed, gone, deadLetter prometheus.Counter }
 
 // register creates the metrics. Their labels use a hook's number, because its URL may contain a
 // secret.
@@ -26,7 +26,7 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 		}, func() float64 { return float64(r.lag(o.Replicas)) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "hook_set_aside", ConstLabels: of,
 			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
-		}, func() float64 { return float64(r.countSetAside(o.Replicas)) }))
+		}, func() float64 { return float64(r.countDeadLetters(o.Replicas)) }))
 	}
 	return add(all...)
 }

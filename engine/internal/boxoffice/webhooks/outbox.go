@@ -21,8 +21,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file tells shops about changes of bookings. Reader reads the feed of all groups, and
-// Outbox delivers it to the receivers of webhooks. Waiters wakes the readers that wait for more.
+// This file has the Outbox, which delivers the feeds of all groups to the receivers of webhooks.
 //
 // A group's feed lists its bookings in the order of their last change (shard/feed.go). For each
 // receiver and group there is one delivery at a time, in the feed's order, on the node that leads
@@ -40,8 +39,6 @@ import (
 //
 // The webhooks of venues come from the directory (venues.go), and are delivered in the same way. A
 // fanout for each group wakes only those that have work.
-//
-// Config.Message makes the message for a change.
 
 // Config holds what an Outbox needs.
 type Config struct {
@@ -97,14 +94,14 @@ type receiver struct {
 	webhook        *directory.Webhook // nil unless it is a venue's
 	lastingSecrets []signed.Secret    // those that stay after webhook.OldUntil; nil if all do
 
-	setAsideAfter time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
-	gone          atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts, or the webhook changes
-	taken         atomic.Uint64   // how many messages the receiver has taken from this process
-	lastSeq       []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
-	delivers      []atomic.Bool   // by group: this process delivers it
-	delivering    []sync.Mutex    // by group: held by its delivery, so that a new term or revision waits for the previous one
-	reportedFull  []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
-	lastSetAside  atomic.Pointer[setAsideRecord]
+	setAsideAfter  time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
+	gone           atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts, or the webhook changes
+	accepted       atomic.Uint64   // how many messages the receiver has accepted from this process
+	lastSeq        []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
+	delivers       []atomic.Bool   // by group: this process delivers it
+	delivering     []sync.Mutex    // by group: held by its delivery, so that a new term or revision waits for the previous one
+	reportedFull   []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
+	lastDeadLetter atomic.Pointer[deadLetterRecord]
 }
 
 // NewOutbox returns an outbox and registers its metrics with add. The engine's nodes must exist. The
@@ -138,7 +135,7 @@ func (r *receiver) alert(problem, remedy string, args ...any) {
 	r.log.Error(problem+remedy, args...)
 }
 
-// subscription says which optional kinds of change a receiver gets, as in webhooks.Hook.
+// subscription says which optional kinds of change a receiver gets, as in Hook.
 type subscription struct{ news, imported bool }
 
 // wants reports whether the receiver is to get a change.
@@ -166,7 +163,7 @@ func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
 		d := o.newDelivery(r, g.No())
 		term.Go(func() { d.run(term.Context()) })
 	}
-	f := &fanout{box: o, term: term, group: g, running: map[*receiver]runningDelivery{}}
+	f := &fanout{outbox: o, term: term, group: g, running: map[*receiver]runningDelivery{}}
 	term.Go(func() { f.run(term.Context()) })
 	term.Poll(forgetInterval, func() time.Duration {
 		o.forgetDeleted(term.Context(), g.No())
@@ -204,8 +201,8 @@ func (o *Outbox) markUp(r *receiver, pass Pass) {
 // markDown tells the receiver's gate that the receiver did not respond, or responded as if it were down. It returns
 // true if the gate delays the next attempt long enough.
 func (o *Outbox) markDown(r *receiver, pass Pass, wait time.Duration, err error) bool {
-	held, news := pass.Down(wait)
-	if news {
+	held, alert := pass.Down(wait)
+	if alert {
 		r.log.Warn("usher: a webhook receiver is down: one message at a time is retried until it responds", "err", err)
 	}
 	return held
@@ -219,7 +216,7 @@ func (o *Outbox) Configured() (ids [][16]byte) {
 	return ids
 }
 
-// subscribers returns those that a group's log has; none if the replica has halted.
+// subscribers returns the ids of the hooks that have a position in a group's log; none if the replica has halted.
 func (o *Outbox) subscribers(group int) (ids [][16]byte) {
 	_ = o.Replicas.Reader(group).View(func(s *shard.State) { ids = s.Subscribers() })
 	return ids

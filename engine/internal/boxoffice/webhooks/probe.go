@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// probe sends a later change than the one that blocks the others. If the receiver takes it, the receiver is up, and that
+// probe sends a later change than the one that blocks the others. If the receiver accepts it, the receiver is up, and that
 // change is not sent again at its turn.
 func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
 	change := d.chooseProbe(blocking.Seq)
@@ -20,13 +20,13 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	if !ok {
 		return
 	}
-	item, err := d.box.Message(ctx, &Entry{feed, *change}, d.to.whole)
+	item, err := d.outbox.Message(ctx, &Entry{feed, *change}, d.to.whole)
 	if err != nil || item == nil {
 		pass.Drop()
 		d.probed[change.Seq] = false // or the round could never end
 		return
 	}
-	d.probed[change.Seq] = d.send(ctx, pass, item).taken
+	d.probed[change.Seq] = d.send(ctx, pass, item).accepted
 }
 
 // chooseProbe returns a change after blocking, or nil if none is left to send. The search starts at random, because the next
@@ -34,7 +34,7 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 // all others have been tried.
 func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 	start := blocking
-	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) {
+	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
 		if end := s.FeedEnd(); end > blocking {
 			start += rand.Uint64N(end - blocking)
 		}
@@ -46,14 +46,14 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 				return change
 			}
 		}
-		maps.DeleteFunc(d.probed, func(_ uint64, taken bool) bool { return !taken }) // a new round
+		maps.DeleteFunc(d.probed, func(_ uint64, accepted bool) bool { return !accepted }) // a new round
 	}
 	return nil
 }
 
 // firstUnprobed returns the first change after seq that the receiver wants and that is not in probed, or nil.
 func (d *delivery) firstUnprobed(seq uint64) *inventory.FeedEntry {
-	change, _ := d.box.firstChange(d.group, &d.view, seq, func(f *inventory.FeedEntry) bool { // a halted replica has none
+	change, _ := d.outbox.firstChange(d.group, &d.view, seq, func(f *inventory.FeedEntry) bool { // a halted replica has none
 		_, probed := d.probed[f.Seq]
 		return !probed && d.to.wants(f)
 	})

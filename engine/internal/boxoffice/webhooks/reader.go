@@ -23,11 +23,11 @@ var ErrReset = errors.New("usher: the cluster was restored from a backup: read t
 // change, and a reader of some events gets it encrypted. Use it from one goroutine.
 type Reader struct {
 	replicas *replicas.Set
-	pieces   []piece // at index i for group i+1
+	groups   []groupReader // at index i for group i+1
 }
 
-// piece is a reader's state in one group.
-type piece struct {
+// groupReader is a reader's state in one group.
+type groupReader struct {
 	view
 	feed    Feed
 	at      Position              // encrypted only while this replica lacks the key
@@ -39,32 +39,32 @@ type piece struct {
 // NewReader returns a reader that starts after a position from Reader.Position, or at the beginning
 // if after is empty. It returns input.ErrCursor, ErrReset, or an error of the read.
 func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader, error) {
-	r := &Reader{replicas: set, pieces: make([]piece, set.Groups()-1)}
+	r := &Reader{replicas: set, groups: make([]groupReader, set.Groups()-1)}
 	at, ok := ParsePositions(after)
-	if after != "" && (!ok || len(at) != len(r.pieces)) {
+	if after != "" && (!ok || len(at) != len(r.groups)) {
 		return nil, input.ErrCursor
 	}
-	for i := range r.pieces {
-		p := &r.pieces[i]
-		err := set.Reader(i + 1).View(func(s *shard.State) { p.feed = feedOf(i+1, s) })
-		if err := replicas.SkipHalted(err, &p.stalled); err != nil {
+	for i := range r.groups {
+		g := &r.groups[i]
+		err := set.Reader(i + 1).View(func(s *shard.State) { g.feed = feedOf(i+1, s) })
+		if err := replicas.SkipHalted(err, &g.stalled); err != nil {
 			return nil, err
 		}
-		if p.scope, p.at = scope, unread; after != "" {
-			p.at = at[i]
+		if g.scope, g.at = scope, unread; after != "" {
+			g.at = at[i]
 		}
-		if p.stalled {
+		if g.stalled {
 			continue
 		}
-		if p.at == unread {
-			p.at = Position{Era: p.feed.Era}
+		if g.at == unread {
+			g.at = Position{Era: g.feed.Era}
 		}
 		// Anybody can make a plain position, and by trying some would learn the Seq of changes. A real one beyond the key's
 		// beginning was given to a reader of all events, who gets some changes again.
-		if key := &p.feed.key; scope.Limited() && !p.at.Encrypted && key.Covers(p.at.Seq) {
-			p.at.Seq = key.After
+		if key := &g.feed.key; scope.Limited() && !g.at.Encrypted && key.Covers(g.at.Seq) {
+			g.at.Seq = key.After
 		}
-		if err := p.check(p.feed); err != nil {
+		if err := g.check(g.feed); err != nil {
 			return nil, err
 		}
 	}
@@ -73,11 +73,11 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 
 // check decrypts the position if it can, and returns ErrReset if that is not one in the feed. A snapshot may have replaced
 // the replica's state with one of another era.
-func (p *piece) check(feed Feed) error {
-	if p.feed = feed; p.at.Encrypted && !feed.key.IsZero() {
-		p.at = p.at.decrypt(&feed.key)
+func (g *groupReader) check(feed Feed) error {
+	if g.feed = feed; g.at.Encrypted && !feed.key.IsZero() {
+		g.at = g.at.decrypt(&feed.key)
 	}
-	if !p.at.Encrypted && p.at.Era != feed.Era {
+	if !g.at.Encrypted && g.at.Era != feed.Era {
 		return fmt.Errorf("%w: group %d", ErrReset, feed.Group)
 	}
 	return nil
@@ -85,11 +85,11 @@ func (p *piece) check(feed Feed) error {
 
 // Position returns the reader's position, for a later NewReader.
 func (r *Reader) Position() string {
-	at := make([]Position, len(r.pieces))
-	for i := range r.pieces {
-		p := &r.pieces[i]
-		if at[i] = p.at; p.scope.Limited() && !p.at.Encrypted {
-			at[i] = p.at.encrypt(&p.feed.key)
+	at := make([]Position, len(r.groups))
+	for i := range r.groups {
+		g := &r.groups[i]
+		if at[i] = g.at; g.scope.Limited() && !g.at.Encrypted {
+			at[i] = g.at.encrypt(&g.feed.key)
 		}
 	}
 	return FormatPositions(at)
@@ -98,9 +98,9 @@ func (r *Reader) Position() string {
 // AwaitFreshness waits until every group is as new as the context asks for. If this replica has not
 // reached the reader's position in a group, it gets up to wait to catch up.
 func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
-	for i := range r.pieces {
-		if p := &r.pieces[i]; !p.stalled {
-			if err := replicas.SkipHalted(r.awaitGroup(ctx, i+1, wait), &p.stalled); err != nil {
+	for i := range r.groups {
+		if g := &r.groups[i]; !g.stalled {
+			if err := replicas.SkipHalted(r.awaitGroup(ctx, i+1, wait), &g.stalled); err != nil {
 				return err
 			}
 		}
@@ -122,16 +122,16 @@ func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) 
 // Stall puts the reader back before an entry that Next has returned, but that cannot be described because a group has halted. It
 // reads no more of the entry's group. The caller must drop the later entries of that group too.
 func (r *Reader) Stall(e *Entry) {
-	p := &r.pieces[e.Group-1]
-	p.at.Seq, p.stalled = e.Seq-1, true
+	g := &r.groups[e.Group-1]
+	g.at.Seq, g.stalled = e.Seq-1, true
 }
 
 // Stalled reports whether the reader reads no more of a group, because it or another one has halted.
-func (r *Reader) Stalled(group int) bool { return r.pieces[group-1].stalled }
+func (r *Reader) Stalled(group int) bool { return r.groups[group-1].stalled }
 
 // Incomplete reports whether the reader is stalled in any group.
 func (r *Reader) Incomplete() bool {
-	return slices.ContainsFunc(r.pieces, func(p piece) bool { return p.stalled })
+	return slices.ContainsFunc(r.groups, func(g groupReader) bool { return g.stalled })
 }
 
 // ahead reports whether the reader's position is beyond the end of this replica's feed.
@@ -141,9 +141,9 @@ func (r *Reader) ahead(group int) (bool, error) {
 	if err := r.replicas.Reader(group).View(func(s *shard.State) { feed, end = feedOf(group, s), s.FeedEnd() }); err != nil {
 		return false, err
 	}
-	p := &r.pieces[group-1]
-	err := p.check(feed)
-	return p.at.Encrypted || p.at.Seq > end, err
+	g := &r.groups[group-1]
+	err := g.check(feed)
+	return g.at.Encrypted || g.at.Seq > end, err
 }
 
 // reach lets a replica catch up with the reader's position. If it cannot now, the group simply has
@@ -172,47 +172,47 @@ func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error
 // different groups are sorted by time, as far as the groups' clocks agree. more reports that there
 // are more changes now.
 func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
-	for i := range r.pieces {
+	for i := range r.groups {
 		if err := r.read(i, limit+1); err != nil {
 			return nil, false, err
 		}
 	}
 	for range limit {
-		i := oldest(r.pieces)
+		i := oldest(r.groups)
 		if i < 0 {
 			break
 		}
-		p := &r.pieces[i]
-		entries = append(entries, Entry{p.feed, p.entries[p.next]})
-		p.at.Seq = p.entries[p.next].Seq
-		p.next++
+		g := &r.groups[i]
+		entries = append(entries, Entry{g.feed, g.entries[g.next]})
+		g.at.Seq = g.entries[g.next].Seq
+		g.next++
 	}
-	return entries, oldest(r.pieces) >= 0, nil
+	return entries, oldest(r.groups) >= 0, nil
 }
 
 // read reads the next changes of a group.
 func (r *Reader) read(i, limit int) (err error) {
-	p := &r.pieces[i]
-	if p.entries, p.next = p.entries[:0], 0; p.stalled {
+	g := &r.groups[i]
+	if g.entries, g.next = g.entries[:0], 0; g.stalled {
 		return nil
 	}
 	halted := r.replicas.Reader(i + 1).View(func(s *shard.State) {
-		if err = p.check(feedOf(i+1, s)); err == nil && !p.at.Encrypted {
-			p.entries = p.view.next(s, p.at.Seq, limit, p.entries)
+		if err = g.check(feedOf(i+1, s)); err == nil && !g.at.Encrypted {
+			g.entries = g.view.next(s, g.at.Seq, limit, g.entries)
 		}
 	})
-	return cmp.Or(replicas.SkipHalted(halted, &p.stalled), err)
+	return cmp.Or(replicas.SkipHalted(halted, &g.stalled), err)
 }
 
 // oldest returns the index of the group whose next change is the oldest; -1: there are no changes.
-func oldest(pieces []piece) int {
+func oldest(groups []groupReader) int {
 	best, at := -1, int64(0)
-	for i := range pieces {
-		p := &pieces[i]
-		if p.next == len(p.entries) {
+	for i := range groups {
+		g := &groups[i]
+		if g.next == len(g.entries) {
 			continue
 		}
-		if t := p.entries[p.next].At; best < 0 || t < at {
+		if t := g.entries[g.next].At; best < 0 || t < at {
 			best, at = i, t
 		}
 	}

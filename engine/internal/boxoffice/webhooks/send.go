@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -17,8 +18,8 @@ import (
 
 const (
 	dialTimeout = 10 * time.Second
-	// answerLimit is how many bytes of a response are read, so that its connection can be used again.
-	answerLimit = 64 << 10
+	// responseLimit is how many bytes of a response are read, so that its connection can be used again.
+	responseLimit = 64 << 10
 	// connections is how many idle connections to one receiver are kept. Each group has one delivery in
 	// progress, and there may be 64 groups.
 	connections = 64
@@ -26,7 +27,7 @@ const (
 
 // Sender sends to one hook. Its methods may be called from any goroutine.
 type Sender struct {
-	hook    Hook // its Secrets are those at the start
+	url     string
 	secrets atomic.Pointer[[]signed.Secret]
 	timeout time.Duration
 	client  *http.Client
@@ -49,10 +50,10 @@ func newSender(h Hook, dial dialFunc, timeout time.Duration) *Sender {
 	t := &http.Transport{
 		DialContext: dial, ForceAttemptHTTP2: true, DisableCompression: true,
 		MaxIdleConnsPerHost: connections, IdleConnTimeout: 90 * time.Second,
-		TLSHandshakeTimeout: dialTimeout, MaxResponseHeaderBytes: answerLimit,
+		TLSHandshakeTimeout: dialTimeout, MaxResponseHeaderBytes: responseLimit,
 		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: h.RootCAs},
 	}
-	s := &Sender{hook: h, timeout: timeout, client: &http.Client{
+	s := &Sender{url: h.URL, timeout: timeout, client: &http.Client{
 		Transport:     t,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
@@ -76,13 +77,11 @@ func (s *Sender) Replace(secrets []signed.Secret) error {
 func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.hook.URL, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
 	if err != nil {
 		return withoutURL(err)
 	}
-	for name, values := range signed.Sign(*s.secrets.Load(), id, at, body) {
-		req.Header[name] = values
-	}
+	maps.Copy(req.Header, signed.Sign(*s.secrets.Load(), id, at, body))
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "usher-webhooks/1")
 	// net/http retries a POST on a new connection, if the receiver has closed the old one, only if this key exists. A
@@ -95,7 +94,7 @@ func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte)
 	defer res.Body.Close()
 	err = errorOf(res, time.Now())
 	// A read error here only costs the connection.
-	_, _ = io.CopyN(io.Discard, res.Body, answerLimit)
+	_, _ = io.CopyN(io.Discard, res.Body, responseLimit)
 	return err
 }
 
@@ -104,8 +103,7 @@ func (s *Sender) Close() { s.client.CloseIdleConnections() }
 
 // withoutURL returns the error of a request without its URL.
 func withoutURL(err error) error {
-	var u *url.Error
-	if errors.As(err, &u) {
+	if u, ok := errors.AsType[*url.Error](err); ok {
 		return u.Err
 	}
 	return err

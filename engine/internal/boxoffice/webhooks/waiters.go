@@ -72,7 +72,7 @@ func venuesOf(scope *access.Identity) []string {
 func startWatch(set *replicas.Set, venues []string) *watch {
 	x := &watch{stop: make(chan struct{}), views: make([]view, set.Groups()-1), feeds: make([]Feed, set.Groups()-1)}
 	scope, changed := &access.Identity{Venues: venues}, set.Changes.AnyGroup()
-	x.look(set, scope)
+	x.poll(set, scope)
 	go func() {
 		for {
 			select {
@@ -80,7 +80,7 @@ func startWatch(set *replicas.Set, venues []string) *watch {
 			case <-x.stop:
 				return
 			}
-			if changed = set.Changes.AnyGroup(); x.look(set, scope) {
+			if changed = set.Changes.AnyGroup(); x.poll(set, scope) {
 				x.changed.Open()
 			}
 		}
@@ -88,8 +88,8 @@ func startWatch(set *replicas.Set, venues []string) *watch {
 	return x
 }
 
-// look reports whether anything has happened since the last call that the readers must see.
-func (x *watch) look(set *replicas.Set, scope *access.Identity) (found bool) {
+// poll reports whether anything has happened since the last call that the readers must see.
+func (x *watch) poll(set *replicas.Set, scope *access.Identity) (found bool) {
 	for i := range x.views {
 		v := &x.views[i]
 		halted := set.Reader(i + 1).View(func(s *shard.State) {

@@ -1,6 +1,7 @@
 package fakestripe
 
 import (
+	"maps"
 	"net/http"
 	"time"
 )
@@ -17,7 +18,7 @@ type Limits struct {
 type usage struct {
 	all       []time.Time
 	endpoints map[Op][]time.Time
-	underWay  int
+	inFlight  int
 	refused   map[string]int // by Stripe-Rate-Limited-Reason
 }
 
@@ -39,7 +40,7 @@ func (s *Server) limited(op Op, now time.Time) (reason string) {
 		reason = "global-rate"
 	case l.PerEndpoint > 0 && len(u.endpoints[op]) >= l.PerEndpoint:
 		reason = "endpoint-rate"
-	case l.AtOnce > 0 && u.underWay >= l.AtOnce:
+	case l.AtOnce > 0 && u.inFlight >= l.AtOnce:
 		reason = "global-concurrency"
 	}
 	if reason != "" {
@@ -47,25 +48,21 @@ func (s *Server) limited(op Op, now time.Time) (reason string) {
 		return reason
 	}
 	u.all, u.endpoints[op] = append(u.all, now), append(u.endpoints[op], now)
-	u.underWay++
+	u.inFlight++
 	return ""
 }
 
 func (s *Server) requestEnded() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.usage.underWay--
+	s.usage.inFlight--
 }
 
 // Limited returns the number of requests that were refused, by Stripe-Rate-Limited-Reason.
 func (s *Server) Limited() map[string]int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := map[string]int{}
-	for reason, n := range s.usage.refused {
-		all[reason] = n
-	}
-	return all
+	return maps.Clone(s.usage.refused)
 }
 
 func tooMany(w http.ResponseWriter, reason string) {

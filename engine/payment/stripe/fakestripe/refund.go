@@ -2,8 +2,10 @@ package fakestripe
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -77,24 +79,27 @@ func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string)
 	return r
 }
 
-// updateRefund adds to a refund's metadata. Stripe allows no other change.
-func (s *Server) updateRefund(id string, form url.Values) response {
+// findRefund returns a refund and its intent, or nil. The caller holds s.mu.
+func (s *Server) findRefund(id string) (*intent, *refund) {
 	for _, pi := range s.order {
-		for _, r := range pi.refunds {
-			if r.id != id {
-				continue
-			}
-			all := metadataOf(form)
-			for name, value := range r.metadata {
-				if _, ok := all[name]; !ok {
-					all[name] = value
-				}
-			}
-			r.metadata = all
-			return done(pi.id, r.object(pi))
+		if i := slices.IndexFunc(pi.refunds, func(r *refund) bool { return r.id == id }); i >= 0 {
+			return pi, pi.refunds[i]
 		}
 	}
-	return failed(http.StatusNotFound, apiError{Type: invalid, Code: "resource_missing", Param: "refund", Message: "No such refund: " + id})
+	return nil, nil
+}
+
+// updateRefund adds to a refund's metadata. Stripe allows no other change.
+func (s *Server) updateRefund(id string, form url.Values) response {
+	pi, r := s.findRefund(id)
+	if r == nil {
+		return failed(http.StatusNotFound, apiError{Type: invalid, Code: "resource_missing", Param: "refund", Message: "No such refund: " + id})
+	}
+	all := map[string]string{}
+	maps.Copy(all, r.metadata)
+	maps.Copy(all, metadataOf(form))
+	r.metadata = all
+	return done(pi.id, r.object(pi))
 }
 
 // RefundInfo is the present state of a refund.
@@ -134,24 +139,20 @@ func (s *Server) RefundByHand(intentID string, amount int64) (RefundInfo, error)
 func (s *Server) SetRefund(refundID, status, why string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, pi := range s.order {
-		for _, r := range pi.refunds {
-			switch {
-			case r.id != refundID || r.status == status && r.why == why:
-			case !r.counts():
-				return fmt.Errorf("fakestripe: refund %s is %s and can no longer change", refundID, r.status)
-			default:
-				r.status, r.why = status, why
-				s.sendRefundEvent("refund.updated", pi, r)
-				s.sendRefundEvent("charge.refund.updated", pi, r)
-				if status == refundFailed {
-					s.sendRefundEvent("refund.failed", pi, r)
-				}
-			}
-			if r.id == refundID {
-				return nil
-			}
-		}
+	pi, r := s.findRefund(refundID)
+	switch {
+	case r == nil:
+		return fmt.Errorf("fakestripe: no refund %s", refundID)
+	case r.status == status && r.why == why:
+		return nil
+	case !r.counts():
+		return fmt.Errorf("fakestripe: refund %s is %s and can no longer change", refundID, r.status)
 	}
-	return fmt.Errorf("fakestripe: no refund %s", refundID)
+	r.status, r.why = status, why
+	s.sendRefundEvent("refund.updated", pi, r)
+	s.sendRefundEvent("charge.refund.updated", pi, r)
+	if status == refundFailed {
+		s.sendRefundEvent("refund.failed", pi, r)
+	}
+	return nil
 }

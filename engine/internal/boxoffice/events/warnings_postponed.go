@@ -11,9 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// leftBehind lists what stays as it is when an event gets another start: the ends of blocks, channels and vouchers, and check-ins.
+// postponementWarnings lists what stays as it is when an event gets another start: the ends of blocks, channels and vouchers, and check-ins.
 // Ends do not move, because only staff know whether one depends on the show, like house seats, or on the calendar, like a presale.
-func leftBehind(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
+func postponementWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
 	var timed blocks
 	var vouchers, inside int
 	var now, firstEnd int64
@@ -34,11 +34,11 @@ func leftBehind(ctx context.Context, ref *catalog.Event, next *settings.Settings
 	})
 	if vouchers > 0 {
 		all = append(all, chart.Problem{Where: "vouchers", Problem: fmt.Sprintf(
-			"the validity of %s does not move with the event: the earliest end is %s", counted(vouchers, "voucher"), next.Relative(time.UnixMilli(firstEnd)))})
+			"the validity of %s does not move with the event: the earliest end is %s", plural(vouchers, "voucher"), next.Relative(time.UnixMilli(firstEnd)))})
 	}
 	if inside > 0 && next.EventDate != ref.Settings.EventDate {
 		all = append(all, chart.Problem{Where: "checkins", Problem: fmt.Sprintf(
-			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", counted(inside, "ticket"))})
+			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", plural(inside, "ticket"))})
 	}
 	return all, nil
 }

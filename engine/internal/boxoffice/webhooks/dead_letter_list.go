@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file lets operators list dead letters, and resend or drop them.
+
 // Failed is a dead-lettered message.
 type Failed struct {
 	Hook int // index among the hooks that were asked for
@@ -110,7 +112,7 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, lim
 	return found, next, incomplete, nil
 }
 
-// deadLetters returns those of some subscribers in a group, without their BookingID.
+// deadLetters returns the dead letters of some subscribers in a group, without their BookingID.
 func (o *Outbox) deadLetters(group int, hooks [][16]byte) (all []Failed, err error) {
 	err = o.Replicas.Reader(group).View(func(s *shard.State) {
 		feed := feedOf(group, s)

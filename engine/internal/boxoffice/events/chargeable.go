@@ -14,10 +14,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// setRounding makes new or changed settings give amounts that a card can be charged, once all nodes would compute the same ones.
+// This file checks that the payment providers can charge an event's prices.
+
+// setRounding turns on rounding to amounts that a card can be charged, if the currency needs it and all nodes support it.
 func (m *Manager) setRounding(ctx context.Context, s *settings.Settings) (err error) {
 	if s.Rounded = payment.Step(s.Pricing().Currency()) > 1; s.Rounded {
-		s.Rounded, err = m.reads(ctx, shard.LineageVersion)
+		s.Rounded, err = m.clusterSupports(ctx, shard.LineageVersion)
 	}
 	return err
 }

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file keeps a scanner's copy of the door list up to date: the first pass returns all valid bookings, and each later one
+// only those that have changed.
+
 // maxScanned is how many bookings one page checks for changes, and maxSearched how many orders a search compares.
 const (
 	maxScanned  = 1 << 16
@@ -85,7 +88,7 @@ func lastChange(v txn.View, n uint32) uint64 {
 	if b.Bundle == 0 {
 		return b.Seq
 	}
-	lead := leadOf(v, n)
+	lead := orderRecordOf(v, n)
 	return max(b.Seq, v.Seats().Event(lead.Event).Booking(lead.Booking).Seq)
 }
 
@@ -121,8 +124,8 @@ func (p *Pass) Cursor(v txn.View) string {
 	return publicid.SealPosition(b, "door list", v.ID)
 }
 
-// leadOf returns the record that has a booking's order: for a multi-event booking that of its first event, if that is in this group.
-func leadOf(v txn.View, booking uint32) boxoffice.OrderAt {
+// orderRecordOf returns the record that has a booking's order: for a multi-event booking that of its first event, if that is in this group.
+func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	if b, ok := v.Seats().Bundle(v.Inventory().Booking(booking).Bundle); ok && b.Home == 0 && b.Parts[0].Booking != 0 {
 		return boxoffice.OrderAt{Event: b.Parts[0].Event, Booking: b.Parts[0].Booking}
 	}

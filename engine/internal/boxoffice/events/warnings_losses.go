@@ -51,7 +51,7 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 		})...)
 	}
 	if len(priced) > 0 {
-		all = append(all, chart.Problem{Where: "seat_prices", Problem: "individual prices are lost for " + counted(len(priced), "seat") + " that the new chart lacks" + seatList(ref.Chart, priced)})
+		all = append(all, chart.Problem{Where: "seat_prices", Problem: "individual prices are lost for " + plural(len(priced), "seat") + " that the new chart lacks" + seatList(ref.Chart, priced)})
 	}
 	ofCategories, err := categoryLosses(ctx, ref, move.index, renamed)
 	return slices.Concat(move.next.PriceWarnings(move.index.Shown().Chart()), all, ofCategories), err
@@ -79,13 +79,13 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 // for a category that is gone.
 func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
 	was, is := categoriesInUse(ref.Chart), categoriesInUse(next)
-	heirs := make(map[string]bool)
+	newNames := make(map[string]bool)
 	for _, name := range renamed {
-		heirs[name] = true
+		newNames[name] = true
 	}
 	split := make(map[string]string) // a category → a new one that gets some of its seats or areas
 	note := func(from, to string) {
-		if !was[to] && !heirs[to] {
+		if !was[to] && !newNames[to] {
 			split[from] = to
 		}
 	}
@@ -113,7 +113,7 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 			warn("what moves from the category %q to %q loses its prices for %s", c.Name, to, prices)
 		}
 		if n := waiting[uint32(i+1)]; gone && n > 0 {
-			warn("the new chart has nothing in the category %q, so %s on the waiting list will get no offer", c.Name, counted(n, "buyer"))
+			warn("the new chart has nothing in the category %q, so %s on the waiting list will get no offer", c.Name, plural(n, "buyer"))
 		}
 	}
 	return all, err

@@ -19,8 +19,8 @@ const (
 	// MaxWait is the longest wait that a receiver can ask for with Retry-After. Without this limit, a
 	// receiver that asks for a year would get no message for a year.
 	MaxWait = time.Hour
-	// maxAnswerText is how many bytes of a response's text an error includes.
-	maxAnswerText = 200
+	// maxResponseText is how many bytes of a response's text an error includes.
+	maxResponseText = 200
 )
 
 // ErrGone means that the receiver wants no more messages (status 410).
@@ -79,7 +79,7 @@ func errorOf(res *http.Response, now time.Time) error {
 	case res.StatusCode == http.StatusGone:
 		return ErrGone
 	}
-	return &AnswerError{Status: res.StatusCode, Wait: retryAfter(res.Header, now), Said: answerText(res)}
+	return &AnswerError{Status: res.StatusCode, Wait: retryAfter(res.Header, now), Said: responseText(res)}
 }
 
 // retryAfter reads the Retry-After header: seconds, or a date. It compares a date with the response's own Date, because
@@ -99,16 +99,16 @@ func retryAfter(h http.Header, now time.Time) time.Duration {
 	return min(max(until.Sub(now), 0), MaxWait)
 }
 
-// answerText returns the beginning of a response's body, without what it echoes of the secrets that it was sent. It
+// responseText returns the beginning of a response's body, without what it echoes of the secrets that it was sent. It
 // skips HTML, whose first bytes say little.
-func answerText(res *http.Response) string {
+func responseText(res *http.Response) string {
 	switch kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind {
 	case "text/plain", "application/json", "application/problem+json":
 	default:
 		return ""
 	}
 	// A read error only shortens the text.
-	raw, _ := io.ReadAll(io.LimitReader(res.Body, maxAnswerText+maxURL)) // enough to recognize a URL that begins in the text
+	raw, _ := io.ReadAll(io.LimitReader(res.Body, maxResponseText+maxURL)) // enough to recognize a URL that begins in the text
 	text := strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
@@ -118,8 +118,8 @@ func answerText(res *http.Response) string {
 		}
 		return r
 	}, string(raw))
-	if text = strings.TrimSpace(withoutSecrets(text, res.Request)); len(text) > maxAnswerText {
-		text = strings.TrimSpace(strings.ToValidUTF8(text[:maxAnswerText], "")) + "…"
+	if text = strings.TrimSpace(withoutSecrets(text, res.Request)); len(text) > maxResponseText {
+		text = strings.TrimSpace(strings.ToValidUTF8(text[:maxResponseText], "")) + "…"
 	}
 	return text
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file counts how many refunds of a cancelled event are done, have failed or are still owed.
+
 // Refunds counts the refunds of a cancelled event, as engine.RefundCounts does.
 type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 
@@ -20,7 +22,7 @@ type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
 	c := &Refunds{}
 	for next, last := uint32(1), uint32(1); next <= last; {
-		var bundles []bundle
+		var bundles []bundleRefund
 		err := txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
 			for end := min(next+records.ScanAtOnce-1, last); next <= end; next++ {
@@ -37,7 +39,7 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 	}
 	if c.Done < c.Total {
 		// Only the leader knows which refunds the providers reject, and it may be unreachable.
-		ctx, cancel := context.WithTimeout(ctx, askRefunds)
+		ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 		defer cancel()
 		if stuck, err := checkouts.CountStuckRefunds(ctx, ref.Group, ref.No); err == nil {
 			c.Failed = min(stuck, c.Total-c.Done)
@@ -46,54 +48,54 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 	return c, nil
 }
 
-// askRefunds is how long to wait for the node that refunds.
-const askRefunds = time.Second
+// leaderTimeout is how long to wait for the node that refunds.
+const leaderTimeout = time.Second
 
-// refund is that of a booking for which no provider has anything left to do.
-type refund struct {
+// refundStatus describes the refund of a booking for which no provider has anything left to do.
+type refundStatus struct {
 	ofEvent bool             // Usher has recorded its payment, and it was not cancelled before the event
 	owedBy  billing.Refunder // ByProvider: nothing is owed
 }
 
-// bundle is a multi-event booking in the group that decides about it. Only that group knows whether it is still owed.
-type bundle struct {
-	refund
+// bundleRefund is the refund of a multi-event booking. Only the booking's home group knows whether it is still owed.
+type bundleRefund struct {
+	refundStatus
 	group  int
 	number uint32
 }
 
 // add counts a booking with the payments for its moves, or appends it to bundles.
-func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundle) []bundle {
+func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []bundleRefund {
 	s, ev := v.Seats(), v.Inventory()
 	if s.PaidFor(v.No, n) != 0 {
 		return bundles
 	}
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
-	r, back := refund{}, true
+	r, settled := refundStatus{}, true
 	for _, record := range append(s.ExtraPayments(v.No, n), n) {
 		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
 			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && (!cancelled || b.CancelledAt >= at)
-			back = back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
+			settled = settled && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
 			if by := billing.RefunderOf(v, record); cancelled && by > r.owedBy && (b.Bundle != 0 || billing.Owes(v, record)) {
 				r.owedBy = by
 			}
 		}
 	}
 	switch of, _ := s.Bundle(b.Bundle); {
-	case r.ofEvent && (!cancelled || !back && of.Home == 0): // otherwise another group refunds it
+	case r.ofEvent && (!cancelled || !settled && of.Home == 0): // otherwise another group refunds it
 		c.Total++
 	case r.owedBy == billing.ByProvider || b.Bundle == 0:
 		c.count(r)
 	case of.Home != 0:
-		return append(bundles, bundle{r, int(of.Home), of.At})
+		return append(bundles, bundleRefund{r, int(of.Home), of.At})
 	default:
-		return append(bundles, bundle{r, v.Group, b.Bundle})
+		return append(bundles, bundleRefund{r, v.Group, b.Bundle})
 	}
 	return bundles
 }
 
-func (c *Refunds) count(r refund) {
+func (c *Refunds) count(r refundStatus) {
 	switch {
 	case r.ofEvent && r.owedBy == billing.ByShop:
 		c.Total, c.Done, c.WithShop = c.Total+1, c.Done+1, c.WithShop+1
@@ -105,10 +107,10 @@ func (c *Refunds) count(r refund) {
 }
 
 // addBundle counts a bundle. It is owed unless its group tells otherwise.
-func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) error {
+func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundleRefund) error {
 	var b shard.BundleInfo
 	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {
-		c.count(at.refund)
+		c.count(at.refundStatus)
 		return nil
 	}
 	first, err := ref.Catalog.ByNumber(ctx, at.group, b.Parts[0].Event)
@@ -119,7 +121,7 @@ func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) 
 		if n := b.Parts[0].Booking; n <= v.Inventory().Bookings() && !billing.Owes(v, n) {
 			at.owedBy = billing.ByProvider
 		}
-		c.count(at.refund)
+		c.count(at.refundStatus)
 		return nil
 	})
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file formats the warnings about blocked seats and channels that a change of an event affects.
+
 const (
 	maxNamedSeats  = 20 // in one warning
 	maxNamedBlocks = 50 // in one response; each seat can have its own reason
@@ -72,15 +74,15 @@ func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 func (b *block) size() string {
 	var parts []string
 	if len(b.seats) > 0 {
-		parts = append(parts, counted(len(b.seats), "seat"))
+		parts = append(parts, plural(len(b.seats), "seat"))
 	}
 	if b.places > 0 {
-		parts = append(parts, counted(b.places, "standing place"))
+		parts = append(parts, plural(b.places, "standing place"))
 	}
 	return strings.Join(parts, " and ")
 }
 
-func counted(n int, what string) string {
+func plural(n int, what string) string {
 	if n != 1 {
 		what += "s"
 	}

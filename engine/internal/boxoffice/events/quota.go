@@ -20,20 +20,23 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file keeps each event's footprint up to date in the directory: the seats, charts and bytes of settings that count
+// against its venue's quota. A change reserves quota first, and the group's leader reports the actual use afterwards.
+
 // Scope returns the venues of a request's caller as commands carry them: none while the cluster has older nodes.
 func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
 	venues := m.Venues(ctx)
 	if len(venues) == 0 {
 		return nil, nil
 	}
-	if reads, err := m.reads(ctx, raftfsm.Version16); err != nil || !reads {
+	if ok, err := m.clusterSupports(ctx, raftfsm.Version16); err != nil || !ok {
 		return nil, err
 	}
 	return venues, nil
 }
 
-// reserve takes from the venue's quota what an event needs after a change: the settings meta, beside the present ones if the change
-// is priced, and whatever want has.
+// reserve reserves the quota that an event needs after a change: want, plus the new settings meta. If prices change (priced),
+// the present settings count too, because existing holds keep them.
 func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, priced bool, want directory.Footprint) error {
 	by, err := m.Scope(ctx)
 	if err != nil {
@@ -54,7 +57,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	}); err != nil || !needed {
 		return err
 	}
-	if reads, err := m.reads(ctx, raftfsm.Version16); err != nil || !reads {
+	if ok, err := m.clusterSupports(ctx, raftfsm.Version16); err != nil || !ok {
 		return err
 	}
 	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
@@ -85,7 +88,7 @@ func extraBytes(o *boxoffice.Office, event uint32) uint32 {
 	return n
 }
 
-// LeaveChart frees what an event no longer needs after it has moved from the chart that was has. What fails is left to KeepReconciled.
+// LeaveChart frees an event's previous chart after a move. was is the event before the move. KeepReconciled retries what fails.
 func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
 	if !m.Replicas.Supports(raftfsm.Version16) {
 		return

@@ -14,6 +14,8 @@ import (
 	"time"
 )
 
+// This file decides which IP addresses webhooks may connect to, to prevent server-side request forgery (SSRF).
+
 // ErrForbiddenAddress means that the hook's host name leads to an address that webhooks may not be sent to.
 var ErrForbiddenAddress = errors.New("hooks: the address is not public")
 
@@ -45,15 +47,7 @@ var notPublic = []netip.Prefix{
 
 func isPublic(a netip.Addr) bool {
 	a = a.Unmap().WithZone("")
-	if !a.IsGlobalUnicast() || a.IsPrivate() {
-		return false
-	}
-	for _, p := range notPublic {
-		if p.Contains(a) {
-			return false
-		}
-	}
-	return true
+	return a.IsGlobalUnicast() && !a.IsPrivate() && !slices.ContainsFunc(notPublic, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
 // allows reports whether a connection to an address is allowed. plain means http, which is

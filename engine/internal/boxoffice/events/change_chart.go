@@ -1,0 +1,194 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Move says which chart an event moves to. Its fields are as in engine.ChartChange.
+type Move struct {
+	ChartID, SHA256            string
+	Renamed, RenamedCategories map[string]string
+	Prices                     map[string]payment.Money
+	// Upload is a chart that is not stored, in place of that with ChartID. Only a preview can have it.
+	Upload *chart.Index
+}
+
+// PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
+// chart, and warnings about prices and what is lost. The caller sets the command's key.
+func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
+	// Older nodes cannot read the plan either, and it is written before the command.
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
+		return nil, nil, err
+	}
+	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum}
+	rand.Read(cmd.Epoch[:])
+	done, err := m.lockPlanning(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer done()
+	move, err := m.checkChart(ctx, ref, to)
+	if err != nil {
+		return nil, nil, err
+	}
+	plan, x, next := move.plan, move.index, move.next
+	cmd.Chart = move.sum
+	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
+	if cmd.Meta, err = next.Encode(); err != nil {
+		return nil, nil, err
+	}
+	cmd.Plan = plan.Sum
+	if m.Replicas.Supports(raftfsm.Version16) {
+		cmd.SetRenamed(renamedPlaces(ref.Chart, x))
+		cmd.Merged = move.merged
+	}
+	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
+	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
+		return nil, nil, err
+	}
+	if err := m.Charts.RetryIfDropped(ctx, ref.Group, func() error {
+		if err := m.Charts.Copy(ctx, ref.Group, cmd.Chart); err != nil {
+			return err
+		}
+		return m.Charts.Send(ctx, ref.Group, plan)
+	}); err != nil {
+		return nil, nil, err
+	}
+	warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories) // last, since blocks may change while the chart is sent
+	return cmd, append(warnings, m.chargeWarnings(next)...), err
+}
+
+// chartMove is an event on another chart.
+type chartMove struct {
+	sum    [32]byte // zero for an upload
+	plan   *shard.Chart
+	index  *chart.Index // continues the numbers of the event's chart
+	next   *settings.Settings
+	merged []boxoffice.MergedCategory
+}
+
+// checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
+func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (*chartMove, error) {
+	sum, shown, err := m.destination(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	if err := settings.CheckRenamedCategories(to.RenamedCategories, ref.Chart.Shown().Chart(), shown.Chart()); err != nil {
+		return nil, err
+	}
+	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed, to.RenamedCategories)
+	switch {
+	case errors.Is(err, chart.ErrBadRename):
+		return nil, input.Invalid("renamed", "%v", err)
+	case errors.Is(err, chart.ErrTooMany):
+		return nil, input.Invalid("chart_id", "%v", err)
+	case err != nil:
+		return nil, err
+	case x == nil:
+		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
+	}
+	merged := mergedCategories(ref.Chart, x, to.RenamedCategories)
+	if len(merged) > boxoffice.MaxMerged {
+		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
+	}
+	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
+	if err := cmp.Or(next.CheckPrices(x.Shown()), m.setRounding(ctx, next)); err != nil {
+		return nil, err
+	}
+	if err := m.checkCharges(next.Pricing()); err != nil {
+		return nil, err
+	}
+	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
+		return nil, err
+	}
+	return &chartMove{sum, plan, x, next, merged}, nil
+}
+
+// mergedCategories lists the renamed categories that have other numbers in the chart next, which continues the numbers of the chart was.
+func mergedCategories(was, next *chart.Index, renamed map[string]string) (merged []boxoffice.MergedCategory) {
+	numbers := make(map[string]uint32)
+	for i, c := range next.Chart().Categories {
+		numbers[c.Name] = uint32(i + 1)
+	}
+	for i, c := range was.Chart().Categories {
+		if is, ok := renamed[c.Name]; ok && numbers[is] != uint32(i+1) {
+			merged = append(merged, boxoffice.MergedCategory{From: uint32(i + 1), Into: numbers[is]})
+		}
+	}
+	return merged
+}
+
+// destination returns the chart of a move.
+func (m *Manager) destination(ctx context.Context, to Move) (sum [32]byte, x *chart.Index, err error) {
+	if to.Upload != nil {
+		return sum, to.Upload, nil
+	}
+	if sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256); err == nil {
+		x, err = m.Charts.Index(sum)
+	}
+	return sum, x, err
+}
+
+// sameLabel reports whether a seat has the same section, row and number in the chart next, which continues the numbers of the chart was.
+func sameLabel(was, next *chart.Index, seat uint32) bool {
+	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
+}
+
+// renamedPlaces lists the seats and areas that have other ids, labels or categories in the chart next, which continues the
+// numbers of the chart was.
+func renamedPlaces(was, next *chart.Index) (codes []uint32) {
+	for seat := range uint32(was.Len()) {
+		if was.ID(seat) != next.ID(seat) || was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat) {
+			codes = append(codes, seat)
+		}
+	}
+	for i, a := range was.Areas() {
+		if b := next.Areas()[i]; a.AreaID != b.AreaID || a.Category != b.Category {
+			codes = append(codes, inventory.AreaCode(uint32(i), 1))
+		}
+	}
+	return codes
+}
+
+// lockPlanning waits until no other chart change of the caller's organizer is being planned. A new plan takes as much memory as its
+// chart, before any quota can count it.
+func (m *Manager) lockPlanning(ctx context.Context) (done func(), err error) {
+	v, _ := m.planning.LoadOrStore(strings.Join(m.Venues(ctx), ","), make(chan struct{}, 1))
+	turn := v.(chan struct{})
+	if err := replicas.Acquire(ctx, turn); err != nil {
+		return nil, replicas.NotApplied(err)
+	}
+	return func() { <-turn }, nil
+}
+
+// sameCategories reports whether all seats and areas of the old chart have the same categories in the new one, both given by
+// number.
+func sameCategories(old, x *chart.Index) bool {
+	for n := range uint32(old.Len()) {
+		if old.Category(n) != x.Category(n) {
+			return false
+		}
+	}
+	for n := range old.Areas() {
+		if old.Areas()[n].Category != x.Areas()[n].Category {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,187 @@
+package webhooks
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file retries one message, and decides whether the receiver is down or the message should be dead-lettered.
+
+// result says what has become of a change that is sent to a receiver.
+type result uint8
+
+const (
+	resultOpen         result = iota
+	resultAccepted            // the receiver has it, or no longer needs it
+	resultDeadLettered        // it was dead-lettered
+)
+
+// enoughTries is how often a change must fail, while the receiver accepts others, before the change
+// is blamed and not the receiver.
+const enoughTries = 4
+
+// outgoing is one change on its way to one receiver, with the state of its retries.
+type outgoing struct {
+	d             *delivery
+	feed          Feed
+	change        *inventory.FeedEntry
+	setAsideAfter time.Duration // how long it may fail before it is dead-lettered; negative: forever
+	again         bool          // it was dead-lettered, and an operator wants it sent again
+
+	result         result
+	failed         int           // number of failed attempts
+	began          time.Duration // time of the first failed try
+	acceptedBefore uint64        // how many messages the receiver had accepted when the last try began
+	failsAlone     bool          // it failed, the receiver accepted another message, and it failed again
+	backoffs       int           // how often it has backed off by itself, apart from the gate's backoff
+}
+
+func (out *outgoing) now() time.Duration { return out.d.outbox.Jobs.Now() }
+
+// try sends the change once. After a failure that is due to the change itself, try waits. While the
+// receiver is down, its gate makes the change wait.
+func (out *outgoing) try(ctx context.Context) {
+	d := out.d
+	if !d.to.wants(out.change) {
+		out.result = resultAccepted
+		return
+	}
+	pass, ok := d.to.gate.Enter(ctx, out.failed == 0)
+	if !ok {
+		return
+	}
+	had := d.to.accepted.Load()
+	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports
+	// that. A receiver that was down for long so gets each booking only once, in its present state.
+	item, err := d.outbox.Message(ctx, &Entry{out.feed, *out.change}, d.to.whole)
+	switch {
+	case err != nil:
+		pass.Drop()
+		d.to.log.Debug("usher: could not read a booking for a webhook; retrying", "group", d.group, "seq", out.change.Seq, "err", err)
+		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min)
+		return
+	case item == nil:
+		pass.Drop()
+		out.result = resultAccepted
+		return
+	}
+	got := d.send(ctx, pass, item)
+	switch {
+	case got.accepted:
+		out.result = resultAccepted
+	case !got.gone && ctx.Err() == nil:
+		out.fail(ctx, item, had, &got)
+	}
+}
+
+// fail handles a change that the receiver did not accept: it dead-letters the change if that is due, and otherwise
+// backs off.
+func (out *outgoing) fail(ctx context.Context, item *Message, had uint64, res *sendResult) {
+	alone := out.failed > 0 && had > out.acceptedBefore
+	out.failsAlone = out.failsAlone || alone
+	if out.failed == 0 {
+		out.began = out.now()
+	}
+	out.failed, out.acceptedBefore = out.failed+1, had
+	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
+		out.d.probe(ctx, out.feed, out.change)
+	}
+	switch {
+	case out.mustDeadLetter(res) && out.d.deadLetter(ctx, item, out, res):
+		out.result = resultDeadLettered
+		return
+	case res.refused && out.failed == 1:
+		out.d.to.log.Warn("usher: a webhook receiver rejected a message: later messages wait while it is retried",
+			"message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", out.setAsideAfter, "err", res.err)
+	}
+	if alone || !res.held {
+		out.d.outbox.Jobs.Sleep(ctx, out.backoff())
+	}
+}
+
+// mustDeadLetter reports whether to dead-letter the change: the receiver has rejected it for long, or fails on it but
+// accepts others. Nothing is dead-lettered while the receiver is down.
+func (out *outgoing) mustDeadLetter(res *sendResult) bool {
+	switch {
+	case out.setAsideAfter < 0:
+		return false
+	case res.refused && (out.now()-out.began >= out.setAsideAfter || out.d.to.refusesSome(out.now(), out.setAsideAfter)):
+		return true
+	}
+	return res.suspect && out.blocksTooLong() && out.failsAlone && out.failed >= enoughTries
+}
+
+// blocksTooLong reports whether the change has blocked later ones for long enough to probe the receiver. After a recent dead
+// letter, it is true at once.
+func (out *outgoing) blocksTooLong() bool {
+	return out.setAsideAfter >= 0 && (out.now()-out.began >= out.setAsideAfter || out.d.to.deadLetteredWithin(out.now(), out.setAsideAfter))
+}
+
+// backoff returns how long the change waits before its next attempt, at most until it can be dead-lettered.
+func (out *outgoing) backoff() time.Duration {
+	wait := retryBackoff.Next(out.backoffs)
+	out.backoffs++
+	if left := out.setAsideAfter - (out.now() - out.began); left > 0 {
+		wait = min(wait, left)
+	}
+	return wait
+}
+
+// sendResult is the result of sending a message.
+type sendResult struct {
+	accepted bool
+	gone     bool
+	refused  bool   // the receiver is up, and would refuse the message again
+	suspect  bool   // the message itself may cause the failure
+	held     bool   // the receiver is down, and its gate delays the next try
+	status   uint16 // HTTP status; 0: there was no response
+	err      error
+}
+
+// send sends a message once, and tells the receiver's gate whether the receiver is up.
+func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res sendResult) {
+	now := d.outbox.Wall()
+	d.to.expireOldSecret(now)
+	err := d.to.sender.Send(ctx, item.ID, now, item.Body)
+	res.err = err
+	var response *AnswerError
+	if errors.As(err, &response) {
+		res.status, res.refused, res.suspect = uint16(response.Status), response.Refuses(), response.Refuses() || response.Fails()
+	} else {
+		res.suspect = !Unreachable(err)
+	}
+	switch {
+	case err == nil:
+		res.accepted = true
+		d.to.counts.delivered.Inc()
+		d.to.accepted.Add(1)
+		d.outbox.markUp(d.to, pass)
+	case errors.Is(err, ErrGone):
+		res.gone = true
+		d.to.counts.gone.Inc()
+		d.outbox.markUp(d.to, pass)
+		if !d.to.gone.Swap(true) {
+			d.to.alert("usher: a webhook receiver responded with 410 (Gone): delivery stops", " until this process restarts")
+		}
+	case ctx.Err() != nil:
+		pass.Drop()
+	case res.refused:
+		d.to.counts.failed.Inc()
+		d.outbox.markUp(d.to, pass)
+	default:
+		d.to.counts.failed.Inc()
+		wait := time.Duration(0)
+		if response != nil {
+			wait = response.Wait
+			if response.Status == http.StatusTooManyRequests {
+				wait = max(wait, retryBackoff.Min)
+			}
+		}
+		res.held = d.outbox.markDown(d.to, pass, wait, err)
+	}
+	return res
+}
