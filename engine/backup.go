@@ -156,10 +156,7 @@ func programVersion() string {
 	if !ok {
 		return "unknown"
 	}
-	if info.Main.Path == "github.com/usherhq/usher" {
-		return info.Main.Version
-	}
-	for _, m := range info.Deps {
+	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {
 		if m.Path == "github.com/usherhq/usher" {
 			return m.Version
 		}

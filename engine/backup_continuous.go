@@ -149,7 +149,7 @@ func (s *BackupStatus) UnmarshalJSON(text []byte) error {
 // BackupStatus returns the state of the continuous backup, without waiting. It works on every node of a cluster.
 func (eng *Engine) BackupStatus() BackupStatus {
 	e := instanceOf(eng)
-	if !e.isOpened() || e.shipper == nil {
+	if !e.wasOpened() || e.shipper == nil {
 		return BackupStatus{}
 	}
 	s := e.shipper.Status()

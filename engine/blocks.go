@@ -185,12 +185,9 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
 	for _, g := range groups.list {
-		item := BlockGroup{SeatIDs: []string{}, Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
-		if len(g.seats) > 0 {
-			item.SeatIDs = ref.SeatIDs(g.seats)
-		}
+		item := BlockGroup{SeatIDs: ref.SeatIDs(g.seats), Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
 		if g.label.Until != 0 {
-			item.Until = new(localtime.FromLog(g.label.Until).In(localtime.Zone(ref.Settings.Timezone)))
+			item.Until = new(ref.Settings.Local(unixMilli(g.label.Until)))
 		}
 		list.Items = append(list.Items, item)
 	}

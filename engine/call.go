@@ -126,7 +126,7 @@ func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
 //go:noinline
 func (eng *Engine) Quotas() *quota.Quotas {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return nil
 	}
 	return quota.New(e.replicas, e.checkReady, callerVenues)
@@ -137,7 +137,7 @@ func (eng *Engine) Quotas() *quota.Quotas {
 //go:noinline
 func (eng *Engine) Reports() *report.Service {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return nil
 	}
 	return e.reports

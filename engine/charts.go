@@ -51,24 +51,21 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if err != nil {
 		return info, false, err
 	}
-	if cmd.Conditional {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "conditional uploads of charts"); err != nil {
-			return info, false, err
-		}
-	}
-	if c.HasWhole() {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"); err != nil {
-			return info, false, err
-		}
-	}
-	if len(c.Views) > 0 || len(c.Floors()) > 0 { // an older node rejects fields that it does not know, and could not sell the chart
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.FloorsVersion, "charts with floors or views"); err != nil {
-			return info, false, err
-		}
-	}
-	if c.HasPresentation() {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "charts with drawings or display names"); err != nil {
-			return info, false, err
+	// An older node rejects fields that it does not know, and could not sell the chart.
+	for _, feature := range []struct {
+		used    bool
+		version uint32
+		name    string
+	}{
+		{cmd.Conditional, raftfsm.Version16, "conditional uploads of charts"},
+		{c.HasWhole(), raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"},
+		{len(c.Views) > 0 || len(c.Floors()) > 0, raftfsm.FloorsVersion, "charts with floors or views"},
+		{c.HasPresentation(), raftfsm.Version16, "charts with drawings or display names"},
+	} {
+		if feature.used {
+			if err := e.replicas.AwaitVersion(ctx, feature.version, feature.name); err != nil {
+				return info, false, err
+			}
 		}
 	}
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
@@ -315,7 +312,7 @@ func (eng *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (Cha
 //go:noinline
 func (eng *Engine) Drafts() *draft.Service {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return nil
 	}
 	return draft.New(e.catalog, e.checkReady, callerVenues, idempotencyKey)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -248,11 +249,7 @@ func checkClaimSize(ref *catalog.Event, people int) error {
 	if settings.AllowsClaim(l, people) {
 		return nil
 	}
-	err := &ClaimSizeError{EventID: ref.ID, Quantity: people, Min: max(l.MinPerClaim, 1), Max: l.MaxPerClaim}
-	if err.Max == 0 {
-		err.Max = MaxSeatsPerHold
-	}
-	return err
+	return &ClaimSizeError{EventID: ref.ID, Quantity: people, Min: max(l.MinPerClaim, 1), Max: cmp.Or(l.MaxPerClaim, MaxSeatsPerHold)}
 }
 
 // Pricing errors: no seat was taken.
@@ -346,11 +343,7 @@ func saleOver(ref *catalog.Event, now int64) error {
 }
 
 func conflictIDs(ref *catalog.Event, res *shard.Result) []string {
-	seats := make([]uint32, len(res.Conflicts))
-	for i, c := range res.Conflicts {
-		seats[i] = c.Seat
-	}
-	return ref.SeatIDs(seats)
+	return ref.SeatIDs(convert(res.Conflicts, func(c inventory.Conflict) uint32 { return c.Seat }))
 }
 
 func versionConflict(ref *catalog.Event, res *shard.Result) error {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -213,38 +214,32 @@ func (eng *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 
 // AddNode makes a newly joined or drained node a voter in its share of the groups. Groups with an event on sale change
 // only with DuringSales. Errors: ErrUnknownNode, ErrNodeRemoved, and consensus errors.
+//
+//go:noinline
 func (eng *Engine) AddNode(ctx context.Context, c NodeChange) error {
-	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
-		return err
-	}
-	return e.setNode(ctx, c, directory.MemberActive)
+	return instanceOf(eng).setNode(ctx, c, directory.MemberActive)
 }
 
 // DrainNode moves all votes and leadership off a node, which continues to serve reads. It returns before that is done.
 // Its errors are those of AddNode.
+//
+//go:noinline
 func (eng *Engine) DrainNode(ctx context.Context, c NodeChange) error {
-	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
-		return err
-	}
-	return e.setNode(ctx, c, directory.MemberDraining)
+	return instanceOf(eng).setNode(ctx, c, directory.MemberDraining)
 }
 
 // RemoveNode drains a node, waits until it votes in no group or ctx ends, and then removes it from the
 // cluster permanently. If ctx ends first, the node stays drained, and the call can be retried. Its errors are those of
 // AddNode.
+//
+//go:noinline
 func (eng *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
-	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
-		return err
-	}
-	return e.setNode(ctx, c, directory.MemberRemoved)
+	return instanceOf(eng).setNode(ctx, c, directory.MemberRemoved)
 }
 
 func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.MemberState) error {
-	if c.NodeID == "" {
-		return input.Invalid("node_id", "is required")
+	if err := cmp.Or(e.check(ctx), input.Required("node_id", c.NodeID != "")); err != nil {
+		return err
 	}
 	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
@@ -393,7 +388,7 @@ func replicaStatus(s raftfsm.Status) ReplicaStatus {
 // Status returns the state of every replica of every group in this process; nil after Close.
 func (eng *Engine) Status() []GroupStatus {
 	e := instanceOf(eng)
-	if !e.isOpened() || e.closed.Load() {
+	if !e.isOpen() {
 		return nil
 	}
 	var out []GroupStatus
@@ -441,8 +436,9 @@ func (eng *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	if s == nil {
 		return nil, err
 	}
+	move := func(m raftfsm.LeadMove) LeadMove { return LeadMove(m) }
 	return &LeadSpread{
-		Moved: convert(s.Moved, func(m raftfsm.LeadMove) LeadMove { return LeadMove(m) }), NotMoved: convert(s.NotMoved, func(m raftfsm.LeadMove) LeadMove { return LeadMove(m) }),
+		Moved: convert(s.Moved, move), NotMoved: convert(s.NotMoved, move),
 		LeftOut: convert(s.LeftOut, func(n raftfsm.LeftOut) LeftOut { return LeftOut(n) }), Leads: s.Leads,
 	}, err
 }
@@ -451,7 +447,7 @@ func (eng *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 // is nearly full. Each is a sentence that says what to do. There are none after Close.
 func (eng *Engine) Warnings() []string {
 	e := instanceOf(eng)
-	if !e.isOpened() || e.closed.Load() {
+	if !e.isOpen() {
 		return nil
 	}
 	var all []string
@@ -464,16 +460,14 @@ func (eng *Engine) Warnings() []string {
 // SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status.
 // The text is a sentence that says what to do. It replaces the earlier one with the same subject, and "" removes that.
 func (eng *Engine) SetWarning(about, text string) {
-	e := instanceOf(eng)
-	if e.check(context.Background()) == nil {
+	if e := instanceOf(eng); e.isOpen() {
 		e.replicas.Node().SetWarning(about, text)
 	}
 }
 
 // SetGateways replaces this node's gateways in the cluster's status. Package transport calls it.
 func (eng *Engine) SetGateways(gateways []Gateway) {
-	e := instanceOf(eng)
-	if e.check(context.Background()) == nil {
+	if e := instanceOf(eng); e.isOpen() {
 		e.replicas.Node().SetGateways(convertGateways[raftfsm.Gateway](gateways))
 	}
 }
@@ -533,7 +527,7 @@ func (c *Certificate) Problem() string { return c.below().Problem() }
 // returns nil without a cluster and after Close.
 func (eng *Engine) Seen() []SeenNode {
 	e := instanceOf(eng)
-	if !e.isOpened() || e.closed.Load() || len(e.replicas.Nodes()) == 0 {
+	if !e.isOpen() || len(e.replicas.Nodes()) == 0 {
 		return nil
 	}
 	return convert(e.replicas.Node().ClusterHealth(), func(n raftfsm.NodeHealth) SeenNode {

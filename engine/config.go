@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -120,10 +119,7 @@ func (c Config) Validate() error {
 		return err
 	}
 	fixed := replicas.DirSettings{Replicas: c.Replicas, Groups: c.Groups, LogStore: store.Kind(c.LogStore)}
-	if m, ok := errors.AsType[*replicas.MismatchError](fixed.Check()); ok {
-		return (*InvalidError)(m)
-	}
-	return nil
+	return fixed.Check()
 }
 
 // fill checks the configuration, and fills in the defaults.
@@ -244,7 +240,7 @@ func checkHooks(all []Hook) error {
 	for i := range all {
 		field := fmt.Sprintf("Hooks[%d]", i)
 		if err := all[i].Check(); err != nil {
-			return input.Invalid(field, "%s", err.Error())
+			return input.Invalid(field, "%v", err)
 		}
 		if j, twice := seen[all[i].ID()]; twice {
 			return input.Invalid(field, "has the URL of Hooks[%d]", j)

@@ -108,7 +108,7 @@ type Engine struct {
 //go:noinline
 func (eng *Engine) Done() <-chan struct{} {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return neverOpened
 	}
 	return e.done
@@ -119,7 +119,7 @@ func (eng *Engine) Done() <-chan struct{} {
 //go:noinline
 func (eng *Engine) Err() error {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return errNotOpened
 	}
 	if err := e.err.Load(); err != nil {
@@ -132,7 +132,7 @@ func (eng *Engine) Err() error {
 // Before that it returns ErrStarting, and after the engine's end the reason.
 func (eng *Engine) Ready() error {
 	e := instanceOf(eng)
-	if e.isOpened() && e.closed.Load() {
+	if e.wasOpened() && e.closed.Load() {
 		return ErrClosed
 	}
 	if err := e.Err(); err != nil {

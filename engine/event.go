@@ -24,6 +24,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/spelling"
@@ -485,3 +486,8 @@ func filterFinds(f *EventFilter, ref *catalog.Event) bool {
 }
 
 func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }
+
+// Currency returns the code of the event's currency. It is empty if the event has no prices or fees that the caller may see.
+func (ev *Event) Currency() string {
+	return (&pricing.Settings{Prices: ev.Prices, TicketTypes: ev.TicketTypes, ChannelPrices: ev.ChannelPrices, SeatPrices: ev.SeatPrices, Fees: ev.Fees}).Currency()
+}

@@ -138,12 +138,13 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 	read := replicas.OneRead(ctx) // it begins here, so that the other parts of a booking are no older than its entry
 	page, stalled := FeedPage{Items: []FeedItem{}, More: more}, false
 	for i := range entries {
-		if entries[i].Kind.IsNews() && !q.News || r.Stalled(entries[i].Group) {
+		f := &entries[i]
+		if f.Kind.IsNews() && !q.News || r.Stalled(f.Group) {
 			continue
 		}
-		item, err := e.feedItem(read, &entries[i], q.Scope)
+		item, err := e.feedItem(read, f, q.Scope)
 		if errors.Is(err, ErrHalted) { // e.g. a booking that has a part in a halted group
-			r.Stall(&entries[i])
+			r.Stall(f)
 			stalled = true
 			continue
 		}
@@ -155,7 +156,6 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			continue
 		}
 		// The entry may have got a successor since r.Next. The error of a halted replica comes with the next read.
-		f := &entries[i]
 		_ = txn.Group(e.replicas, f.Group, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
 	}
 	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
@@ -206,7 +206,7 @@ func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedI
 		ev, err = e.describe(ctx, ref, txn.AsIs, false)
 		item.News = &ev
 	default: // an offer to a party of the waiting list
-		if item.News, err = txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, f.About) }); errors.Is(err, ErrUnknownEntry) {
+		if item.News, err = localParty(ctx, ref, f.About); errors.Is(err, ErrUnknownEntry) {
 			return nil, nil // it has left, and was forgotten
 		}
 	}
@@ -284,7 +284,7 @@ func (eng *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) erro
 	known, err := e.outbox.ReplaceSecrets((&Hook{URL: url}).ID(), secrets)
 	switch {
 	case err != nil:
-		return input.Invalid("secrets", "%s", err.Error())
+		return input.Invalid("secrets", "%v", err)
 	case !known:
 		return input.Invalid("url", "is not one of Config.Hooks")
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -83,8 +84,8 @@ const maxCrowd = 1 << 24
 // LookAs is Look for a viewer that stands for 1…2²⁴ people with the same sight, at the cost of one.
 func (viewer *HeatViewer) LookAs(people int, at Sight) error {
 	v := viewer.impl.(*heatViewer)
-	if people < 1 || people > maxCrowd {
-		return input.Invalid("people", "%d is not between 1 and %d", people, maxCrowd)
+	if err := input.InRange("people", people, 1, maxCrowd); err != nil {
+		return err
 	}
 	if v.e.closed.Load() {
 		return ErrClosed
@@ -229,11 +230,8 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err != nil {
+	if err = cmp.Or(err, input.InRange("seats", seats, 0, MaxHeatSeats)); err != nil {
 		return HeatReport{}, err
-	}
-	if seats < 0 || seats > MaxHeatSeats {
-		return HeatReport{}, input.Invalid("seats", "%d is not between 0 and %d", seats, MaxHeatSeats)
 	}
 	available, err := availability(ref)
 	if err != nil {

@@ -136,7 +136,10 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	return commit(ctx, txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "extend", r.IdempotencyKey), Fields: []string{r.HoldID, strconv.FormatUint(token, 10), r.TTL.String()},
 		Idempotent: true, // a second extension by the same TTL moves the end by moments only
-		Command:    txn.Keyed(cmd, &cmd.Key),
+		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd.Key = key
+			return cmd, nil
+		},
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (Hold, error) {
 			h, _, err := readHoldAfter(ctx, ref, n, res)
 			return h, err

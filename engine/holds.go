@@ -28,14 +28,6 @@ func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	return h, err
 }
 
-// readHoldBack is readHold for a hold that this process has just written.
-func readHoldBack(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {
-	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
-		return Hold{}, nil, err
-	}
-	return readHold(ctx, ref, n)
-}
-
 // readHold returns a hold's current state, and the codes of its seats. For a bundle only the hold in its first event
 // can be read.
 func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {

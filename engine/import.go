@@ -285,17 +285,16 @@ func (m *importer) money(ref *catalog.Event, it *ImportItem, b *boxoffice.Import
 // add adds an item to the last batch of its event, or to a new one.
 func (m *importer) add(ref *catalog.Event, i int, b *boxoffice.ImportedBooking) {
 	size := len(fields.Append(nil, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{*b}}))
-	at := -1
-	for j, known := range m.batches {
+	var batch *importBatch
+	for _, known := range m.batches {
 		if known.ref.ID == ref.ID {
-			at = j
+			batch = known
 		}
 	}
-	if at < 0 || len(m.batches[at].items) == boxoffice.MaxImport || m.batches[at].size+size > importBytes {
-		m.batches = append(m.batches, &importBatch{ref: ref})
-		at = len(m.batches) - 1
+	if batch == nil || len(batch.items) == boxoffice.MaxImport || batch.size+size > importBytes {
+		batch = &importBatch{ref: ref}
+		m.batches = append(m.batches, batch)
 	}
-	batch := m.batches[at]
 	batch.indexes, batch.items, batch.size = append(batch.indexes, i), append(batch.items, *b), batch.size+size
 }
 
@@ -311,10 +310,8 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
 		m.note(b, i, g.Hold, g.Token, conflicts, res.Version)
 	}
-	pause := time.NewTimer(time.Since(began))
-	defer pause.Stop()
 	select {
-	case <-pause.C:
+	case <-time.After(time.Since(began)):
 		return nil
 	case <-ctx.Done():
 		return replicas.MaybeApplied(ctx.Err())

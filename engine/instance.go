@@ -111,7 +111,7 @@ func init() { close(neverOpened) }
 // and a nil context.
 func (e *instance) check(ctx context.Context) error {
 	switch {
-	case !e.isOpened():
+	case !e.wasOpened():
 		return errNotOpened
 	case e.closed.Load():
 		return ErrClosed
@@ -129,4 +129,8 @@ func orBackground(ctx context.Context) context.Context {
 	return ctx
 }
 
-func (e *instance) isOpened() bool { return e.done != nil }
+// wasOpened reports whether Open or Start has made the engine. It stays true after Close.
+func (e *instance) wasOpened() bool { return e.done != nil }
+
+// isOpen reports whether the engine was opened, and has not been closed since.
+func (e *instance) isOpen() bool { return e.wasOpened() && !e.closed.Load() }

@@ -55,7 +55,10 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 		if err != nil {
 			return err
 		}
-		if h, _, err = readHoldBack(ctx, ref, number); err != nil {
+		if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
+			return err
+		}
+		if h, _, err = readHold(ctx, ref, number); err != nil {
 			return err
 		}
 		switch {
@@ -73,8 +76,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 
 // undecided reports whether taken seats may become free again in a moment.
 func undecided(err error) bool {
-	var gone *SeatsUnavailableError
-	return errors.As(err, &gone) && gone.Undecided
+	taken, ok := errors.AsType[*SeatsUnavailableError](err)
+	return ok && taken.Undecided
 }
 
 // claimAgain returns a claim for the seats of an ended hold over several events, or nil if the hold was for

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -54,10 +55,7 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(q.EventID))
-	if err == nil {
-		err = input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)
-	}
-	if err != nil {
+	if err = cmp.Or(err, input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)); err != nil {
 		return onsale.Summary{}, err
 	}
 	ctx = replicas.OneRead(ctx)

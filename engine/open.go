@@ -209,7 +209,7 @@ func (e *instance) endIfStopped(n *raftfsm.Node) {
 // cluster gives up its leadership even if these never return.
 func (eng *Engine) Close() (err error) {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return errNotOpened
 	}
 	e.closed.Store(true)

@@ -209,7 +209,7 @@ func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Head
 //go:noinline
 func (eng *Engine) TrustsCaller(method string) bool {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return false
 	}
 	_, believes := e.payments.Providers[method].(payment.Believer)

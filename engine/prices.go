@@ -109,10 +109,7 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	if r.HolderID != "" {
 		c.holder, err = input.Holder(r.HolderID)
 	}
-	if err == nil && r.Orphans != "" {
-		err = settings.CheckOrphans(r.Orphans)
-	}
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, settings.CheckOrphans(r.Orphans))
 	if err != nil {
 		return q, err
 	}

@@ -186,7 +186,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
 	for _, i := range indexes {
 		var guest waitroom.Guest
-		entrant, err := c.e.entrant(visitor, room, &c.rs[i], "")
+		entrant, err := c.e.entrant(visitor, room, &c.rs[i])
 		if err == nil {
 			guest, err = checkedGuest(visitor, room, entrant, &c.rs[i])
 		}

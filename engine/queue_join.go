@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,7 +43,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	entrant, err := e.entrant(ctx, room, &r, "")
+	entrant, err := e.entrant(ctx, room, &r)
 	if err != nil {
 		return Place{}, err
 	}
@@ -113,14 +114,12 @@ func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 // joinRejection returns the reason why the room takes no new holders for these events.
 func joinRejection(r *catalog.Room, n waitroom.Nights) error {
 	why := ErrRoomClosed
-	if err := r.View(func(room *waitroom.Room, now int64) {
+	err := r.View(func(room *waitroom.Room, now int64) {
 		if room.SaleOver(n, now) {
 			why = ErrSaleOver
 		}
-	}); err != nil {
-		return err
-	}
-	return why
+	})
+	return cmp.Or(err, why)
 }
 
 func countIf(b bool) int {
@@ -130,20 +129,19 @@ func countIf(b bool) int {
 	return 0
 }
 
-// entrant checks a request and hashes its holder. path is the request's position in a longer request, for
-// errors.
-func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, path string) (waitroom.Entrant, error) {
+// entrant checks a request and hashes its holder.
+func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(q.HolderID)
 	if err != nil {
-		return waitroom.Entrant{}, input.WithPath(path, err)
+		return waitroom.Entrant{}, err
 	}
 	lane := 0
 	if q.Tier != "" {
 		if lane = slices.Index(room.Tiers, q.Tier) + 1; lane == 0 {
-			return waitroom.Entrant{}, input.Invalid(path+"tier", "%q is not one of %q", q.Tier, room.Tiers)
+			return waitroom.Entrant{}, input.Invalid("tier", "%q is not one of %q", q.Tier, room.Tiers)
 		}
 	}
-	nights, err := e.nights(ctx, room, q.Nights, path)
+	nights, err := e.nights(ctx, room, q.Nights)
 	return waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Nights: nights}, err
 }
 
@@ -262,8 +260,7 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	room := entrantRooms.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
 	entrants := room[:to-from]
 	for i := range entrants {
-		r := &m.rs[from+i]
-		one, err := m.e.entrant(ctx, m.room, r, "")
+		one, err := m.e.entrant(ctx, m.room, &m.rs[from+i])
 		if err != nil {
 			return input.WithPath(fmt.Sprintf("entrants[%d].", from+i), err)
 		}
@@ -344,9 +341,7 @@ func (m *manyJoins) fail(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.unknown = m.unknown || OutcomeOf(err) != OutcomeNotApplied
-	if m.err == nil {
-		m.err = err
-	}
+	m.err = cmp.Or(m.err, err)
 }
 
 // result returns the first error, with the outcome of the whole call.
@@ -358,15 +353,13 @@ func (m *manyJoins) result(ctx context.Context) error {
 		}
 		err = ctx.Err()
 	}
-	became := outcome.NotApplied
+	if marked, ok := errors.AsType[*outcome.Error](err); ok {
+		err = marked.Err
+	}
 	if m.unknown || m.sent.Load() > 0 {
-		became = outcome.Unknown
+		return replicas.MaybeApplied(err)
 	}
-	var told *outcome.Error
-	if errors.As(err, &told) {
-		err = told.Err
-	}
-	return &outcome.Error{Outcome: became, Err: err}
+	return replicas.NotApplied(err)
 }
 
 // LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors: ErrUnknownTicket, and

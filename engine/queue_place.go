@@ -114,7 +114,7 @@ func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.T
 		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
 		ServerTime: unixMilli(s.Now),
 	}
-	if info.State == waitroom.Paused || info.State == waitroom.Closed {
+	if queue.IsPaused(info) {
 		p.Paused, p.PausedReason = true, info.Reason
 	}
 	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Nights)
@@ -134,15 +134,13 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	case QueueLobby:
 		p.InLobby, p.Message, p.Epoch = int(info.InLobby), info.Message, hex.EncodeToString(info.Epoch[:])
 	case QueueWaiting:
-		ahead, position := int(t.Position)-1, int(t.Position)
-		p.Ahead, p.Position, p.Message = &ahead, &position, info.Message
+		p.Ahead, p.Position, p.Message = new(int(t.Position)-1), new(int(t.Position)), info.Message
 	default:
 		p.NothingLeft, p.SaleOver = false, false
 	}
 	p.ETA = (*Span)(queue.Estimate(s))
 	if p.State == QueueAdmitted {
-		until := unixMilli(t.Deadline)
-		p.ExpiresAt, p.SessionStarted = &until, t.State == waitroom.InShop
+		p.ExpiresAt, p.SessionStarted = new(unixMilli(t.Deadline)), t.State == waitroom.InShop
 		p.AdmissionToken = room.Token(info.KeyNo, n, t.Entrant, t.Deadline)
 	}
 }
@@ -316,16 +314,16 @@ func listNights(n waitroom.Nights, events int) []int {
 }
 
 // nights converts the ids of the wanted events to the log's form.
-func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string, path string) (waitroom.Nights, error) {
+func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string) (waitroom.Nights, error) {
 	if len(ids) == 0 {
 		return 0, nil
 	}
 	if len(ids) > waitroom.MaxNights {
-		return 0, input.Invalid(path+"nights", "%d events, at most %d are allowed", len(ids), waitroom.MaxNights)
+		return 0, input.Invalid("nights", "%d events, at most %d are allowed", len(ids), waitroom.MaxNights)
 	}
 	wanted := make([]int, 0, len(ids))
 	for i, id := range ids {
-		field := fmt.Sprintf("%snights[%d]", path, i)
+		field := fmt.Sprintf("nights[%d]", i)
 		ref, err := e.catalog.Visible(ctx, id)
 		if err != nil {
 			return 0, err

@@ -1,13 +1,13 @@
 package engine
 
 import (
-	"bufio"
 	"context"
 	"encoding/csv"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -220,17 +220,16 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	if c.State == nil {
 		return nil
 	}
-	for s, name := range roomStates {
-		if name == *c.State && c.Reason != "" && s != int(waitroom.Paused) && s != int(waitroom.Closed) {
-			return input.Invalid("reason", "can only be given for paused and closed rooms")
-		}
-		if name == *c.State {
-			set.Mask |= waitroom.SetState
-			set.State, set.Reason = waitroom.State(s), c.Reason
-			return nil
-		}
+	state := slices.Index(roomStates, *c.State)
+	if state < 0 {
+		return input.Invalid("state", "%q is not one of %q", *c.State, roomStates)
 	}
-	return input.Invalid("state", "%q is not one of %q", *c.State, roomStates)
+	if c.Reason != "" && state != int(waitroom.Paused) && state != int(waitroom.Closed) {
+		return input.Invalid("reason", "can only be given for paused and closed rooms")
+	}
+	set.Mask |= waitroom.SetState
+	set.State, set.Reason = waitroom.State(state), c.Reason
+	return nil
 }
 
 // RoomKeys returns the keys that can have signed a valid token, the current one first. With them a shop can
@@ -334,8 +333,7 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 	if err != nil {
 		return err
 	}
-	buf := bufio.NewWriter(w)
-	out := csv.NewWriter(buf)
+	out := csv.NewWriter(w)
 	if err := out.Write([]string{"entrant", "tier", "place"}); err != nil {
 		return err
 	}
@@ -357,10 +355,7 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 		}
 	}
 	out.Flush()
-	if err := out.Error(); err != nil {
-		return err
-	}
-	return buf.Flush()
+	return out.Error()
 }
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.

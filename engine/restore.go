@@ -100,7 +100,7 @@ func (l Lineage) Differs(other Lineage) bool {
 // gateways. They need not be trusted: it takes this cluster's backup to make such a lineage.
 func (eng *Engine) Meet(others ...Lineage) Lineage {
 	e := instanceOf(eng)
-	if !e.isOpened() || e.closed.Load() {
+	if !e.isOpen() {
 		return Lineage{}
 	}
 	for _, n := range e.replicas.Nodes() {
@@ -186,9 +186,7 @@ func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error)
 	}
 	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace}
 	if f.NodeID == "" {
-		if f.NodeID, err = replicas.FreshNodeID(); err != nil {
-			return f, err
-		}
+		f.NodeID = replicas.FreshNodeID()
 	}
 	if !replicas.IsNodeID(f.NodeID) {
 		return f, input.Invalid("NodeID", "%q is not the name of a node", o.NodeID)
@@ -196,9 +194,7 @@ func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error)
 	if o.LogStore != "" && o.LogStore != LogStoreWAL && o.LogStore != LogStoreBolt {
 		return f, input.Invalid("LogStore", "%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)
 	}
-	if _, err := rand.Read(f.Seed[:]); err != nil {
-		return f, err
-	}
+	rand.Read(f.Seed[:])
 	name := f.NodeID
 	f.Finish = func(groups int, kind store.Kind) error {
 		id := &replicas.Identity{NodeIDs: []string{name}, Groups: groups, LogStore: kind}

@@ -14,7 +14,7 @@ const sandboxWarning = "buyers get seats for free, because engine.Config.Payment
 // was nil, the first call adds that to Warnings and logs it: to log or, if that is nil, to Config.Logger or else to [slog.Default].
 func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
 	e := instanceOf(eng)
-	if !e.isOpened() {
+	if !e.wasOpened() {
 		return
 	}
 	if own := e.sandboxLog.Swap(nil); own != nil {

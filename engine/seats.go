@@ -232,11 +232,8 @@ const MaxAlternatives = 10
 func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err != nil {
+	if err = cmp.Or(err, input.InRange("max", max, 1, MaxAlternatives)); err != nil {
 		return nil, err
-	}
-	if max < 1 || max > MaxAlternatives {
-		return nil, input.Invalid("max", "%d is not between 1 and %d", max, MaxAlternatives)
 	}
 	var wanted []uint32
 	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {

@@ -209,7 +209,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			return cmp.Or[error](err, &WaitingError{ref.ID, known.EntryID})
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (WaitlistEntry, error) {
-			return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
+			return localParty(ctx, ref, res.Number)
 		},
 	})
 }
@@ -223,20 +223,17 @@ func (eng *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (Wait
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	entry := func(ref *catalog.Event, _ *shard.Result) (WaitlistEntry, error) {
-		return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
-	}
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "change entry", r.IdempotencyKey), Fields: append([]string{r.EntryID}, r.fingerprint()...), Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.SetPartyTerms{Event: ref.No, Party: n, Key: key}
-			party, err := entry(ref, nil)
+			party, err := localParty(ctx, ref, n)
 			if err == nil {
 				cmd.Terms, err = offerTerms(ctx, &r.OfferTickets, ref, party.Quantity)
 			}
 			return cmd, err
 		},
-		ReadBack: entry,
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (WaitlistEntry, error) { return localParty(ctx, ref, n) },
 	})
 }
 
@@ -436,6 +433,10 @@ func partyID(id string) catalog.Target {
 			return nil
 		})
 	}
+}
+
+func localParty(ctx context.Context, ref *catalog.Event, n uint32) (WaitlistEntry, error) {
+	return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
 }
 
 func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -213,9 +214,7 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if q.Limit < 0 || q.Limit > maxPage {
 		return page, &FieldError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
 	}
-	if q.Limit == 0 {
-		q.Limit = usualPage
-	}
+	q.Limit = cmp.Or(q.Limit, usualPage)
 	if err := a.ready(ctx); err != nil {
 		return page, err
 	}

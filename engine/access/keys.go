@@ -133,14 +133,8 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 // Keys returns all keys in order of creation, revoked ones included.
 func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 	a := acc.impl.(*service)
-	if err := a.ready(ctx); err != nil {
-		return nil, err
-	}
-	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
-		return nil, err
-	}
 	var keys []*directory.Key
-	if err := a.view(func(d *directory.Directory) { keys = d.Keys() }); err != nil {
+	if err := a.viewFresh(ctx, func(d *directory.Directory) { keys = d.Keys() }); err != nil {
 		return nil, err
 	}
 	out := make([]Key, len(keys))
@@ -152,6 +146,17 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 
 func (a *service) view(look func(*directory.Directory)) error {
 	return a.replicas.Reader(0).ViewDirectory(look)
+}
+
+// viewFresh is view at the consistency level of ctx.
+func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)) error {
+	if err := a.ready(ctx); err != nil {
+		return err
+	}
+	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
+		return err
+	}
+	return a.view(read)
 }
 
 func (a *service) awaitVersion(ctx context.Context) error {

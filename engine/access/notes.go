@@ -44,14 +44,8 @@ func (acc *Access) Notes(ctx context.Context, action string) ([]AuditEntry, erro
 // it leaves out those whose "venues" lists only others. It costs nothing for the notes that it does not select.
 func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
 	a := acc.impl.(*service)
-	if err := a.ready(ctx); err != nil {
-		return nil, err
-	}
-	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
-		return nil, err
-	}
 	var noted []*directory.AuditEntry
-	if err := a.view(func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
+	if err := a.viewFresh(ctx, func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(noted, func(a, b *directory.AuditEntry) int { return cmp.Compare(a.Number, b.Number) })

@@ -13,7 +13,7 @@ import (
 // Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
 func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
 	a := acc.impl.(*service)
-	if !strings.HasPrefix(token, secretPrefix) {
+	if !IsSecret(token) {
 		return a.buyer(ctx, token)
 	}
 	if i := a.tokens.get(token); i != nil {

@@ -223,14 +223,8 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 // Sessions returns the sessions and unused links that have not ended, newest first.
 func (acc *Access) Sessions(ctx context.Context) ([]Session, error) {
 	a := acc.impl.(*service)
-	if err := a.ready(ctx); err != nil {
-		return nil, err
-	}
-	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
-		return nil, err
-	}
 	var all []*directory.Session
-	if err := a.view(func(d *directory.Directory) { all = d.Sessions() }); err != nil {
+	if err := a.viewFresh(ctx, func(d *directory.Directory) { all = d.Sessions() }); err != nil {
 		return nil, err
 	}
 	var out []Session

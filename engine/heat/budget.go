@@ -1,6 +1,11 @@
 package heat
 
-import "sync/atomic"
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync/atomic"
+)
 
 // budget limits the pages that exist: left more may be allocated, 0 <= left <= max. A nil
 // budget has no limit.
@@ -34,3 +39,32 @@ func (b *budget) give(n int64) {
 
 // used returns the number of pages that exist.
 func (b *budget) used() int64 { return b.max - max(b.left.Load(), 0) }
+
+// makeRoom drops the maps of quiet events. Then it drops the coldest maps until an eighth
+// of the events and of the pages is free for events that become hot before the next tick.
+func (h *Heat) makeRoom() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	all := maps.Clone(*h.maps.Load())
+	maps.DeleteFunc(all, func(_ Key, m *Map) bool { return m.dropIdle() })
+	for _, k := range coldest(all) {
+		if len(all) <= h.cfg.MaxEvents-h.cfg.MaxEvents/8 && h.budget.used() <= h.budget.max-h.budget.max/8 {
+			break
+		}
+		all[k].drop()
+		delete(all, k)
+	}
+	h.maps.Store(&all)
+}
+
+// coldest orders events by claims and viewers, those with the fewest first. Ties go to the newest event.
+func coldest(all map[Key]*Map) []Key {
+	score := make(map[Key]float64, len(all))
+	for k, m := range all {
+		p := m.Pulse()
+		score[k] = p.Attempts + viewerWeight*float64(p.Viewers)
+	}
+	return slices.SortedFunc(maps.Keys(all), func(a, b Key) int {
+		return cmp.Or(cmp.Compare(score[a], score[b]), cmp.Compare(b.Event, a.Event), cmp.Compare(b.Group, a.Group))
+	})
+}

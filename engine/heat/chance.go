@@ -1,14 +1,23 @@
 package heat
 
+import (
+	"math"
+)
+
 // PriorStrength is the weight, in attempts, of the prior of a success chance.
 const PriorStrength = 8
 
-// shrunk returns the share of attempts that won, shrunk towards prior when there are few.
-func shrunk(s sum, prior float64) float64 {
+// winRate returns the share of attempts that won, smoothed: the fewer attempts there are, the closer it is to prior.
+func winRate(s sum, prior float64) float64 {
 	return (s.won + PriorStrength*prior) / (s.attempts() + PriorStrength)
 }
 
-// bounded returns p, but at most the number of available seats per viewer.
-func bounded(p float64, available, viewers int) float64 {
-	return min(p, float64(available)/float64(max(1, viewers)))
+// capByViewers returns rate, but at most the number of available seats per viewer.
+func capByViewers(rate float64, available, viewers int) float64 {
+	return min(rate, float64(available)/float64(max(1, viewers)))
+}
+
+// successChance returns the chance that one more buyer gets a seat, rounded to six decimals. The package comment explains it.
+func successChance(rate float64, available, viewers int) float64 {
+	return math.Round(capByViewers(rate, available, viewers)*1e6) / 1e6
 }

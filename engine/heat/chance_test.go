@@ -77,12 +77,12 @@ func TestChanceIsOne(t *testing.T) {
 		prior := rapid.Float64Range(0, 1).Draw(t, "prior")
 		s := sum{rapid.Float64Range(0, 1e9).Draw(t, "won"), rapid.Float64Range(0, 1e9).Draw(t, "lost")}
 		v := rapid.IntRange(0, 1e6).Draw(t, "viewers")
-		p := shrunk(s, prior)
-		seat := bounded(p, 1, v)
-		if p < 0 || p > 1 || seat > p || seat*float64(v) > 1+1e-9 || bounded(p, 0, v) != 0 {
+		p := winRate(s, prior)
+		seat := capByViewers(p, 1, v)
+		if p < 0 || p > 1 || seat > p || seat*float64(v) > 1+1e-9 || capByViewers(p, 0, v) != 0 {
 			t.Fatalf("p %v, of one seat %v", p, seat)
 		}
-		if more := shrunk(sum{s.won, s.lost + 1}, prior); more > p {
+		if more := winRate(sum{s.won, s.lost + 1}, prior); more > p {
 			t.Fatalf("a loss raised the chance from %v to %v", p, more)
 		}
 	})

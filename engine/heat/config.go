@@ -1,6 +1,7 @@
 package heat
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -20,18 +21,10 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	if c.HalfLife == 0 {
-		c.HalfLife = HalfLife
-	}
-	if c.Interval == 0 {
-		c.Interval = time.Second
-	}
-	if c.MaxEvents == 0 {
-		c.MaxEvents = 256
-	}
-	if c.MaxBytes == 0 {
-		c.MaxBytes = 64 << 20
-	}
+	c.HalfLife = cmp.Or(c.HalfLife, HalfLife)
+	c.Interval = cmp.Or(c.Interval, time.Second)
+	c.MaxEvents = cmp.Or(c.MaxEvents, 256)
+	c.MaxBytes = cmp.Or(c.MaxBytes, 64<<20)
 	return c
 }
 

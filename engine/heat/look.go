@@ -15,9 +15,6 @@ type Look struct {
 func (m *Map) Looks(foci []Focus, available func(seat uint32) bool) (looks []Look, viewers int) {
 	seats := named(foci)
 	r := m.read(func() []uint32 { return seats })
-	if available == nil {
-		available = func(uint32) bool { return true }
-	}
 	l := looker{m: m, reading: r, available: available, named: seats, seats: m.seatReports(r, available), sections: map[int]Look{}}
 	looks = make([]Look, len(foci))
 	for i, f := range foci {
@@ -80,7 +77,7 @@ func (l *looker) look(f Focus) Look {
 	for i := range l.reading.sections {
 		free += l.m.free(i, l.available)
 	}
-	return Look{l.reading.viewers, millionths(bounded(shrunk(l.reading.total, 1), free, l.reading.viewers))}
+	return Look{l.reading.viewers, successChance(l.reading.eventRate(), free, l.reading.viewers)}
 }
 
 func (l *looker) section(i int) Look {

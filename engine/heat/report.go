@@ -1,6 +1,9 @@
 package heat
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Report is an event's heat, ready for JSON once the caller has filled in the names. Counts
 // are decayed and rounded to two decimals. Chances are 0…1, rounded to six decimals.
@@ -58,8 +61,8 @@ func (m *Map) read(pick func() []uint32) reading {
 	r := reading{
 		total:          m.total,
 		viewers:        m.viewers,
-		sections:       append([]sum(nil), m.sections...),
-		sectionViewers: append([]int32(nil), m.sectionViewers...),
+		sections:       slices.Clone(m.sections),
+		sectionViewers: slices.Clone(m.sectionViewers),
 	}
 	for _, s := range pick() {
 		r.seats = append(r.seats, m.readSeat(s))
@@ -86,14 +89,11 @@ func (m *Map) Report(n int, available func(seat uint32) bool) Report {
 		}
 		return seats
 	})
-	if available == nil {
-		available = func(uint32) bool { return true }
-	}
 	out := Report{
 		HalfLifeSeconds: m.halfLife.Seconds(),
-		Attempts:        hundredths(r.total.attempts()),
-		Won:             hundredths(r.total.won),
-		Lost:            hundredths(r.total.lost),
+		Attempts:        roundCount(r.total.attempts()),
+		Won:             roundCount(r.total.won),
+		Lost:            roundCount(r.total.lost),
 		Viewers:         r.viewers,
 		Sections:        make([]SectionReport, len(r.sections)),
 		Seats:           m.seatReports(r, available),
@@ -104,24 +104,15 @@ func (m *Map) Report(n int, available func(seat uint32) bool) Report {
 		out.Sections[i] = r.section(i, n)
 		free += n
 	}
-	out.Chance = millionths(bounded(shrunk(r.total, 1), free, r.viewers))
+	out.Chance = successChance(r.eventRate(), free, r.viewers)
 	return out
 }
 
 // Seats returns the heat of the given seats, in their order. Seats that do not exist are left out.
 func (m *Map) Seats(seats []uint32, available func(seat uint32) bool) []SeatReport {
 	r := m.read(func() []uint32 {
-		known := make([]uint32, 0, len(seats))
-		for _, s := range seats {
-			if int64(s) < int64(m.shape.seats) {
-				known = append(known, s)
-			}
-		}
-		return known
+		return slices.DeleteFunc(slices.Clone(seats), func(s uint32) bool { return int64(s) >= int64(m.shape.seats) })
 	})
-	if available == nil {
-		available = func(uint32) bool { return true }
-	}
 	return m.seatReports(r, available)
 }
 
@@ -129,31 +120,34 @@ func (m *Map) seatReports(r reading, available func(uint32) bool) []SeatReport {
 	out := make([]SeatReport, len(r.seats))
 	for i, s := range r.seats {
 		free := 0
-		if available(s.seat) {
+		if available == nil || available(s.seat) {
 			free = 1
 		}
-		p := shrunk(s.sum, r.sectionRate(m.shape.section(s.seat)))
+		p := winRate(s.sum, r.sectionRate(m.shape.section(s.seat)))
 		out[i] = SeatReport{
 			Index:    s.seat,
 			Viewers:  int(s.viewers),
-			Attempts: hundredths(s.sum.attempts()),
-			Chance:   millionths(bounded(p, free, int(s.viewers))),
+			Attempts: roundCount(s.sum.attempts()),
+			Chance:   successChance(p, free, int(s.viewers)),
 		}
 	}
 	return out
 }
 
+// eventRate returns the share of the event's attempts that won. Its prior is 1: an event without attempts has rejected nobody.
+func (r *reading) eventRate() float64 { return winRate(r.total, 1) }
+
 // sectionRate returns the share of a section's attempts that won, with the event's share as prior.
-func (r *reading) sectionRate(i int) float64 { return shrunk(r.sections[i], shrunk(r.total, 1)) }
+func (r *reading) sectionRate(i int) float64 { return winRate(r.sections[i], r.eventRate()) }
 
 func (r *reading) section(i, free int) SectionReport {
 	return SectionReport{
 		Index:    i,
 		Viewers:  int(r.sectionViewers[i]),
-		Attempts: hundredths(r.sections[i].attempts()),
-		Won:      hundredths(r.sections[i].won),
-		Lost:     hundredths(r.sections[i].lost),
-		Chance:   millionths(bounded(r.sectionRate(i), free, int(r.sectionViewers[i]))),
+		Attempts: roundCount(r.sections[i].attempts()),
+		Won:      roundCount(r.sections[i].won),
+		Lost:     roundCount(r.sections[i].lost),
+		Chance:   successChance(r.sectionRate(i), free, int(r.sectionViewers[i])),
 	}
 }
 
@@ -161,13 +155,11 @@ func (r *reading) section(i, free int) SectionReport {
 func (m *Map) free(section int, available func(uint32) bool) int {
 	n := 0
 	for s, to := m.shape.span(section); s < to; s++ {
-		if available(uint32(s)) {
+		if available == nil || available(uint32(s)) {
 			n++
 		}
 	}
 	return n
 }
 
-func hundredths(x float64) float64 { return math.Round(x*1e2) / 1e2 }
-
-func millionths(x float64) float64 { return math.Round(x*1e6) / 1e6 }
+func roundCount(x float64) float64 { return math.Round(x*1e2) / 1e2 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 )
 
 // Validate returns all errors in the table, using the JSON field names.
@@ -59,10 +60,8 @@ func atLeast(name string, x, least int) error {
 }
 
 func checkTiers(tiers []string) error {
-	for i, tier := range tiers {
-		if tier == "" {
-			return fmt.Errorf("router: queue.priority_tiers[%d] is empty; an empty name would match all holders without a tier", i)
-		}
+	if i := slices.Index(tiers, ""); i >= 0 {
+		return fmt.Errorf("router: queue.priority_tiers[%d] is empty; an empty name would match all holders without a tier", i)
 	}
 	return nil
 }

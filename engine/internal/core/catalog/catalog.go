@@ -185,7 +185,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 	if err := c.Ready(); err != nil {
 		return nil, err
 	}
-	if group < 1 || group >= c.Replicas.Groups() {
+	if !c.Replicas.Has(group) {
 		return nil, shard.ErrUnknownEvent
 	}
 	id, deleted, err := c.IDOf(ctx, group, no)
@@ -249,7 +249,7 @@ func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, err
 func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	var secret [32]byte
 	var eras []inventory.Era
-	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, ref.fromGroup(c.Replicas, &secret, &eras)); err != nil {
+	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return ref.readFromGroup(&secret, &eras) }); err != nil {
 		return nil, err
 	}
 	if err := c.Replicas.Reader(ref.Group).ViewOffice(ref.findOverrides); err != nil {
@@ -285,37 +285,35 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	return ref, nil
 }
 
-// fromGroup returns a function that reads the event's constants from its group.
-func (ref *Event) fromGroup(set *replicas.Set, secret *[32]byte, eras *[]inventory.Era) func() error {
-	return func() error {
-		found, deleted := false, false
-		var meta []byte
-		if err := set.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
-			s := o.Seats()
-			if _, deleted = s.FindDeleted(ref.ID, ref.Nonce); deleted {
-				return
-			}
-			if ref.No, found = s.Find(ref.ID); found {
-				ev := s.Event(ref.No)
-				meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
-				ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
-				ref.Offsale = ev.OffsaleAt()
-				*secret, *eras = ev.Secret(), ev.Eras()
-			}
-		}); err != nil {
-			return err
+// readFromGroup reads the event's settings and constants from its group. It sets secret and eras, which make the event's ciphers.
+func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
+	found, deleted := false, false
+	var meta []byte
+	if err := ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
+		s := o.Seats()
+		if _, deleted = s.FindDeleted(ref.ID, ref.Nonce); deleted {
+			return
 		}
-		if deleted {
-			return unknown(ref.ID)
+		if ref.No, found = s.Find(ref.ID); found {
+			ev := s.Event(ref.No)
+			meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
+			ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
+			ref.Offsale = ev.OffsaleAt()
+			*secret, *eras = ev.Secret(), ev.Eras()
 		}
-		if !found {
-			return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.ID)
-		}
-		ref.Epoch, ref.ChartSHA = hex.EncodeToString(ref.RawEpoch[:]), hex.EncodeToString(ref.ChartSum[:])
-		var err error
-		ref.Settings, err = settings.Read(ref.ID, meta)
+	}); err != nil {
 		return err
 	}
+	if deleted {
+		return unknown(ref.ID)
+	}
+	if !found {
+		return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.ID)
+	}
+	ref.Epoch, ref.ChartSHA = hex.EncodeToString(ref.RawEpoch[:]), hex.EncodeToString(ref.ChartSum[:])
+	var err error
+	ref.Settings, err = settings.Read(ref.ID, meta)
+	return err
 }
 
 // findOverrides sets OverridesVouchers.

@@ -293,21 +293,16 @@ func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format s
 // PutPlan writes the chart's floor plan to the directory and returns the plan's sum. The sum is
 // zero if the chart is too large to have a plan.
 func (s *ChartStore) PutPlan(ctx context.Context, x *chart.Index) (sum ChartSum, err error) {
-	doc := s.plan(x)
-	if doc == nil {
-		return sum, nil
-	}
-	return doc.Sum, s.Send(ctx, 0, doc)
-}
-
-func (s *ChartStore) plan(x *chart.Index) *shard.Chart {
 	doc, _ := cached(s, &s.plans, x, "plan %p", func() (*shard.Chart, error) {
 		if spec := FloorPlan(x); spec != nil {
 			return planDocument(x, spec.Encode()), nil
 		}
 		return nil, nil
 	})
-	return doc
+	if doc == nil {
+		return sum, nil
+	}
+	return doc.Sum, s.Send(ctx, 0, doc)
 }
 
 // planDocument returns the encoded plan of a chart as it is sent.

@@ -47,22 +47,17 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 		x, y := place(s.chart, i)
 		s.x, s.y = s.x+x/float64(len(wanted)), s.y+y/float64(len(wanted))
 	}
-	for _, g := range s.run() {
-		first = append(first, g.first)
-	}
-	return first
-}
-
-// run searches every row.
-func (s *neighbourSearch) run() []seatGroup {
-	for i, n := uint32(0), uint32(s.chart.Len()); i < n; {
-		from, to := s.chart.RowRange(i)
-		if whole := s.chart.SoldWhole(from); !whole || to-from == s.size {
+	for i := uint32(0); i < uint32(x.Len()); {
+		from, to := x.RowRange(i)
+		if whole := x.SoldWhole(from); !whole || to-from == s.size {
 			s.row(from, to, whole)
 		}
 		i = to
 	}
-	return s.found
+	for _, g := range s.found {
+		first = append(first, g.first)
+	}
+	return first
 }
 
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of
@@ -100,10 +95,8 @@ func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 // overlaps.
 func (s *neighbourSearch) keep(g seatGroup) {
 	overlaps := func(f seatGroup) bool { return g.first < f.first+s.size && f.first < g.first+s.size }
-	for _, f := range s.found {
-		if overlaps(f) && f.distance <= g.distance {
-			return
-		}
+	if slices.ContainsFunc(s.found, func(f seatGroup) bool { return overlaps(f) && f.distance <= g.distance }) {
+		return
 	}
 	s.found = append(slices.DeleteFunc(s.found, overlaps), g)
 	slices.SortFunc(s.found, func(a, b seatGroup) int {

@@ -2,10 +2,8 @@ package catalog
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/shard"
 )
 
 // An unpublished event exists only for its organizer's staff. That is decided wherever a caller names an event by its id. The ids
@@ -39,7 +37,7 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 		}
 	}
 	if ref.Settings.Unpublished {
-		return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, ref.ID)
+		return unknown(ref.ID)
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ const (
 	finishEvery = 500 * time.Millisecond
 	// WaitToAsk is how long a group that is not the home keeps an undecided bundle before it asks
 	// the home, in the group's log time. It is longer than the home waits.
-	WaitToAsk = WaitToDecide + 5*time.Second
+	WaitToAsk = waitToDecide + 5*time.Second
 	// tellTimeout bounds the time for one bundle, so that a stuck bundle delays neither the others nor
 	// a caller whose reservation is already decided.
 	tellTimeout = 2 * time.Second

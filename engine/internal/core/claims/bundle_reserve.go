@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,12 +23,12 @@ import (
 // A bundle ties together the holds of one such reservation; shard/bundle_decide.go describes the protocol. The group of
 // the reservation's first event is the bundle's home. The home's log decides whether the bundle is completed or given
 // up. Reserve asks all groups for their seats and then lets the home decide. The process may crash at any point. A job
-// on each group's leader therefore gives up bundles that stay undecided for WaitToDecide, and tells the other groups
+// on each group's leader therefore gives up bundles that stay undecided for waitToDecide, and tells the other groups
 // what the home has decided. Every step is idempotent.
 
-// WaitToDecide is how long a bundle may stay undecided, in its home group's log time. After that
+// waitToDecide is how long a bundle may stay undecided, in its home group's log time. After that
 // any node may give it up.
-const WaitToDecide = 15 * time.Second
+const waitToDecide = 15 * time.Second
 
 // Coordinator makes reservations over several groups, and finishes those that another process left
 // unfinished.
@@ -114,18 +115,15 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result,
 // Begin opens the bundle in its home. If the key was used before, known is the result of that first reservation.
 func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (known *shard.Result, err error) {
 	r.parts, r.Granted = make([]shard.Part, len(r.Items)), make([]inventory.Granted, len(r.Items))
-	b := &shard.Begin{Event: r.Items[0].Event, Wait: WaitToDecide.Milliseconds(), Key: r.Key}
+	b := &shard.Begin{Event: r.Items[0].Event, Wait: waitToDecide.Milliseconds(), Key: r.Key}
 	for _, g := range r.Groups(false) {
 		b.Groups = append(b.Groups, uint16(g))
 	}
 	req := propose.NewRequest()
 	req.Cmd, req.FormerKey = b, r.FormerKey
-	// If a retry opens a second bundle, that one is given up after WaitToDecide.
+	// If a retry opens a second bundle, that one is given up after waitToDecide.
 	res, err := c.replicas.Propose(ctx, r.Home(), req, true)
-	if err == nil {
-		err = res.Err
-	}
-	if err != nil {
+	if err = cmp.Or(err, res.Err); err != nil {
 		if r.Key.IsZero() {
 			// Without a key, no other call can find and commit this bundle.
 			err = replicas.NotApplied(err)
@@ -180,7 +178,7 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 // giveUp gives up the bundle and releases its holds. It returns why, wrapped to tell whether the
 // reservation may have been applied.
 func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
-	if errors.Is(why, shard.ErrBundleEnded) { // after WaitToDecide, or by an earlier attempt with the same key. A retry begins anew
+	if errors.Is(why, shard.ErrBundleEnded) { // after waitToDecide, or by an earlier attempt with the same key. A retry begins anew
 		why = fmt.Errorf("%w: the reservation's groups did not respond in time, or another attempt with its idempotency key has failed", outcome.ErrNoQuorum)
 	}
 	ctx, cancel := context.WithTimeout(replicas.WithoutCaller(context.WithoutCancel(ctx)), replicas.ElectionWait)

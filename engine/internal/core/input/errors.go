@@ -16,8 +16,7 @@ func Invalid(field, format string, args ...any) error {
 
 // WithPath prepends path to the field of an *invalid.FieldError.
 func WithPath(path string, err error) error {
-	var bad *invalid.FieldError
-	if path != "" && errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*invalid.FieldError](err); ok && path != "" {
 		return Invalid(path+bad.Field, "%s", bad.Problem)
 	}
 	return err

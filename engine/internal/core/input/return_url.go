@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -43,18 +44,14 @@ func AllowsReturn(allowed []string, raw string) bool {
 	if err != nil {
 		return false
 	}
-	for _, text := range allowed {
+	return slices.ContainsFunc(allowed, func(text string) bool {
 		a, err := ParseReturnURL(text)
-		if err == nil && origin(a) == origin(u) && isBelow(u.Path, a.Path) {
-			return true
-		}
-	}
-	return false
+		return err == nil && origin(a) == origin(u) && isBelow(u.Path, a.Path)
+	})
 }
 
 func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback()
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
 func origin(u *url.URL) string {

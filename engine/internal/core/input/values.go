@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // MaxKeyLen is the maximum length of an idempotency key, in characters.
@@ -92,10 +93,7 @@ func CheckPrintable(field, v string, limit int) error {
 
 // CheckReason checks the reason that an operator must give for a change. limit is in bytes.
 func CheckReason(v string, limit int) error {
-	if v == "" {
-		return Invalid("reason", "is required")
-	}
-	return CheckPrintable("reason", v, limit)
+	return cmp.Or(Required("reason", v != ""), CheckPrintable("reason", v, limit))
 }
 
 // CheckText allows only 1–128 printable ASCII characters.
@@ -121,15 +119,7 @@ func CheckOptionalText(field, v string) error {
 
 // Printable reports whether s is valid UTF-8 of at most limit bytes without control characters.
 func Printable(s string, limit int) bool {
-	if len(s) > limit || !utf8.ValidString(s) {
-		return false
-	}
-	for _, r := range s {
-		if unicode.IsControl(r) {
-			return false
-		}
-	}
-	return true
+	return len(s) <= limit && utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
 // ParseDate parses an existing day in the form YYYY-MM-DD.
@@ -150,4 +140,12 @@ func SortedKeys[V any](m map[string]V) []string {
 	keys = slices.AppendSeq(slices.Grow(keys, len(m)), maps.Keys(m))
 	slices.Sort(keys)
 	return keys
+}
+
+// CheckTermsURL rejects an address of terms that a page could not safely link to. The rules are those of a chart's pictures.
+func CheckTermsURL(field, address string) error {
+	if len(address) > boxoffice.MaxTermsURL || chart.CheckView(address) != nil {
+		return Invalid(field, "must be a URL such as https://example.com/terms, or a path such as /terms, of at most %d bytes", boxoffice.MaxTermsURL)
+	}
+	return nil
 }

@@ -25,7 +25,7 @@ func CheckZone(name string) error {
 	if _, ok := load(name); ok && isZoneName(name) {
 		return nil
 	}
-	return fmt.Errorf("%q is not an IANA time zone such as %s", name, SuggestZone(name))
+	return fmt.Errorf("%q is not an IANA time zone such as %s", name, suggestZone(name))
 }
 
 func isZoneName(name string) bool {
@@ -76,9 +76,9 @@ func inDatabase(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "posix/"), "right/")
 }
 
-// SuggestZone returns the IANA name that was probably meant: Europe/Berlin for "berlin", America/New_York for "New York". If
+// suggestZone returns the IANA name that was probably meant: Europe/Berlin for "berlin", America/New_York for "New York". If
 // no name fits, it returns Europe/Berlin as an example.
-func SuggestZone(name string) string {
+func suggestZone(name string) string {
 	start := true
 	name = strings.Map(func(r rune) rune {
 		if r == ' ' {

@@ -10,7 +10,7 @@ func TestSuggestZone(t *testing.T) {
 		"Berlin": "Europe/Berlin", "europe/london": "Europe/London", "New York": "America/New_York", "tokyo": "Asia/Tokyo",
 		"": "Europe/Berlin", "Local": "Europe/Berlin", "posix/Asia/Tokyo": "Asia/Tokyo", "factory": "Europe/Berlin", "GMT+1": "Europe/Berlin", "../../etc/passwd": "Europe/Berlin",
 	} {
-		if got := SuggestZone(name); got != want {
+		if got := suggestZone(name); got != want {
 			t.Errorf("%q: %s, want %s", name, got, want)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -105,13 +104,8 @@ func (r *Room) Pass(ticket uint32) waitroom.Pass { return waitroom.Pass{Room: r.
 // Enter starts a queue ticket's session, or checks that it continues. It returns the session's end
 // in unix ms. event must belong to the room.
 func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, err error) {
-	req := propose.NewRequest()
-	req.Cmd = &waitroom.Enter{Pass: r.Pass(ticket), Event: event}
-	res, err := r.q.Replicas.Propose(ctx, r.Group, req, true)
-	if err == nil {
-		err = AdmissionError(res.Err)
-	}
-	return res.Expires, err
+	res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Enter{Pass: r.Pass(ticket), Event: event})
+	return res.Expires, AdmissionError(err)
 }
 
 // AdmissionError turns some refusals of a waiting room into an ErrInvalid. It returns all others

@@ -74,7 +74,7 @@ func (f *estimateInput) eta() *Span { return f.pace().Wait(f.Position, f.Base) }
 // give.
 func Estimate(s *TicketView) *Span {
 	t, info := &s.Ticket, &s.Room
-	if info.State == waitroom.Paused || info.State == waitroom.Closed || !t.Possible {
+	if IsPaused(info) || !t.Possible {
 		return nil
 	}
 	f := inputOf(info)
@@ -95,7 +95,7 @@ func Estimate(s *TicketView) *Span {
 // nobody waits, and while nobody is admitted.
 func LongestWait(info *waitroom.RoomInfo) *Span {
 	f := inputOf(info)
-	if f.Position = int(info.InLobby + info.Waiting); f.Position == 0 || info.State == waitroom.Paused || info.State == waitroom.Closed {
+	if f.Position = int(info.InLobby + info.Waiting); f.Position == 0 || IsPaused(info) {
 		return nil
 	}
 	return f.eta()

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,8 +16,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// MinCode is the smallest number of letters and digits in a code.
-const MinCode = 4
+// minCode is the smallest number of letters and digits in a code.
+const minCode = 4
 
 // CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type
 // codes on all kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. problem says what is
@@ -41,9 +42,7 @@ func CleanCode(text string) (code, problem string) {
 		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._/", r) {
 			return r
 		}
-		if bad == 0 {
-			bad = r
-		}
+		bad = cmp.Or(bad, r)
 		return -1
 	}, norm.NFKC.String(text))
 	code = strings.Trim(code, " -")
@@ -52,8 +51,8 @@ func CleanCode(text string) (code, problem string) {
 		return "", fmt.Sprintf("contains %q, but only the letters A to Z, digits, spaces and - . _ / are allowed", bad)
 	case len(code) > waitroom.MaxCode:
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
-	case len(waitroom.CodeKey(code)) < MinCode:
-		return "", fmt.Sprintf("has fewer than %d letters and digits", MinCode)
+	case len(waitroom.CodeKey(code)) < minCode:
+		return "", fmt.Sprintf("has fewer than %d letters and digits", minCode)
 	}
 	return code, ""
 }
@@ -116,21 +115,15 @@ func (r *Room) Withdraw(ctx context.Context, code string) error {
 	req := propose.NewRequest()
 	req.Cmd = &waitroom.Withdraw{Room: r.No, Code: code}
 	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // a retry would return ErrUnknownInvitation
-	if err == nil {
-		err = res.Err
-	}
-	return err
+	return cmp.Or(err, res.Err)
 }
 
 // CheckInvitation returns why a holder cannot use a code: waitroom.ErrUnknownInvitation or ErrInvitationUsed. It costs no log
 // entry, so that nobody can fill the log by guessing.
 func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	return r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() (err error) {
-		viewed := r.View(func(room *waitroom.Room, _ int64) { err = room.CheckInvitation(code, holder) })
-		if viewed != nil {
-			return viewed
-		}
-		return err
+		viewErr := r.View(func(room *waitroom.Room, _ int64) { err = room.CheckInvitation(code, holder) })
+		return cmp.Or(viewErr, err)
 	})
 }
 
@@ -145,9 +138,7 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 			}
 			n++
 		}
-		req := propose.NewRequest()
-		req.Cmd = &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n]}
-		joined, err := r.proposeJoin(ctx, req, n)
+		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n]}, n)
 		if err != nil {
 			return nil, err
 		}

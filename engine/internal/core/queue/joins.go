@@ -1,12 +1,14 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -239,17 +241,15 @@ func (s *joinSenders) close() {
 // JoinAll sends up to waitroom.MaxJoin entrants in one command. After an error the log may still use
 // the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
-	req := propose.NewRequest()
-	req.Cmd = &waitroom.Join{Room: r.No, Entrants: entrants}
-	return r.proposeJoin(ctx, req, len(entrants))
+	return r.proposeJoin(ctx, &waitroom.Join{Room: r.No, Entrants: entrants}, len(entrants))
 }
 
 // proposeJoin sends a command with n entrants.
-func (r *Room) proposeJoin(ctx context.Context, req *propose.Request, n int) ([]waitroom.Joined, error) {
+func (r *Room) proposeJoin(ctx context.Context, cmd command.Command, n int) ([]waitroom.Joined, error) {
+	req := propose.NewRequest()
+	req.Cmd = cmd
 	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a place keeps it
-	if err == nil {
-		err = res.Err
-	}
+	err = cmp.Or(err, res.Err)
 	if err == nil && len(res.Joined) != n {
 		err = replicas.Applied(errJoinAnswer)
 	}

@@ -113,7 +113,7 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/placesPerSecond, firstUse/2), 1),
 		Near:            max(min(int(info.Pace), f.Free+rate), minNear),
 	}
-	if info.State == waitroom.Paused || info.State == waitroom.Closed {
+	if IsPaused(info) {
 		d.Paused, d.PausedReason = true, info.Reason
 	}
 	return d

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,9 +40,7 @@ type place struct {
 
 // New returns a Queues. ctx must end when the engine is closed.
 func New(ctx context.Context, cfg Config) *Queues {
-	if cfg.MaxWaiting == 0 {
-		cfg.MaxWaiting = defaultWaiting
-	}
+	cfg.MaxWaiting = cmp.Or(cfg.MaxWaiting, defaultWaiting)
 	return &Queues{Config: cfg, ctx: ctx}
 }
 
@@ -74,13 +73,10 @@ func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room
 			if no, found = rs.ForEvent(event); found {
 				info = rs.Room(no).Info(g.Now())
 			}
-		}); err != nil {
+		}); err != nil || found {
 			return err
 		}
-		if !found {
-			return fmt.Errorf("%w: event %d of group %d has no waiting room yet", replicas.ErrNotHere, event, group)
-		}
-		return nil
+		return fmt.Errorf("%w: event %d of group %d has no waiting room yet", replicas.ErrNotHere, event, group)
 	})
 	if err != nil {
 		return nil, 0, err

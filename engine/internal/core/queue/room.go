@@ -92,6 +92,11 @@ func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err
 	return info, now, err
 }
 
+// IsPaused reports whether an operator has stopped a room's admissions.
+func IsPaused(info *waitroom.RoomInfo) bool {
+	return info.State == waitroom.Paused || info.State == waitroom.Closed
+}
+
 // TicketView is the state of a queue ticket and its room at one moment.
 type TicketView struct {
 	Ticket waitroom.TicketInfo
@@ -107,13 +112,10 @@ func (r *Room) ReadTicket(ctx context.Context, n uint32) (s TicketView, err erro
 		if err := r.View(func(room *waitroom.Room, now int64) {
 			s.Ticket, found = room.Ticket(n, now)
 			s.Room, s.Now = room.Info(now), now
-		}); err != nil {
+		}); err != nil || found {
 			return err
 		}
-		if !found {
-			return waitroom.ErrUnknownTicket
-		}
-		return nil
+		return waitroom.ErrUnknownTicket
 	})
 	return s, err
 }

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -53,16 +55,8 @@ type DirSettings struct {
 	Voters int
 }
 
-// MismatchError reports a setting that is invalid, or that does not match the data directory.
-type MismatchError struct {
-	Field   string // of engine.Config
-	Problem string
-}
-
-func (e *MismatchError) Error() string { return fmt.Sprintf("usher: %s: %s", e.Field, e.Problem) }
-
 // loadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
-// returns a *MismatchError, disk.ErrDamaged or an error of the file system.
+// returns an *invalid.FieldError, disk.ErrDamaged or an error of the file system.
 func loadIdentity(w *DirSettings) (*Identity, error) {
 	id, err := readIdentity(w.Dir)
 	if err != nil {
@@ -74,11 +68,11 @@ func loadIdentity(w *DirSettings) (*Identity, error) {
 	replicas := max(w.Replicas, 1)
 	switch {
 	case w.Replicas != 0 && replicas != len(id.NodeIDs):
-		return nil, &MismatchError{"Replicas", fmt.Sprintf("must be %d, not %d: %s was created with that number", len(id.NodeIDs), replicas, w.Dir)}
+		return nil, input.Invalid("Replicas", "must be %d, not %d: %s was created with that number", len(id.NodeIDs), replicas, w.Dir)
 	case w.Groups != 0 && w.Groups != id.Groups:
-		return nil, &MismatchError{"Groups", fmt.Sprintf("must be %d, not %d: %s was created with that number", id.Groups, w.Groups, w.Dir)}
+		return nil, input.Invalid("Groups", "must be %d, not %d: %s was created with that number", id.Groups, w.Groups, w.Dir)
 	case w.LogStore != "" && w.LogStore != id.LogStore:
-		return nil, &MismatchError{"LogStore", fmt.Sprintf("must be %q, not %q: %s was created with that log store", id.LogStore, w.LogStore, w.Dir)}
+		return nil, input.Invalid("LogStore", "must be %q, not %q: %s was created with that log store", id.LogStore, w.LogStore, w.Dir)
 	}
 	return id, nil
 }
@@ -149,58 +143,36 @@ func (id *Identity) isValid() bool {
 func IsNodeID(n string) bool { return chart.IsID(n) && strings.Trim(n, ".") != "" }
 
 // FreshNodeID returns a new random name for a node.
-func FreshNodeID() (string, error) {
+func FreshNodeID() string {
 	var b [6]byte
-	if _, err := rand.Read(b[:]); err != nil {
-		return "", err
-	}
-	return "node-" + hex.EncodeToString(b[:]), nil
+	rand.Read(b[:])
+	return "node-" + hex.EncodeToString(b[:])
 }
 
 func makeIdentity(w *DirSettings) (*Identity, error) {
 	if err := w.Check(); err != nil {
 		return nil, err
 	}
-	id := &Identity{Groups: w.Groups, LogStore: w.LogStore}
-	if id.Groups == 0 {
-		id.Groups = defaultGroups
-	}
-	if id.LogStore == "" {
-		id.LogStore = store.WAL
-	}
+	id := &Identity{Groups: cmp.Or(w.Groups, defaultGroups), LogStore: cmp.Or(w.LogStore, store.WAL)}
 	if w.Replicas > 1 {
 		for i := range w.Replicas {
 			id.NodeIDs = append(id.NodeIDs, replicaID(i))
 		}
 	} else {
-		name, err := FreshNodeID()
-		if err != nil {
-			return nil, err
-		}
-		id.NodeIDs = []string{name}
+		id.NodeIDs = []string{FreshNodeID()}
 	}
 	return id, id.Save(w.Dir)
 }
 
-// Check returns a [MismatchError] for a value that no data directory can have.
+// Check returns an *invalid.FieldError for a value that no data directory can have.
 func (w *DirSettings) Check() error {
 	switch {
 	case w.Groups < 0 || w.Groups > MaxGroups:
-		return &MismatchError{"Groups", fmt.Sprintf("must be 1 to 64, not %d", w.Groups)}
+		return input.Invalid("Groups", "must be 1 to 64, not %d", w.Groups)
 	case w.LogStore != "" && w.LogStore != store.WAL && w.LogStore != store.Bolt:
-		return &MismatchError{"LogStore", fmt.Sprintf("must be %q or %q, not %q", store.WAL, store.Bolt, w.LogStore)}
+		return input.Invalid("LogStore", "must be %q or %q, not %q", store.WAL, store.Bolt, w.LogStore)
 	case w.Replicas != 0 && w.Replicas != 1 && w.Replicas != 3 && w.Replicas != 5:
-		return &MismatchError{"Replicas", fmt.Sprintf("must be 1, 3 or 5, not %d", w.Replicas)}
-	}
-	return nil
-}
-
-// MakeGroups creates the directories of all groups.
-func (id *Identity) MakeGroups(dir string) error {
-	for g := range id.Groups + 1 {
-		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
-			return fmt.Errorf("usher: data directory: %w", err)
-		}
+		return input.Invalid("Replicas", "must be 1, 3 or 5, not %d", w.Replicas)
 	}
 	return nil
 }

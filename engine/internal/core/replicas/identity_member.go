@@ -1,12 +1,16 @@
 package replicas
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
+	"path/filepath"
 
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
@@ -45,19 +49,16 @@ func loadMember(w *DirSettings) (*Identity, error) {
 		}
 	}
 	if len(id.NodeIDs) > 1 {
-		return nil, &MismatchError{"Cluster", fmt.Sprintf("%s cannot join a cluster: it has %d replicas for one process", w.Dir, len(id.NodeIDs))}
+		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", w.Dir, len(id.NodeIDs))
 	}
-	voters := w.Voters
-	if voters == 0 {
-		voters = 3
-	}
+	voters := cmp.Or(w.Voters, 3)
 	switch {
 	case id.Member != nil && id.Member.Cluster.IsZero() && (w.NodeID != "" && w.NodeID != id.NodeIDs[0] || id.Member.Voters != voters):
 		// The node has never been admitted to a cluster, so no other node knows its old name.
 		return id, id.becomeNewMember(w, voters)
 	case id.Member != nil:
 		if w.NodeID != "" && w.NodeID != id.NodeIDs[0] && peertls.ReplacementNumber(id.NodeIDs[0], w.NodeID) == 0 {
-			return nil, &MismatchError{"Cluster.NodeID", fmt.Sprintf("%s belongs to node %q, not %q", w.Dir, id.NodeIDs[0], w.NodeID)}
+			return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", w.Dir, id.NodeIDs[0], w.NodeID)
 		}
 		return id, nil
 	case hasData(w.Dir):
@@ -89,9 +90,7 @@ func (id *Identity) becomeNewMember(w *DirSettings, voters int) error {
 		id.NodeIDs = []string{w.NodeID}
 	}
 	id.Member = &Membership{Voters: voters}
-	if _, err := rand.Read(id.Member.Incarnation[:]); err != nil {
-		return err
-	}
+	rand.Read(id.Member.Incarnation[:])
 	return id.Save(w.Dir)
 }
 
@@ -104,13 +103,24 @@ func (id *Identity) bootstrapCluster(w *DirSettings, voters int) error {
 		}
 	}
 	m := &Membership{Voters: voters, Used: true}
-	if _, err := rand.Read(m.Incarnation[:]); err != nil {
-		return err
-	}
-	if _, err := rand.Read(m.Cluster[:]); err != nil {
-		return err
-	}
+	rand.Read(m.Incarnation[:])
+	rand.Read(m.Cluster[:])
 	m.Founders = []directory.Member{{NodeID: id.NodeIDs[0], Incarnation: m.Incarnation, Version: raftfsm.ClusterVersion, State: directory.MemberActive}}
 	id.Member = m
 	return id.Save(w.Dir)
+}
+
+// markUsed creates the groups' directories, before the groups are opened for the first time. A group whose directory is missing later
+// was lost, and must not be created again. A group that a crash kept from being created still has its directory.
+func (id *Identity) markUsed(dir string) error {
+	if id.Member.Used {
+		return nil
+	}
+	for g := range id.Groups + 1 {
+		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
+			return fmt.Errorf("usher: data directory: %w", err)
+		}
+	}
+	id.Member.Used = true
+	return id.Save(dir)
 }

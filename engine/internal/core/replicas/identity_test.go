@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/store"
 )
@@ -21,10 +22,10 @@ func wanted(dir string, change func(*DirSettings)) *DirSettings {
 	return w
 }
 
-// wantMismatch expects a MismatchError about one field.
+// wantMismatch expects an error about one field.
 func wantMismatch(t *testing.T, err error, field string) {
 	t.Helper()
-	var m *MismatchError
+	var m *invalid.FieldError
 	if !errors.As(err, &m) || m.Field != field {
 		t.Errorf("got %v, want a mismatch of %s", err, field)
 	}

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -41,9 +40,6 @@ func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, er
 	cfg.Node.Causes = new(command.VectorClock)
 	o := opener{NodeConfig: cfg, set: set}
 	err := o.open(ctx)
-	if m, ok := err.(*MismatchError); ok {
-		err = (*invalid.FieldError)(m)
-	}
 	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
 }
 

@@ -48,17 +48,8 @@ func (o *opener) openMember(ctx context.Context) error {
 	if err := o.assemble(ctx, port, id); err != nil {
 		return errors.Join(err, port.Close())
 	}
-	if !id.Member.Used {
-		// Create the groups' directories before the groups. A group whose directory is missing later was
-		// lost, and must not be created again. A group that a crash kept from being created still has its
-		// directory.
-		if err := id.MakeGroups(o.Node.Dir); err != nil {
-			return errors.Join(err, port.Close())
-		}
-		id.Member.Used = true
-		if err := id.Save(o.Node.Dir); err != nil {
-			return errors.Join(err, port.Close())
-		}
+	if err := id.markUsed(o.Node.Dir); err != nil {
+		return errors.Join(err, port.Close())
 	}
 	cfg := o.nodeConfig(id, 0)
 	cfg.Lock, cfg.MustExist, o.lock = o.lock, true, nil

@@ -27,12 +27,8 @@ type channelEditor struct {
 
 // ChannelChanges returns the changes that give an event the wanted channels and no others. has are the names of its
 // current channels, in order.
-func ChannelChanges(eventID string, x *chart.Index, has []string, want map[string]eventspec.Channel) (inventory.ChannelChanges, error) {
+func ChannelChanges(eventID string, x *chart.Index, has []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
 	d := channelEditor{eventID: eventID, chart: x, has: has, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
-	return d.changes(want)
-}
-
-func (d *channelEditor) changes(want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
 	if len(want) > inventory.MaxChannels {
 		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
 	}
@@ -71,7 +67,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 			return c, err
 		}
 		if other, twice := d.keys[want.Key]; twice {
-			return c, input.Invalid("key", "%s", "is that of the channel "+other+" as well")
+			return c, input.Invalid("key", "is that of the channel %s as well", other)
 		}
 		d.keys[want.Key], c.Hash = name, ChannelHash(d.eventID, want.Key)
 	}

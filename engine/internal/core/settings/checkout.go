@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// MaxDisplayName is the maximum length of the display name of a ticket type or a fee, in bytes.
-const MaxDisplayName = 128
+// maxDisplayName is the maximum length of the display name of a ticket type or a fee, in bytes.
+const maxDisplayName = 128
 
 // fillCheckout rejects invalid checkout settings, and drops empty ones.
 func (s *Settings) fillCheckout() error {
@@ -54,7 +54,7 @@ func checkDisplayName(parent, name string) error {
 	if name != "" && strings.TrimSpace(name) == "" {
 		return input.Invalid(parent+".display_name", "has only white space")
 	}
-	return input.CheckPrintable(parent+".display_name", name, MaxDisplayName)
+	return input.CheckPrintable(parent+".display_name", name, maxDisplayName)
 }
 
 // withoutDisplayNames returns a copy of the fees with only what decides their amounts.

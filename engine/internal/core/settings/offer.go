@@ -39,7 +39,7 @@ func (s *Settings) HasPrivatePrices() bool { return len(s.ReservedTypes)+len(s.C
 func (s *Settings) StaffPrices() eventspec.PriceSettings {
 	p := s.PriceSettings
 	p.Vouchers = nil
-	return ClonePrices(&p)
+	return clonePrices(&p)
 }
 
 // BuyerPrices is StaffPrices for a buyer who belongs to these channels. It names no other channel, and no ticket type that is

@@ -20,8 +20,8 @@ func (s *Settings) onlyByCategory() bool {
 	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules) == 0
 }
 
-// ClonePrices returns a copy whose maps the caller may change, but not what is in them.
-func ClonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
+// clonePrices returns a copy whose maps the caller may change, but not what is in them.
+func clonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 	return eventspec.PriceSettings{
 		TicketTypes: maps.Clone(p.TicketTypes), ChannelPrices: maps.Clone(p.ChannelPrices), SeatPrices: maps.Clone(p.SeatPrices),
 		Fees: maps.Clone(p.Fees), Vouchers: maps.Clone(p.Vouchers), TicketRules: maps.Clone(p.TicketRules), ReservedTypes: maps.Clone(p.ReservedTypes),
@@ -59,8 +59,7 @@ func (s *Settings) CheckPrices(c *chart.Index) error {
 		venue.Categories = append(venue.Categories, cat.Name)
 	}
 	err := cmp.Or(s.Pricing().Check(&venue), s.checkReserved(), s.checkDisplayNames())
-	var bad *pricing.Problem
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*pricing.Problem](err); ok {
 		return input.Invalid(bad.Field, "%s", bad.What)
 	}
 	return err
@@ -140,7 +139,7 @@ func categoryNames(c *chart.Chart) map[string]bool {
 // renamed has the new ids of seats, and categories the new names of categories.
 func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
-	next.ChartID, next.PriceSettings = chartID, ClonePrices(&s.PriceSettings)
+	next.ChartID, next.PriceSettings = chartID, clonePrices(&s.PriceSettings)
 	has := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
 		prices := maps.Clone(old)

@@ -121,7 +121,7 @@ func (w *room) checkReturnURLs() error {
 			err = errors.New("has a query; only scheme, host, port and the beginning of the path are allowed")
 		}
 		if err != nil {
-			return input.Invalid(fmt.Sprintf("return_urls[%d]", i), "%s", err.Error())
+			return input.Invalid(fmt.Sprintf("return_urls[%d]", i), "%v", err)
 		}
 	}
 	return nil

@@ -59,14 +59,6 @@ func Fixed(cmd command.Command) func(*catalog.Event, inventory.Key) (command.Com
 	return func(*catalog.Event, inventory.Key) (command.Command, error) { return cmd, nil }
 }
 
-// Keyed is Op.Command for a command that is complete but for its key, which is at field.
-func Keyed(cmd command.Command, field *inventory.Key) func(*catalog.Event, inventory.Key) (command.Command, error) {
-	return func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
-		*field = key
-		return cmd, nil
-	}
-}
-
 // Commit runs an operation. explain converts a rejection in the log to the caller's error.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T

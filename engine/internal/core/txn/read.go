@@ -34,18 +34,13 @@ func (v View) Seats() *shard.State { return v.Office.Seats() }
 // Inventory returns the seats, holds and bookings of the event.
 func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No) }
 
-// Read calls fn with a view that has the consistency level of ctx. fn may be called twice: see Consistently.
+// Read calls fn with a view that has the consistency level of ctx. If fn rejects the request, the replica catches up with the
+// leader, and fn is called again.
 func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
-	return Consistently(ctx, ref, func() error { return Local(ctx, ref, fn) })
-}
-
-// Consistently is Read for a response that takes several calls of Local. If fn rejects the request, the replica
-// catches up with the leader and fn is called again.
-func Consistently(ctx context.Context, ref *catalog.Event, fn func() error) error {
 	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return err
 	}
-	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, fn)
+	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return Local(ctx, ref, fn) })
 }
 
 // Confirm calls fn, which checks a request against an event's chart, settings or state. If fn rejects the request, the replica
