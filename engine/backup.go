@@ -141,7 +141,7 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 }
 
 func (e *instance) manifest() backup.Manifest {
-	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: programVersion()}
+	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: moduleVersion()}
 	_ = e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica makes no backup anyway
 		if !d.Cluster().IsZero() {
 			m.ClusterID = d.Cluster().String()
@@ -150,8 +150,8 @@ func (e *instance) manifest() backup.Manifest {
 	return m
 }
 
-// programVersion returns the version of the Usher module in the binary.
-func programVersion() string {
+// moduleVersion returns the version of the Usher module in the binary.
+func moduleVersion() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "unknown"

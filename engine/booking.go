@@ -95,8 +95,8 @@ func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, 
 	return readBooking(ctx, ref, n, txn.Fresh, false)
 }
 
-// readBooking returns a booking's current state. With sold, it has its tickets even if it was cancelled, and of its money only
-// the sale's amount.
+// readBooking returns a booking's current state. With sold, it returns the booking as it was sold: with its tickets even if it
+// was cancelled since, and with the sale's amount in place of the ledger.
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
 	var bundle shard.BundleInfo
 	var order boxoffice.OrderInfo

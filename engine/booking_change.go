@@ -159,7 +159,7 @@ func (b *Booking) Revision() string {
 	if l := b.Ledger; l != nil {
 		decisive = append(decisive, l.Paid, l.Refunded, l.Kept, l.ChargedBack, l.ForResale)
 	}
-	text, _ := json.Marshal(decisive) // the engine returns nothing that JSON lacks
+	text, _ := json.Marshal(decisive) // it cannot fail for values that the engine has returned
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:8])
 }
@@ -261,7 +261,7 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 	}
 	b, err := readBooking(ctx, ref, r.Booking, txn.Fresh, false)
 	if b.Version = version; err == nil {
-		b.Warnings, err = overridden(ctx, ref, r)
+		b.Warnings, err = overriddenRules(ctx, ref, r)
 	}
 	return b, err
 }
@@ -335,8 +335,8 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	return plan.Command, e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
 }
 
-// overridden returns the warnings for a change that was made.
-func overridden(ctx context.Context, ref *catalog.Event, r *bookings.Change) ([]chart.Problem, error) {
+// overriddenRules returns the warnings for a change that was made.
+func overriddenRules(ctx context.Context, ref *catalog.Event, r *bookings.Change) ([]chart.Problem, error) {
 	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return bookings.Warnings(v, r) })
 }
 

@@ -15,12 +15,12 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/quota"
-	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 )
+
+// This file has the steps that all operations share, and what their contexts carry: the caller, the consistency level and the Pauser.
 
 // find is the first step of an operation on an event. It rejects a closed engine, then the first of the errors that the
 // caller has found in its request, and then resolves the request's id.
@@ -114,33 +114,6 @@ func BuyerCaller(holderID string) Caller {
 // pages and cursors, and the end of a wait for the feed, then do not depend on anything that is out of scope.
 func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) bool {
 	return i.ActsFor(holderID) && i.Reaches(eventID) && !slices.ContainsFunc(items, func(it HoldItem) bool { return !i.Reaches(it.EventID) })
-}
-
-// Access returns the engine's API keys and audit log.
-//
-//go:noinline
-func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
-
-// Quotas returns the quotas of the engine's venues.
-//
-//go:noinline
-func (eng *Engine) Quotas() *quota.Quotas {
-	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return nil
-	}
-	return quota.New(e.replicas, e.checkReady, callerVenues)
-}
-
-// Reports returns the sums of the engine's sales and check-ins.
-//
-//go:noinline
-func (eng *Engine) Reports() *report.Service {
-	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return nil
-	}
-	return e.reports
 }
 
 // callerVenues returns the venues that share the quotas of the caller in the context; none: it has all. A page's origin

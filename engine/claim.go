@@ -39,7 +39,7 @@ const MaxItems = shard.MaxItems // 64
 // this struct, which is kept small.
 type claim struct {
 	e                *instance
-	slab             *claimSlab // that a batched claim is in; nil: its caller waits for it alone
+	slab             *claimSlab // the memory of a batched claim; nil for a single claim
 	holder           string     // in normal form C
 	mode             Mode
 	routing          *Routing
@@ -108,8 +108,8 @@ func (c *claim) reset(e *instance) {
 	c.e, c.more = e, more
 }
 
-// fetch reads the cache lines of a claim whose result has come, so that the CPU waits for all at once. It stores the meaningless sum, or
-// the compiler would leave the reads out.
+// fetch prefetches the cache lines of a claim whose result has come, so that the cache misses overlap. It stores the meaningless
+// sum, or the compiler would drop the reads.
 func (c *claim) fetch() {
 	p := &c.firstPart[0]
 	c.fetched = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.index)+len(p.item.Seats)+int(p.people)+len(c.fewIDs[0])) + c.shortHolder[publicid.Len-1]

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file builds the holds of batched claims, up to claims.BlockSize at a time. For blocking seats, see blocks.go.
+
 // win is a batched claim that has got a new hold, without substitutes. Like every batched claim, it has one part.
 type win struct {
 	*claim

@@ -119,7 +119,7 @@ var verbatim = func() (is [256]bool) {
 func (b jsonText) text(before, s string) jsonText {
 	for i := range len(s) {
 		if !verbatim[s[i]] {
-			escaped, _ := json.Marshal(s) // a string always can be
+			escaped, _ := json.Marshal(s) // it cannot fail for a string
 			return append(b.raw(before), escaped...)
 		}
 	}

@@ -21,6 +21,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file converts the names in a claim, such as seat ids, areas and ticket types, to the numbers that the log uses.
+
 // itemBuilder converts an ItemRequest to the log's form.
 type itemBuilder struct {
 	ref     *catalog.Event
@@ -42,7 +44,7 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 	if it.Event = b.ref.No; b.orphans != "" {
 		it.Orphans = settings.OrphanPolicies[b.orphans]
 	}
-	if it.IfGone, err = b.fan(); err != nil {
+	if it.IfGone, err = b.ifGone(); err != nil {
 		return 0, err
 	}
 	if it.Seats, people, err = b.places(); err != nil {
@@ -73,8 +75,8 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 	return people, nil
 }
 
-// fan returns what the claim does if seats are taken: what the caller accepts, or else the mode's default.
-func (b *itemBuilder) fan() (inventory.IfGone, error) {
+// ifGone returns what the claim does if seats are taken: what the caller accepts, or else the mode's default.
+func (b *itemBuilder) ifGone() (inventory.IfGone, error) {
 	switch b.accept {
 	case "", AcceptSubstitute:
 		if b.mode == ModeSkipLocked {

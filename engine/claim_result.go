@@ -17,6 +17,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file turns the log's result for a claim into a Hold or an error.
+
 // respond turns the result of a claim in one group into its hold, which it writes to h, or into its error.
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	granted := c.granted(res)

@@ -27,12 +27,12 @@ type OtherClusterError struct {
 	ReplacedAt time.Time `json:"replaced_at,omitzero"`
 }
 
-func (e *OtherClusterError) below() *raftfsm.OtherClusterError {
-	below := &raftfsm.OtherClusterError{Cluster: directory.ID128(e.Cluster), Other: directory.ID128(e.Other), NodeID: e.NodeID, Addr: e.Addr, Empty: e.Empty}
+func (e *OtherClusterError) internal() *raftfsm.OtherClusterError {
+	inner := &raftfsm.OtherClusterError{Cluster: directory.ID128(e.Cluster), Other: directory.ID128(e.Other), NodeID: e.NodeID, Addr: e.Addr, Empty: e.Empty}
 	if !e.ReplacedAt.IsZero() {
-		below.ReplacedBy = &directory.Lineage{At: e.ReplacedAt.UnixMilli()}
+		inner.ReplacedBy = &directory.Lineage{At: e.ReplacedAt.UnixMilli()}
 	}
-	return below
+	return inner
 }
 
 func otherClusterError(e *raftfsm.OtherClusterError) *OtherClusterError {
@@ -44,10 +44,10 @@ func otherClusterError(e *raftfsm.OtherClusterError) *OtherClusterError {
 }
 
 // Error also says what an operator can do.
-func (e *OtherClusterError) Error() string { return e.below().Error() }
+func (e *OtherClusterError) Error() string { return e.internal().Error() }
 
 // Is makes errors.Is(err, ErrOtherCluster) and errors.Is(err, ErrStarting) true.
-func (e *OtherClusterError) Is(target error) bool { return e.below().Is(target) }
+func (e *OtherClusterError) Is(target error) bool { return e.internal().Is(target) }
 
 // ClusterID is the random id that a cluster gets when it is bootstrapped. It is zero without a cluster.
 type ClusterID [16]byte
@@ -507,7 +507,7 @@ func certificate(c *raftfsm.Certificate) *Certificate {
 	return &Certificate{c.NotAfter, c.CANotAfter, CertificateState(c.State)}
 }
 
-func (c *Certificate) below() *raftfsm.Certificate {
+func (c *Certificate) internal() *raftfsm.Certificate {
 	if c == nil {
 		return nil
 	}
@@ -515,13 +515,13 @@ func (c *Certificate) below() *raftfsm.Certificate {
 }
 
 // End returns the earlier of the two expiry times.
-func (c *Certificate) End() time.Time { return c.below().End() }
+func (c *Certificate) End() time.Time { return c.internal().End() }
 
 // AsOf returns a copy with the State at now; nil for nil.
-func (c *Certificate) AsOf(now time.Time) *Certificate { return certificate(c.below().AsOf(now)) }
+func (c *Certificate) AsOf(now time.Time) *Certificate { return certificate(c.internal().AsOf(now)) }
 
 // Problem says what an operator has to do. It is empty if there is nothing to do, and for nil.
-func (c *Certificate) Problem() string { return c.below().Problem() }
+func (c *Certificate) Problem() string { return c.internal().Problem() }
 
 // Seen returns this node's view of all nodes of its cluster, itself included. It sends no requests. It
 // returns nil without a cluster and after Close.

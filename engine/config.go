@@ -266,9 +266,9 @@ func (c *Config) guarded(alarm func()) *guard.Guard {
 	if c.Admission != nil {
 		c.Admission = &guardedAdmission{g, c.Admission}
 	}
-	if told := c.Assembling; told != nil {
+	if report := c.Assembling; report != nil {
 		c.Assembling = func(why string) {
-			_ = g.Run("Config", "Assembling", func() error { told(why); return nil }) // Run has logged the panic
+			_ = g.Run("Config", "Assembling", func() error { report(why); return nil }) // Run has logged the panic
 		}
 	}
 	if c.Cluster != nil && c.Cluster.Listener != nil {

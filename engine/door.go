@@ -147,7 +147,7 @@ func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, erro
 }
 
 // checkOtherEvents returns ErrTicketEnded for a ticket that its own event takes for valid, although its multi-event booking is
-// cancelled. The retry of a check-in, with the hash once, passes.
+// cancelled. The retry of an earlier check-in passes; once is the hash of its idempotency key.
 func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, once [16]byte) error {
 	if cancelled, err := records.CancelledElsewhere(ctx, records.Ref{Event: ref, Number: t.Booking}); !cancelled {
 		return err

@@ -66,6 +66,10 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/report"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
@@ -184,4 +188,31 @@ func (eng *Engine) WaitReady(ctx context.Context) error {
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
+}
+
+// Access returns the engine's API keys and audit log.
+//
+//go:noinline
+func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
+
+// Quotas returns the quotas of the engine's venues.
+//
+//go:noinline
+func (eng *Engine) Quotas() *quota.Quotas {
+	e := instanceOf(eng)
+	if !e.wasOpened() {
+		return nil
+	}
+	return quota.New(e.replicas, e.checkReady, callerVenues)
+}
+
+// Reports returns the sums of the engine's sales and check-ins.
+//
+//go:noinline
+func (eng *Engine) Reports() *report.Service {
+	e := instanceOf(eng)
+	if !e.wasOpened() {
+		return nil
+	}
+	return e.reports
 }

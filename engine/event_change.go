@@ -57,7 +57,7 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 func (ev *Event) undoSales(set *settings.Settings) error {
 	first, err := set.InitialChannels()
 	kept := 0
-	ev.Channels, kept = asCreated(first)
+	ev.Channels, kept = initialChannelCounts(first)
 	ev.Version, ev.Seats = uint64(kept), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - kept, Blocked: kept}
 	for i := range ev.Areas {
 		a := &ev.Areas[i]
@@ -322,8 +322,8 @@ type DeletedEvent struct {
 	VenueID string `json:"venue_id"`
 }
 
-// asCreated returns the counts that an event's first channels had when it was created, and the number of their seats.
-func asCreated(first inventory.ChannelChanges) (counts map[string]ChannelCount, seats int) {
+// initialChannelCounts returns the counts that an event's first channels had when it was created, and the number of their seats.
+func initialChannelCounts(first inventory.ChannelChanges) (counts map[string]ChannelCount, seats int) {
 	if len(first) == 0 {
 		return nil, 0
 	}

@@ -254,7 +254,7 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 func availability(ref *catalog.Event) (func(place uint32) bool, error) {
 	var packed []byte
 	err := txn.Local(context.Background(), ref, func(v txn.View) error {
-		packed = v.Inventory().Packed(make([]byte, 0, len256(ref.Chart.Len())))
+		packed = v.Inventory().Packed(make([]byte, 0, packedCapacity(ref.Chart.Len())))
 		return nil
 	})
 	if err != nil {

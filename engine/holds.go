@@ -18,6 +18,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads and lists holds. hold.go creates them, and hold_change.go extends, changes and releases them.
+
 // HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, read errors.
 func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(holdID))

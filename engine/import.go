@@ -120,7 +120,7 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 	for done, b := range m.batches {
 		var err error
 		if r.DryRun {
-			err = m.try(ctx, b)
+			err = m.dryRun(ctx, b)
 		} else {
 			err = replicas.AfterSteps(done, m.run(ctx, b))
 		}
@@ -233,7 +233,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b.Holder = []byte(holder)
-	return ref, b, cmp.Or(m.money(ref, it, b), m.checkNotSold(ctx, ref.ID, it))
+	return ref, b, cmp.Or(m.setPayment(ref, it, b), m.checkNotSold(ctx, ref.ID, it))
 }
 
 // checkNotSold rejects a booking from Usher's own export that the event still has. Nothing else stops one that has standing
@@ -254,7 +254,7 @@ func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportI
 	return nil
 }
 
-func (m *importer) money(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
+func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
 	if a := it.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
 			return input.Invalid("amount", "%d %s is not an amount in minor units with a currency such as EUR", a.Amount, a.Currency)
@@ -308,7 +308,7 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 	}
 	for i, g := range res.Granted {
 		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
-		m.note(b, i, g.Hold, g.Token, conflicts, res.Version)
+		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version)
 	}
 	select {
 	case <-time.After(time.Since(began)):
@@ -318,8 +318,8 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 	}
 }
 
-// try finds out what run would do with a batch.
-func (m *importer) try(ctx context.Context, b *importBatch) error {
+// dryRun finds out what run would do with a batch.
+func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 	return txn.Read(ctx, b.ref, func(v txn.View) error {
 		for i := range b.items {
 			known, what := v.Office.Known(b.ref.No, &b.items[i])
@@ -327,7 +327,7 @@ func (m *importer) try(ctx context.Context, b *importBatch) error {
 			if known == 0 {
 				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
 			}
-			if m.note(b, i, known, what, out.Conflicts, out.Version); known == 0 && len(out.Conflicts) == 0 {
+			if m.setResult(b, i, known, what, out.Conflicts, out.Version); known == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
 				if out.Err != nil {
 					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: out.Err}
@@ -338,8 +338,8 @@ func (m *importer) try(ctx context.Context, b *importBatch) error {
 	})
 }
 
-// note stores the result of item i of a batch. booking is 0 if there is none.
-func (m *importer) note(b *importBatch, i int, booking uint32, what uint64, conflicts []inventory.Conflict, version uint64) {
+// setResult stores the result of item i of a batch. booking is 0 if there is none.
+func (m *importer) setResult(b *importBatch, i int, booking uint32, what uint64, conflicts []inventory.Conflict, version uint64) {
 	r := &m.results[b.indexes[i]]
 	switch {
 	case booking == 0:

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file has the batch forms of Join and QueuePlace, for servers that handle many callers at once.
+
 // JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
 // else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.
 //

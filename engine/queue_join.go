@@ -253,12 +253,12 @@ func (m *manyJoins) work(ctx context.Context) {
 	}
 }
 
-// entrantRooms keeps the slices of finished commands for reuse: new memory costs page faults.
-var entrantRooms = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
+// entrantBuffers keeps the slices of finished commands for reuse: new memory costs page faults.
+var entrantBuffers = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
 
 func (m *manyJoins) send(ctx context.Context, from, to int) error {
-	room := entrantRooms.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
-	entrants := room[:to-from]
+	buf := entrantBuffers.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
+	entrants := buf[:to-from]
 	for i := range entrants {
 		one, err := m.e.entrant(ctx, m.room, &m.rs[from+i])
 		if err != nil {
@@ -269,9 +269,9 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	joined, err := m.join(ctx, entrants, from)
 	m.count(len(entrants), joined, err)
 	if err != nil {
-		return err // do not reuse room: the log may still be using it
+		return err // do not reuse buf: the log may still be using it
 	}
-	entrantRooms.Put(room)
+	entrantBuffers.Put(buf)
 	if err := m.e.replicas.AwaitWrites(ctx, m.room.Group); err != nil {
 		return replicas.Applied(err)
 	}
@@ -294,15 +294,15 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 }
 
 func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
-	fresh, turned := 0, 0
+	fresh, rejected := 0, 0
 	for _, got := range joined {
 		fresh += countIf(got.New)
-		turned += countIf(got.Ticket == 0)
+		rejected += countIf(got.Ticket == 0)
 	}
-	m.e.metrics.Joins(n-turned, fresh, err)
-	if turned > 0 {
+	m.e.metrics.Joins(n-rejected, fresh, err)
+	if rejected > 0 {
 		m.someRejected.Store(true)
-		m.e.metrics.Joins(turned, 0, ErrRoomClosed)
+		m.e.metrics.Joins(rejected, 0, ErrRoomClosed)
 	}
 }
 

@@ -101,7 +101,7 @@ func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {
 			s, err := txn.Get(ctx, ref, func(v txn.View) (Resale, error) { return resaleOf(v, n) })
 			if err == nil {
-				s.Warnings, err = overridden(ctx, ref, change)
+				s.Warnings, err = overriddenRules(ctx, ref, change)
 			}
 			return s, err
 		},

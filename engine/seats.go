@@ -123,7 +123,7 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 		ev, shown := v.Inventory(), v.Chart.Shown()
 		ref, m = v.Event, &SeatMap{
 			EventID: v.ID, Epoch: v.Epoch, Version: ev.Version(), Chart: shown, Seats: shown.Len(),
-			Packed: ev.Packed(make([]byte, 0, len256(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
+			Packed: ev.Packed(make([]byte, 0, packedCapacity(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
 		}
 		more(ref, m, ev)
 		return nil
@@ -149,8 +149,8 @@ func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version
 	}
 }
 
-// len256 returns the capacity that Packed needs, since it copies pages of 256 seats.
-func len256(seats int) int { return (seats + 255) / 256 * 64 }
+// packedCapacity returns the capacity that Packed needs, since it copies pages of 256 seats.
+func packedCapacity(seats int) int { return (seats + 255) / 256 * 64 }
 
 // SeatVersion returns the event's epoch and version. It is much cheaper than SeatMap, and has the same errors.
 func (eng *Engine) SeatVersion(ctx context.Context, eventID string) (Cursor, error) {

@@ -397,7 +397,7 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 			found := v.Office.Parties(v.No, after, input.MaxPage)
 			more = len(found) == input.MaxPage
 			for _, p := range found {
-				lapseAfterSale(v, &p)
+				expireAfterSale(v, &p)
 				if q.Status == "" || waitStatus[p.Status] == q.Status {
 					if len(page.Items) == q.Limit {
 						page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, after), scope...)
@@ -444,12 +444,12 @@ func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 	if !found {
 		return WaitlistEntry{}, ErrUnknownEntry
 	}
-	lapseAfterSale(v, &p)
+	expireAfterSale(v, &p)
 	return waitlistEntry(v.Event, &p), nil
 }
 
-// lapseAfterSale brings a party's status up to date. The office knows only the time of the last log entry, and the end of a sale is none.
-func lapseAfterSale(v txn.View, p *boxoffice.Party) {
+// expireAfterSale brings a party's status up to date. The stored status may be old, because no log entry marks the end of a sale.
+func expireAfterSale(v txn.View, p *boxoffice.Party) {
 	if p.Status == boxoffice.PartyWaiting && v.Inventory().SaleOver(v.Now) {
 		p.Status = boxoffice.PartyLapsed
 	}

@@ -60,8 +60,8 @@ type AuditPage struct {
 // record is the text of an action, or of its result.
 type record directory.AuditRecord
 
-// longestText is how long a text in an entry may be, in bytes. Longer ones are cut.
-const longestText = 1024
+// maxText is how long a text in an entry may be, in bytes. Longer ones are cut.
+const maxText = 1024
 
 // Begin records an action that an operator is about to take, and returns its number for End or Reject. While a cluster is being
 // upgraded from a version without an audit log, it stores nothing and returns 0. It can return consensus errors, in
@@ -80,7 +80,7 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 		}
 	}
 	share := a.shareOf(r)
-	if len(r.Venues) > longestText {
+	if len(r.Venues) > maxText {
 		r.Venues = "" // a part of them would make the session look narrower than it is
 	}
 	text, err := r.text()
@@ -110,10 +110,11 @@ const (
 	statusCallerGone = 499 // as in nginx's logs
 )
 
-// shareOf returns whose share of the audit log an entry takes: that of an organizer's keys of one name, which outlasts their rotation.
+// shareOf returns the share of the audit log that an entry counts against. An organizer's keys of the same name have one share, so
+// rotating a key does not reset it.
 func (a *service) shareOf(e record) uint64 {
 	organizer := e.Venues
-	if r, err := a.present(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
+	if r, err := a.currentKeys(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
 		organizer = organizerOf(r.byID[e.KeyID].Venues)
 	}
 	return directory.AuditShareOf(organizer, e.Name)
@@ -178,8 +179,8 @@ func (acc *Access) AwaitEnds() {
 // text returns the record as the log has it. In JSON some letters take six times their bytes, so texts that are full of them are
 // cut further than others.
 func (r record) text() ([]byte, error) {
-	for max := longestText; ; max /= 2 {
-		r.Action, r.Reason, r.Made, r.Holder = cut(r.Action, max), cut(r.Reason, max), cut(r.Made, max), cut(r.Holder, max)
+	for max := maxText; ; max /= 2 {
+		r.Action, r.Reason, r.Made, r.Holder = truncate(r.Action, max), truncate(r.Reason, max), truncate(r.Made, max), truncate(r.Holder, max)
 		text, err := json.Marshal(r)
 		if err != nil || len(text) <= directory.MaxAuditRecord || max == 0 {
 			return text, err
@@ -187,8 +188,8 @@ func (r record) text() ([]byte, error) {
 	}
 }
 
-// cut truncates a string to at most max bytes, at a character boundary.
-func cut(text string, max int) string {
+// truncate cuts a string to at most max bytes, at a character boundary.
+func truncate(text string, max int) string {
 	if len(text) <= max {
 		return text
 	}
@@ -199,8 +200,8 @@ func cut(text string, max int) string {
 }
 
 const (
-	usualPage = 100
-	maxPage   = 1000
+	defaultPage = 100
+	maxPage     = 1000
 )
 
 // Audit returns the audit log, newest first. Errors: *[FieldError], read errors.
@@ -214,7 +215,7 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if q.Limit < 0 || q.Limit > maxPage {
 		return page, &FieldError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
 	}
-	q.Limit = cmp.Or(q.Limit, usualPage)
+	q.Limit = cmp.Or(q.Limit, defaultPage)
 	if err := a.ready(ctx); err != nil {
 		return page, err
 	}

@@ -14,6 +14,7 @@
 //	keyless       calls without a key, while a shop migrates to keys
 //	event_secret  secrets that all nodes share
 //	audit         the audit log of operators' actions
+//	notes         audit entries that carry data, such as the closing of a till
 //
 // [engine.Engine.Access] holds an engine's keys. Package transport consults it for each request.
 //

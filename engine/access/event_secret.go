@@ -12,7 +12,7 @@ import (
 // each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
 func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
 	a := acc.impl.(*service)
-	look := func(d *directory.Directory) {
+	read := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {
 			own := p.Create.Secret // the same after a restore, so that printed tickets stay valid
 			h := hmac.New(sha256.New, own[:])
@@ -21,12 +21,12 @@ func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (se
 			known = true
 		}
 	}
-	if err = a.view(look); err != nil || known || a.replicas.Alone() {
+	if err = a.view(read); err != nil || known || a.replicas.Alone() {
 		return secret, known, err
 	}
 	if err = a.catchUp(ctx); err != nil { // the event may have just been made on another node
 		return secret, false, err
 	}
-	err = a.view(look)
+	err = a.view(read)
 	return secret, known, err
 }

@@ -87,7 +87,7 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	case role == Buyer:
 		return nil, &FieldError{"role", "cannot be buyer: create a key with the shop role, and sign buyer tokens with its signing key"}
 	case !known:
-		return nil, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, joined(Roles))}
+		return nil, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, roleList(Roles))}
 	case role == Admin && len(n.Venues) > 0:
 		return nil, &FieldError{"venues", "cannot restrict an admin key: use the shop role"}
 	case role == Gateway && len(n.Venues) > 0:
@@ -135,7 +135,7 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 
 func isHidden(c rune) bool { return !unicode.IsGraphic(c) }
 
-func joined(roles []Role) string {
+func roleList(roles []Role) string {
 	var all []string
 	for _, r := range roles {
 		all = append(all, string(r))
@@ -158,8 +158,8 @@ func hasSecret(k *directory.Key, secret string) bool {
 	return subtle.ConstantTimeCompare(sum[:], k.Secret[:]) == 1
 }
 
-// shown returns the public description of a key.
-func shown(k *directory.Key, now time.Time, used time.Time) Key {
+// describeKey returns the public description of a key.
+func describeKey(k *directory.Key, now time.Time, used time.Time) Key {
 	out := Key{
 		KeyID: k.ID, Name: k.Name, Role: Role(k.Role), Venues: k.Venues, Status: Active,
 		CreatedAt: timeOf(k.Created), ExpiresAt: timeOf(k.Expires), RevokedAt: timeOf(k.Revoked), LastUsedAt: used,
@@ -170,13 +170,15 @@ func shown(k *directory.Key, now time.Time, used time.Time) Key {
 	switch {
 	case k.Revoked > 0:
 		out.Status = Revoked
-	case over(k, now):
+	case hasExpired(k, now):
 		out.Status = Expired
 	}
 	return out
 }
 
-func over(k *directory.Key, now time.Time) bool { return k.Expires > 0 && now.UnixMilli() >= k.Expires }
+func hasExpired(k *directory.Key, now time.Time) bool {
+	return k.Expires > 0 && now.UnixMilli() >= k.Expires
+}
 
 // timeOf converts unix milliseconds; 0 is the zero time.
 func timeOf(ms int64) time.Time {

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// answersKept is how long the log keeps the response for an idempotency key.
-	answersKept = 24 * time.Hour
+	// responsesKept is how long the log keeps the response for an idempotency key.
+	responsesKept = 24 * time.Hour
 	// noteEvery is how often NoteKeyless writes.
 	noteEvery = time.Hour
 )
@@ -39,10 +39,10 @@ func (acc *Access) NoteKeyless() {
 // responses to keyless calls have expired.
 func (acc *Access) FollowsKeyless() (bool, error) {
 	a := acc.impl.(*service)
-	r, err := a.present()
+	r, err := a.currentKeys()
 	if err != nil || len(r.keys) == 0 {
 		return false, err
 	}
 	last := max(r.keys[0].Created, r.keyless+noteEvery.Milliseconds())
-	return a.now().UnixMilli() < last+answersKept.Milliseconds(), nil
+	return a.now().UnixMilli() < last+responsesKept.Milliseconds(), nil
 }

@@ -45,7 +45,7 @@ type service struct {
 	signers signers
 
 	syncMu      sync.Mutex   // held while the replica catches up for callers whose key it does not know
-	lastSync    time.Time    // the last such catch-up is also for callers who came before this time; guarded by syncMu
+	lastSync    time.Time    // callers that arrived before this time share the last catch-up; guarded by syncMu
 	lastSyncErr error        // how it ended; guarded by syncMu
 	noted       atomic.Int64 // unix ms: when NoteKeyless last wrote
 	ending      atomic.Int64 // how many calls of End still write
@@ -93,7 +93,7 @@ func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 			k = stored
 		}
 	})
-	made.Key = shown(k, a.now(), time.Time{})
+	made.Key = describeKey(k, a.now(), time.Time{})
 	return made, replicas.Applied(err)
 }
 
@@ -124,7 +124,7 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	var out Key
 	err = a.view(func(d *directory.Directory) {
 		if k := d.Key(keyID); k != nil {
-			out = shown(k, a.now(), a.lastUse(k.ID))
+			out = describeKey(k, a.now(), a.lastUse(k.ID))
 		}
 	})
 	return out, replicas.Applied(err)
@@ -139,13 +139,13 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 	}
 	out := make([]Key, len(keys))
 	for i, k := range keys {
-		out[i] = shown(k, a.now(), a.lastUse(k.ID))
+		out[i] = describeKey(k, a.now(), a.lastUse(k.ID))
 	}
 	return out, nil
 }
 
-func (a *service) view(look func(*directory.Directory)) error {
-	return a.replicas.Reader(0).ViewDirectory(look)
+func (a *service) view(read func(*directory.Directory)) error {
+	return a.replicas.Reader(0).ViewDirectory(read)
 }
 
 // viewFresh is view at the consistency level of ctx.

@@ -14,8 +14,8 @@ import (
 
 // Some actions change nothing but the audit log, such as the closing of a till. Their entries have a note with their data.
 
-// longestNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
-const longestNote = 2048
+// maxNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
+const maxNote = 2048
 
 // Now returns the time by the engine's clock.
 //
@@ -25,8 +25,8 @@ func (acc *Access) Now() time.Time { return acc.impl.(*service).now() }
 // BeginNote is Begin for an entry with a Note. It waits until all nodes keep notes: an erasure by an older one would drop them.
 // Errors: *[FieldError] if the note is too long, consensus errors.
 func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
-	if quoted, _ := json.Marshal(e.Note); len(quoted) > longestNote {
-		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), longestNote)}
+	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {
+		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), maxNote)}
 	}
 	if err := acc.impl.(*service).replicas.AwaitVersion(ctx, raftfsm.Version16, "closings of tills"); err != nil {
 		return 0, err

@@ -48,7 +48,7 @@ func (acc *Access) StillValid(i *Identity) error {
 	if strings.HasPrefix(i.KeyID, sessionPrefix) {
 		return a.checkSession(i.KeyID)
 	}
-	k, err := a.existing(i.KeyID)
+	k, err := a.existingKey(i.KeyID)
 	if err != nil {
 		return err
 	}
@@ -64,15 +64,15 @@ func (acc *Access) StillValid(i *Identity) error {
 // CheckKey is StillValid for a key's id. It does not count as a use of the key.
 func (acc *Access) CheckKey(id string) error {
 	a := acc.impl.(*service)
-	k, err := a.existing(id)
+	k, err := a.existingKey(id)
 	if err != nil {
 		return err
 	}
 	return validAt(k, a.now())
 }
 
-func (a *service) existing(id string) (*directory.Key, error) {
-	r, err := a.present()
+func (a *service) existingKey(id string) (*directory.Key, error) {
+	r, err := a.currentKeys()
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func validAt(k *directory.Key, now time.Time) error {
 	switch {
 	case k.Revoked > 0:
 		return fmt.Errorf("%w: the key %s (%s) is revoked", ErrUnauthenticated, k.ID, k.Name)
-	case over(k, now):
+	case hasExpired(k, now):
 		return fmt.Errorf("%w: the key %s (%s) expired at %s", ErrUnauthenticated, k.ID, k.Name, timeOf(k.Expires).Format(time.RFC3339))
 	}
 	return nil

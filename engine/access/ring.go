@@ -22,7 +22,7 @@ type ring struct {
 //
 //go:noinline
 func (acc *Access) HasKeys() (bool, error) {
-	r, err := acc.impl.(*service).present()
+	r, err := acc.impl.(*service).currentKeys()
 	return err == nil && len(r.keys) > 0, err
 }
 
@@ -41,19 +41,19 @@ func (acc *Access) KnowsKeys() error {
 // key returns the key with this id, nil if there is none. A replica that does not know it first catches up, because the key
 // may have just been made on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
-	r, err := a.present()
+	r, err := a.currentKeys()
 	if err != nil || r.byID[id] != nil || a.replicas.Alone() {
 		return r.byID[id], err
 	}
 	if err := a.catchUp(ctx); err != nil {
 		return nil, err
 	}
-	r, err = a.present()
+	r, err = a.currentKeys()
 	return r.byID[id], err
 }
 
-// present returns the keys currently on this replica.
-func (a *service) present() (*ring, error) {
+// currentKeys returns the keys currently on this replica.
+func (a *service) currentKeys() (*ring, error) {
 	old, applied := a.ring.Load(), a.replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
 		return old, nil

@@ -28,7 +28,7 @@ var Roles = []Role{Door, Viewer, BoxOffice, Shop, Admin, Gateway}
 // Right is a permission that a call needs.
 type Right string
 
-// The permissions.
+// The permissions. Run stands for running sales, Make for creating charts and events, and Govern for administration.
 const (
 	See      Right = "see"       // published events, seat maps, charts and draws; even with an expired key or token
 	Ask      Right = "ask"       // open to callers without a key, but not with an invalid one

@@ -72,7 +72,7 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 	case strings.TrimSpace(p.Name) == "":
 		return nil, &FieldError{"name", "is required: name the person"}
 	case !known || role == Gateway:
-		return nil, &FieldError{"role", fmt.Sprintf("%q is not one of %s", p.Role, joined(RolesWith(ReadDoor)))}
+		return nil, &FieldError{"role", fmt.Sprintf("%q is not one of %s", p.Role, roleList(RolesWith(ReadDoor)))}
 	case role == Admin && len(p.Venues) > 0:
 		return nil, &FieldError{"venues", "cannot restrict an admin: use the shop role"}
 	}
@@ -81,7 +81,7 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 		return nil, err
 	}
 	return &directory.Session{
-		ID: sessionPrefix + newID(), Name: k.Name, Role: k.Role, Venues: k.Venues, Subject: cut(p.Subject, directory.MaxKeyText), Created: now.UnixMilli(),
+		ID: sessionPrefix + newID(), Name: k.Name, Role: k.Role, Venues: k.Venues, Subject: truncate(p.Subject, directory.MaxKeyText), Created: now.UnixMilli(),
 	}, nil
 }
 
@@ -91,7 +91,7 @@ func newSecret(prefix, sessionID string) (string, [32]byte) {
 	return secret, sha256.Sum256([]byte(secret))
 }
 
-func shownSession(s *directory.Session) Session {
+func describeSession(s *directory.Session) Session {
 	out := Session{
 		SessionID: s.ID, Name: s.Name, Role: Role(s.Role), Venues: append([]string{}, s.Venues...), Method: ByProvider, KeyID: s.KeyID, Subject: s.Subject,
 		Status: Active, CreatedAt: timeOf(s.Created), ExpiresAt: timeOf(s.Expires),
@@ -135,7 +135,7 @@ func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identi
 	if !a.isLive(s) {
 		return nil, ErrSessionEnded
 	}
-	if k, err := a.existing(s.KeyID); err == nil && !s.Link {
+	if k, err := a.existingKey(s.KeyID); err == nil && !s.Link {
 		_ = a.use(k) // so that nobody takes the key for unused; the session ends no later than the key
 	}
 	return &Identity{Role: Role(s.Role), KeyID: s.ID, Name: s.Name, Venues: s.Venues, Organizer: organizerOf(s.Venues), Expires: timeOf(s.Expires)}, nil

@@ -29,7 +29,7 @@ type Started struct {
 }
 
 func (a *service) started(s *directory.Session, secret string) Started {
-	return Started{shownSession(s), secret, timeOf(s.Expires).Sub(a.now())}
+	return Started{describeSession(s), secret, timeOf(s.Expires).Sub(a.now())}
 }
 
 // NewLink is a request for a one-time link.
@@ -63,7 +63,7 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 	if err := a.putSession(ctx, s, cmp.Or(n.Validity, DefaultLinkValidity)); err != nil {
 		return Link{}, err
 	}
-	return Link{shownSession(s), token}, nil
+	return Link{describeSession(s), token}, nil
 }
 
 func checkLength(field string, length, most time.Duration) error {
@@ -94,7 +94,7 @@ func (a *service) putSession(ctx context.Context, s *directory.Session, life tim
 		return err
 	}
 	s.Expires = s.Created + life.Milliseconds()
-	if k, err := a.existing(s.KeyID); err == nil && k.Expires > 0 {
+	if k, err := a.existingKey(s.KeyID); err == nil && k.Expires > 0 {
 		s.Expires = min(s.Expires, k.Expires)
 	}
 	_, err := a.propose(ctx, (*directory.PutSession)(s))
@@ -230,7 +230,7 @@ func (acc *Access) Sessions(ctx context.Context) ([]Session, error) {
 	var out []Session
 	for _, s := range slices.Backward(all) {
 		if a.isLive(s) {
-			out = append(out, shownSession(s))
+			out = append(out, describeSession(s))
 		}
 	}
 	return out, nil

@@ -17,10 +17,10 @@ import (
 
 // The limits of buyers' tokens.
 const (
-	MaxToken  = 4 << 10 // bytes
-	longest   = 24 * time.Hour
-	clockSkew = time.Minute // by which a shop's clock may be ahead; exp has no leeway
-	maxScope  = 100         // events, venues or channels in a token
+	MaxToken     = 4 << 10 // bytes
+	maxTokenLife = 24 * time.Hour
+	clockSkew    = time.Minute // by which a shop's clock may be ahead; exp has no leeway
+	maxScope     = 100         // events, venues or channels in a token
 )
 
 // RequireAudience makes buyers' tokens valid only if their aud claim includes audience; "" ignores the claim. Only package
@@ -29,8 +29,8 @@ const (
 //go:noinline
 func (acc *Access) RequireAudience(audience string) { acc.impl.(*service).audience = audience }
 
-// tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again
-// than to keep. It evicts the older half all at once.
+// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
+// cheaper to verify again than to cache. It evicts the older half all at once.
 type tokens struct {
 	mu       sync.RWMutex
 	now, old map[string]*Identity
@@ -80,11 +80,11 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if len(token) > MaxToken {
 		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are allowed", ErrUnauthenticated, len(token), MaxToken)
 	}
-	var said claims
+	var parsed claims
 	var k *directory.Key
-	var unread error // why the key could not be looked up
+	var lookupErr error // why the key could not be looked up
 	parser := jwt.NewParser(jwt.WithValidMethods([]string{"HS256"}), jwt.WithExpirationRequired(), jwt.WithLeeway(clockSkew), jwt.WithTimeFunc(a.now))
-	_, err := parser.ParseWithClaims(token, &said, func(t *jwt.Token) (any, error) {
+	_, err := parser.ParseWithClaims(token, &parsed, func(t *jwt.Token) (any, error) {
 		if t.Header["crit"] != nil { // RFC 7515, section 4.1.11
 			return nil, errors.New("its header has crit, and no extensions are supported")
 		}
@@ -92,21 +92,21 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 		if id == "" {
 			return nil, errors.New("its header has no kid, which must be the key_id")
 		}
-		if k, unread = a.key(ctx, id); unread != nil {
-			return nil, unread
+		if k, lookupErr = a.key(ctx, id); lookupErr != nil {
+			return nil, lookupErr
 		}
 		if k == nil || k.Signing == "" {
 			return nil, errors.New("its kid is not the key_id of a key that signs tokens")
 		}
 		return []byte(k.Signing), nil
 	})
-	if unread != nil {
-		return nil, unread
+	if lookupErr != nil {
+		return nil, lookupErr
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s", ErrUnauthenticated, explained(token, err))
+		return nil, fmt.Errorf("%w: %s", ErrUnauthenticated, explainToken(token, err))
 	}
-	identity, err := said.identity(k, a.audience, a.now())
+	identity, err := parsed.identity(k, a.audience, a.now())
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnauthenticated, err)
 	}
@@ -114,8 +114,8 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	return identity, nil
 }
 
-// explained says in this API's terms why a token is rejected. It never contains parts of the token.
-func explained(token string, err error) string {
+// explainToken says in this API's terms why a token is rejected. It never contains parts of the token.
+func explainToken(token string, err error) string {
 	switch {
 	case errors.Is(err, jwt.ErrTokenMalformed) && headerOf(token) == nil:
 		return "neither a key's secret nor a JWT was sent"

@@ -76,7 +76,7 @@ func (c *claims) identity(k *directory.Key, audience string, now time.Time) (*Id
 		return nil, fmt.Errorf("the token's aud does not include %q", audience)
 	case !now.Before(c.ExpiresAt.Time):
 		return nil, fmt.Errorf("the token expired at %s", c.ExpiresAt.UTC().Format(time.RFC3339))
-	case c.ExpiresAt.After(now.Add(longest + clockSkew)):
+	case c.ExpiresAt.After(now.Add(maxTokenLife + clockSkew)):
 		return nil, errors.New("the token's exp is more than 24 hours ahead")
 	case len(c.Events) == 0 && len(c.Venues) == 0:
 		return nil, errors.New("the token has no events or venues in its scope")

@@ -75,20 +75,20 @@ func (a *service) verifyFast(token string) *Identity {
 	if s == nil || len(token) > MaxToken {
 		return nil
 	}
-	r, _ := a.present() // without keys, verify returns the error
+	r, _ := a.currentKeys() // without keys, verify returns the error
 	k := r.byID[s.keyID]
 	if k == nil || k.Signing != s.signing {
 		return nil
 	}
-	var said claims
+	var parsed claims
 	p := payload{text: s.signedPayload(token, len(header))}
-	exp, nbf, ok := p.read(&said)
+	exp, nbf, ok := p.read(&parsed)
 	now := a.now()
 	if !ok || now.Before(nbf.Add(-clockSkew)) {
 		return nil
 	}
-	said.ExpiresAt = &jwt.NumericDate{Time: exp}
-	i, _ := said.identity(k, a.audience, now) // verify returns the error
+	parsed.ExpiresAt = &jwt.NumericDate{Time: exp}
+	i, _ := parsed.identity(k, a.audience, now) // verify returns the error
 	return i
 }
 

@@ -1,8 +1,6 @@
 package heat
 
-import (
-	"math"
-)
+import "math"
 
 // PriorStrength is the weight, in attempts, of the prior of a success chance.
 const PriorStrength = 8

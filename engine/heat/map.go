@@ -10,14 +10,14 @@ import (
 // methods are safe for concurrent use.
 type Map struct {
 	// A cache line that every attempt reads and only ticks write to.
-	shape    *Shape
-	halfLife time.Duration
-	budget   *budget // of pages, shared by all events; nil: no limit
-	pages    []atomic.Pointer[page]
-	pulse    atomic.Pointer[Pulse] // as of the last tick
-	thin     atomic.Uint32         // one in 2^thin claims is counted
-	thinMost int                   // the limit of thin
-	dropped  atomic.Bool           // set under pageMu and mu; no page or viewer is added afterwards
+	shape       *Shape
+	halfLife    time.Duration
+	budget      *budget // of pages, shared by all events; nil: no limit
+	pages       []atomic.Pointer[page]
+	pulse       atomic.Pointer[Pulse] // as of the last tick
+	sampleShift atomic.Uint32         // one in 2^sampleShift claims is counted
+	maxShift    int                   // the limit of sampleShift
+	dropped     atomic.Bool           // set under pageMu and mu; no page or viewer is added afterwards
 
 	claims [stripes]stripe
 
@@ -56,7 +56,7 @@ func newMap(shape *Shape, halfLife time.Duration, b *budget) *Map {
 		shape:          shape,
 		halfLife:       halfLife,
 		budget:         b,
-		thinMost:       maxThin,
+		maxShift:       maxSampleShift,
 		pages:          make([]atomic.Pointer[page], (shape.seats+pageSeats-1)/pageSeats),
 		sections:       make([]sum, shape.Sections()),
 		sectionViewers: make([]int32, shape.Sections()),

@@ -117,7 +117,7 @@ func TestUnknownSeatsAreIgnored(t *testing.T) {
 func TestNoAttemptIsOverlooked(t *testing.T) {
 	const workers, each = 4, 20_000
 	m := NewMap(stadium(t, 2000), HalfLife)
-	m.thinMost = 0                // count all claims, not a sample
+	m.maxShift = 0                // count all claims, not a sample
 	for s := range uint32(2000) { // otherwise a page could be dropped as idle while an attempt is being added
 		m.Attempt([]uint32{s}, true)
 	}

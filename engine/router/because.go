@@ -8,6 +8,8 @@ import (
 	"time"
 )
 
+// This file words the reason for a decision, Decision.Because.
+
 // measure formats a signal's value and its threshold.
 type measure struct {
 	value func(x float64, in *Inputs) string

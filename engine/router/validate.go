@@ -9,14 +9,14 @@ import (
 
 // Validate returns all errors in the table, using the JSON field names.
 func (t *Table) Validate() error {
-	share, most := 1.0, 1e9
+	share, limit := 1.0, 1e9
 	return errors.Join(
 		within("dwell_seconds", t.DwellSeconds, 0, 3600),
 		atLeast("nights", t.Nights, 2),
-		t.Queue.Rate.high("queue.rate", most),
+		t.Queue.Rate.high("queue.rate", limit),
 		t.Queue.Crush.high("queue.crush", share),
-		t.Queue.CrushRate.high("queue.crush_rate", most),
-		t.Queue.Latency.high("queue.latency_ms", most),
+		t.Queue.CrushRate.high("queue.crush_rate", limit),
+		t.Queue.Latency.high("queue.latency_ms", limit),
 		checkTiers(t.Queue.PriorityTiers),
 		within("queue.priority_factor", t.Queue.PriorityFactor, 1, 1000),
 		t.Lease.Series.high("lease.series", share),
@@ -30,31 +30,31 @@ func (t *Table) Validate() error {
 }
 
 // high checks a band that is entered from below.
-func (b Band) high(name string, most float64) error {
-	if !(0 < b.Leave && b.Leave < b.Enter && b.Enter <= most) {
-		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < leave < enter ≤ %v", name, b.Enter, b.Leave, most)
+func (b Band) high(name string, limit float64) error {
+	if !(0 < b.Leave && b.Leave < b.Enter && b.Enter <= limit) {
+		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < leave < enter ≤ %v", name, b.Enter, b.Leave, limit)
 	}
 	return nil
 }
 
 // low checks a band that is entered from above.
-func (b Band) low(name string, most float64) error {
-	if !(0 < b.Enter && b.Enter < b.Leave && b.Leave <= most) {
-		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < enter < leave ≤ %v", name, b.Enter, b.Leave, most)
+func (b Band) low(name string, limit float64) error {
+	if !(0 < b.Enter && b.Enter < b.Leave && b.Leave <= limit) {
+		return fmt.Errorf("router: %s has enter %v and leave %v; it must be 0 < enter < leave ≤ %v", name, b.Enter, b.Leave, limit)
 	}
 	return nil
 }
 
-func within(name string, x, least, most float64) error {
-	if math.IsNaN(x) || x < least || x > most {
-		return fmt.Errorf("router: %s is %v; it must be between %v and %v", name, x, least, most)
+func within(name string, x, minimum, limit float64) error {
+	if math.IsNaN(x) || x < minimum || x > limit {
+		return fmt.Errorf("router: %s is %v; it must be between %v and %v", name, x, minimum, limit)
 	}
 	return nil
 }
 
-func atLeast(name string, x, least int) error {
-	if x < least {
-		return fmt.Errorf("router: %s is %d; it must be at least %d", name, x, least)
+func atLeast(name string, x, minimum int) error {
+	if x < minimum {
+		return fmt.Errorf("router: %s is %d; it must be at least %d", name, x, minimum)
 	}
 	return nil
 }

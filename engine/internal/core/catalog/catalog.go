@@ -93,7 +93,7 @@ func (c *Catalog) Prune() {
 	inUse := make(map[*chart.Index]bool)
 	for _, cached := range c.events.Range {
 		ref, archived := cached.(*Event), false
-		_ = c.Replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) }) // a halted replica needs no memory
+		_ = c.Replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) }) // a halted replica is skipped
 		if archived {
 			c.SettingsChanged(ref.Group, []uint32{ref.No})
 			continue
@@ -157,11 +157,11 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 		return nil, err
 	}
 	if p == nil {
-		return nil, unknown(id)
+		return nil, unknownEvent(id)
 	}
 	if !p.Active {
 		if err := c.Finish(replicas.WithoutCaller(ctx), p); errors.Is(err, shard.ErrEventDeleted) {
-			return nil, unknown(id)
+			return nil, unknownEvent(id)
 		} else if err != nil {
 			return nil, err
 		}
@@ -169,7 +169,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 	return c.load(ctx, p)
 }
 
-func unknown(id string) error { return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id) }
+func unknownEvent(id string) error { return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id) }
 
 // All returns all events in the directory, also those not yet completely created.
 func (c *Catalog) All() (all []*directory.Listed, err error) {
@@ -193,13 +193,13 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 		return nil, err
 	}
 	if deleted {
-		return nil, unknown(id)
+		return nil, unknownEvent(id)
 	}
 	ref, err := c.Event(ctx, id)
 	if err != nil || ref.Group == group && ref.No == no {
 		return ref, err
 	}
-	// One of the two events with this id is deleted, and a replica does not know it yet.
+	// The id was reused after a deletion, which one of the two replicas has not applied yet.
 	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return nil, err
 	}
@@ -208,7 +208,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 	}
 	c.SettingsChanged(ref.Group, []uint32{ref.No})
 	if ref, err = c.Event(ctx, id); err == nil && (ref.Group != group || ref.No != no) {
-		return nil, unknown(id)
+		return nil, unknownEvent(id)
 	}
 	return ref, err
 }
@@ -239,7 +239,7 @@ func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, err
 		if err == nil {
 			ref = loaded
 		}
-		if ref.Version == 0 || !ref.Stale() { // otherwise an error may come from a chart that the change has freed
+		if ref.Version == 0 || !ref.Stale() { // a stale event is retried even after an error: the change may have freed its chart
 			return loaded, err
 		}
 		c.SettingsChanged(ref.Group, []uint32{ref.No}) // the change came before ref was in the cache
@@ -305,7 +305,7 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 		return err
 	}
 	if deleted {
-		return unknown(ref.ID)
+		return unknownEvent(ref.ID)
 	}
 	if !found {
 		return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.ID)

@@ -52,7 +52,7 @@ func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Sco
 	}); err != nil {
 		return nil, nil, nil, err
 	}
-	// The caller decodes the pictures, and so has them twice.
+	// The pictures count twice, because the caller decodes them into a second copy.
 	if err := replicas.Use(ctx, int(r.Design.Bytes+2*r.Pictures.Bytes)); err != nil {
 		return nil, nil, nil, err
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// When an event moves to another chart, its seats keep their numbers in the log, and new seats get new ones: see chart.Grown. The
+// event's floor plan stores these numbers. This file reads them, and computes those for the next move.
+
 // grown is what is cached of the chart of an event whose chart has changed.
 type grown struct {
 	*chart.Grown
@@ -18,8 +21,8 @@ type grown struct {
 // numberedBy identifies a chart with the numbers of its seats. Charts with other seat ids can share a plan.
 type numberedBy struct{ chart, plan ChartSum }
 
-// Numbered returns a chart whose seats have the numbers that a plan of the group says, ready for look-ups by number. For the
-// plan of an event whose chart has never changed, this is the result of Index.
+// Numbered returns a chart indexed by the seat numbers in one of the group's plans. For an event whose chart has never changed,
+// this is the result of Index.
 func (s *ChartStore) Numbered(group int, sum, plan ChartSum) (*chart.Index, error) {
 	g, err := s.grown(group, sum, plan)
 	if err != nil {

@@ -38,15 +38,15 @@ type ChartSum = [32]byte
 // ChartStore gives access to the charts in the log.
 type ChartStore struct {
 	replicas *replicas.Set
-	charts   sync.Map // Sum → *chart.Index
+	charts   sync.Map // ChartSum → *chart.Index
 	plans    sync.Map // *chart.Index → *shard.Chart: the plan as it is sent
 	scales   sync.Map // *chart.Index → *Scale
 	aisles   sync.Map // *chart.Index → []bool
 	shapes   sync.Map // *chart.Index → *heat.Shape
 	numbered sync.Map // numberedBy → *grown
 
-	names     sync.Map // Sum → string
-	summaries sync.Map // Sum → ChartSummary
+	names     sync.Map // ChartSum → string
+	summaries sync.Map // ChartSum → ChartSummary
 
 	building singleflight.Group // see cached
 	encoders sync.Pool          // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
@@ -90,8 +90,8 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	}
 }
 
-// Put stores a chart's canonical JSON as cmd says, and reports whether that is a change. It sends nothing that the directory would
-// refuse to name.
+// Put stores a chart's canonical JSON as cmd says, and reports whether that is a change. It uploads nothing if the directory would
+// reject cmd.
 func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats uint32, canonical []byte) (changed bool, err error) {
 	if err := s.precheck(ctx, func(d *directory.Directory) error {
 		_, err := d.RefuseChart(cmd, int64(len(canonical)))
@@ -146,7 +146,7 @@ func ExplainQuota(res shard.Result, err error) error {
 }
 
 // RetryIfDropped runs send, which sends documents to a group and then the command that needs them. Until that command the documents are
-// unused, so a deletion may drop them. It then runs send again.
+// unused, so a deletion may drop them. In that case send is retried.
 func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() error) error {
 	const tries = 4
 	for try := 1; ; try++ {

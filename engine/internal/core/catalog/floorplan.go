@@ -6,8 +6,7 @@ import (
 )
 
 // This file turns a chart into the plan that the log needs to search for seats: where each seat is, what is
-// beside it, and its category. It also finds free neighbours for a buyer whose seats are gone. It has no state and no side
-// effects.
+// beside it, and its category. It has no state and no side effects.
 
 // FloorPlan returns the plan of a chart. Categories and sections are numbered in chart order. The coordinates of seats
 // and focal point are scaled so that the whole chart fits 0…seating.MaxCoordinate. Only the node that proposes the

@@ -44,7 +44,7 @@ func (g seatGroup) compare(h seatGroup) int {
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 	for _, i := range wanted {
-		x, y := place(s.chart, i)
+		x, y := coordinates(s.chart, i)
 		s.x, s.y = s.x+x/float64(len(wanted)), s.y+y/float64(len(wanted))
 	}
 	for i := uint32(0); i < uint32(x.Len()); {
@@ -85,8 +85,8 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 }
 
 func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
-	ax, ay := place(s.chart, first)
-	bx, by := place(s.chart, first+s.size-1)
+	ax, ay := coordinates(s.chart, first)
+	bx, by := coordinates(s.chart, first+s.size-1)
 	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
 	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // not fused, so that all CPUs break ties alike
 }
@@ -105,8 +105,8 @@ func (s *neighbourSearch) keep(g seatGroup) {
 	s.found = s.found[:min(len(s.found), s.max)]
 }
 
-// place returns a seat's coordinates. Every stored chart has them.
-func place(x *chart.Index, i uint32) (float64, float64) {
+// coordinates returns a seat's coordinates. Every stored chart has them.
+func coordinates(x *chart.Index, i uint32) (float64, float64) {
 	seat := x.Seat(i)
 	if seat.X == nil || seat.Y == nil {
 		return 0, 0

@@ -15,10 +15,10 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// index has all events in the order of lists. It is rebuilt when an event was added, changed or removed, and never changes.
+// index is an immutable, sorted list of all events. It is rebuilt when an event was added, changed or removed.
 type index struct {
-	placed   []*directory.Listed // that it was built from
-	stamps   []stamp             // likewise, by group
+	placed   []*directory.Listed // the directory's list that it was built from
+	stamps   []stamp             // each group's stamp at that time
 	byPlace  []*Listing          // for each of placed
 	listings []*Listing          // by Key
 	halted   []*Listing          // the events of groups that have halted, which are not in listings
@@ -33,7 +33,7 @@ type stamp struct {
 	halted   bool
 }
 
-// Listing is an event in a list. Only what it has of the settings is read on demand: a cluster may have tens of thousands of
+// Listing is an event in a list. Its Summary is read on demand: a cluster may have tens of thousands of
 // events, most of them archived.
 type Listing struct {
 	*directory.Listed
@@ -41,7 +41,7 @@ type Listing struct {
 	LowerID   string // for searches
 	Offsale   int64  // as in Event
 	Cancelled bool
-	Halted    bool // its group has, so only Listed is set
+	Halted    bool // its group has halted, so only Listed is set
 
 	venue, date string
 	epoch       [16]byte // tells the event from an earlier one with its id
@@ -111,14 +111,14 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	}
 	err := json.Unmarshal(meta, &set)
 	return &Summary{
-		EventDate: sliceOf(l.ID, set.EventDate), ShowTime: sliceOf(l.ID, set.ShowTime), StartsAt: set.StartsAt,
+		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
 		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
 		chart: unique.Make(chartVersion{set.ChartID, chart}),
 	}
 }
 
-// sliceOf returns part as a slice of whole if that contains it, so that it needs no memory of its own.
-func sliceOf(whole, part string) string {
+// sharedSubstring returns part as a slice of whole if that contains it, so that it needs no memory of its own.
+func sharedSubstring(whole, part string) string {
 	if at := strings.Index(whole, part); at >= 0 {
 		return whole[at : at+len(part)]
 	}
@@ -146,7 +146,7 @@ func (c *Catalog) index() (*index, error) {
 	return x, nil
 }
 
-// newIndex returns an index that has only what it is to be built from.
+// newIndex returns an index with only its sources, placed and stamps. fill builds the rest.
 func (c *Catalog) newIndex() (x *index, err error) {
 	x = &index{stamps: make([]stamp, c.Replicas.Groups())}
 	x.placed, err = c.All()

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
+// This file lists the charts and venues that a caller owns, and checks the ownership of charts.
+
 // ListedChart is a chart in a list.
 type ListedChart struct {
 	directory.ChartVersion
@@ -74,7 +76,7 @@ func (c *Catalog) listedSum(i *access.Identity, current *directory.ChartVersion)
 		return current.Sum, nil
 	}
 	users, err := c.usersOf(current.ChartID)
-	if err != nil || users.show(i, current.Sum) {
+	if err != nil || users.isVisible(i, current.Sum) {
 		return current.Sum, err
 	}
 	return c.newestShown(i, current.ChartID, users)
@@ -116,8 +118,8 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
-// CheckPage rejects a caller on a page whose origin leaves it without the venue of a chart id. The log cannot: it knows only the
-// venues that share the caller's quotas.
+// CheckPage rejects a call from a web page whose origin is not allowed for the venue that owns a chart id. The log cannot check
+// that: it knows only the venues that share the caller's quotas.
 func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
 	if i := c.Identity(ctx); i != nil && i.Page != "" && !c.ownsChart(i, chartID) {
 		return ForeignChart(directory.ErrForeignChart)

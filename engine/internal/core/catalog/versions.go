@@ -72,7 +72,7 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	if err != nil {
 		return nil, err
 	}
-	if versions = users.shown(i, versions); len(versions) == 0 {
+	if versions = users.onlyVisible(i, versions); len(versions) == 0 {
 		return nil, unknownChart(chartID, "")
 	}
 	return versions, nil

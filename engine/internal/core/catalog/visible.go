@@ -37,7 +37,7 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 		}
 	}
 	if ref.Settings.Unpublished {
-		return unknown(ref.ID)
+		return unknownEvent(ref.ID)
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // A caller sees a version of a chart if it may see an event on that version, or may replace the chart. A version without events is
-// often a hidden one before or after a correction, so it is only for those who see all versions that have events.
+// often a hidden version before or after a correction. So a caller sees it only if it sees every version that has events.
 
 // VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
 // private means that other callers may get another result. The error for a hidden version is that for an unknown one.
@@ -20,11 +20,11 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 		return sum, false, err
 	}
 	users, err := c.usersOf(chartID)
-	if err != nil || users.show(visitor, sum) {
+	if err != nil || users.isVisible(visitor, sum) {
 		return sum, false, err
 	}
 	switch i := c.Identity(ctx); {
-	case users.show(i, sum) || c.mayReplace(i, chartID):
+	case users.isVisible(i, sum) || c.mayReplace(i, chartID):
 		return sum, true, nil
 	case users.halted: // that event may be published
 		return sum, true, outcome.ErrHalted
@@ -42,7 +42,7 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
 		return sum, err
 	}
-	if versions = users.shown(i, versions); len(versions) == 0 {
+	if versions = users.onlyVisible(i, versions); len(versions) == 0 {
 		return sum, unknownChart(chartID, "")
 	}
 	return versions[0].Sum, nil
@@ -52,7 +52,7 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 // leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, hexSum)
-	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // the others need no search of all events
+	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // only then must all events be searched
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}
 	return sum, err
@@ -92,30 +92,30 @@ type chartUsers struct {
 	halted    bool                  // some events are of halted groups, and count as unpublished
 }
 
-// show reports whether the events let a caller see a version.
-func (u *chartUsers) show(i *access.Identity, sum [32]byte) bool {
-	return u.showUsed(i, sum) || u.showAll(i)
+// isVisible reports whether the events let a caller see a version.
+func (u *chartUsers) isVisible(i *access.Identity, sum [32]byte) bool {
+	return u.hasVisibleEvent(i, sum) || u.allVisible(i)
 }
 
-func (u *chartUsers) showUsed(i *access.Identity, sum [32]byte) bool {
+func (u *chartUsers) hasVisibleEvent(i *access.Identity, sum [32]byte) bool {
 	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], i.IsStaffOf)
 }
 
-func (u *chartUsers) showAll(i *access.Identity) bool {
+func (u *chartUsers) allVisible(i *access.Identity) bool {
 	for sum := range u.hidden {
-		if !u.showUsed(i, sum) {
+		if !u.hasVisibleEvent(i, sum) {
 			return false
 		}
 	}
 	return true
 }
 
-// shown removes the versions that the events do not let a caller see.
-func (u *chartUsers) shown(i *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
-	if u.showAll(i) {
+// onlyVisible removes the versions that the events do not let a caller see.
+func (u *chartUsers) onlyVisible(i *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
+	if u.allVisible(i) {
 		return versions
 	}
-	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.showUsed(i, v.Sum) })
+	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.hasVisibleEvent(i, v.Sum) })
 }
 
 func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {

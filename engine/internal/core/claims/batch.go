@@ -30,7 +30,7 @@ const (
 	batchSize = 256
 	// maxRounds is how often claims are checked before they are all proposed.
 	maxRounds = 4
-	// fewWaiting claims are proposed at once, since that costs no more than to wait.
+	// Up to fewWaiting claims are proposed instead of waiting for another round, which would cost as much.
 	fewWaiting = 4
 )
 
@@ -103,7 +103,7 @@ func (b *Batch) Add(block []Claim) {
 // be used again; otherwise the caller must call Wait.
 func (b *Batch) Propose(ctx context.Context) bool {
 	b.check.Count()
-	// What is proposed tells when to check again: it is decided after all that was proposed before.
+	// Each round proposes at least one claim. Its result comes after those of all earlier proposals, and starts the next round.
 	keep := len(b.waiting)
 	if b.round++; b.round >= maxRounds || keep <= fewWaiting {
 		keep = 0

@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file completes or aborts bundles, and tells the other groups what their home has decided. bundle_reserve.go has the overview.
+
 const (
 	finishEvery = 500 * time.Millisecond
 	// WaitToAsk is how long a group that is not the home keeps an undecided bundle before it asks
@@ -190,14 +192,14 @@ func (c *Coordinator) TellOfHold(ctx context.Context, group int, event, hold uin
 // TellOfHolds is TellOfHold for many releases of one group. Few holds have a bundle, and all are looked up together.
 func (c *Coordinator) TellOfHolds(ctx context.Context, group int, holds []shard.Release) {
 	var others []shard.Release
-	look := func(s *shard.State) {
+	read := func(s *shard.State) {
 		for _, h := range holds {
 			if _, bundle, known := s.Event(h.Event).HoldState(h.Hold); !known || bundle != 0 {
 				others = append(others, h)
 			}
 		}
 	}
-	if len(holds) == 0 || c.replicas.Reader(group).View(look) != nil {
+	if len(holds) == 0 || c.replicas.Reader(group).View(read) != nil {
 		return
 	}
 	var told sync.WaitGroup
@@ -221,20 +223,20 @@ func (c *Coordinator) TellOfBooking(ctx context.Context, group int, event, booki
 func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, of func(*inventory.Event) (bundle uint32, known bool)) {
 	var bundle, number uint32
 	known := false
-	look := func(s *shard.State) {
+	read := func(s *shard.State) {
 		number = 0
 		bundle, known = of(s.Event(event))
 		if b, ok := s.Bundle(bundle); ok && len(b.Pending) > 0 {
 			number = b.Number
 		}
 	}
-	if err := c.replicas.Reader(group).View(look); err != nil || known && bundle == 0 {
+	if err := c.replicas.Reader(group).View(read); err != nil || known && bundle == 0 {
 		return
 	}
 	if err := c.replicas.AwaitWrites(ctx, group); err != nil {
 		return // the job on the group's leader tells them
 	}
-	if err := c.replicas.Reader(group).View(look); err == nil && number != 0 {
+	if err := c.replicas.Reader(group).View(read); err == nil && number != 0 {
 		c.TellGroups(ctx, group, number)
 	}
 }

@@ -72,7 +72,8 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	return c, nil
 }
 
-// NewAlarms is separate from NewCounts because the guard of the embedder's code needs it first.
+// NewAlarms returns the counter of problems that need an operator. It is not part of Counts because
+// the guard of the embedder's code needs it first.
 func NewAlarms() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkout_alarms_total",

@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+// This file has the ids that are scanned or issued at the door: it parses those of tickets, and makes and parses those of check-ins.
+
 // TicketID is the id of a ticket that ParseTicket has read. Verify it with MadeWith.
 type TicketID struct {
 	Group                int
@@ -33,15 +35,19 @@ func ParseTicket(text string) (id TicketID, ok bool) {
 
 // MadeWith reports whether these ciphers made the id. If not, the id is a guess, or from before a restore.
 func (id *TicketID) MadeWith(c *Ciphers) bool {
-	return same(id.text, c.Ticket(id.Group, id.Event, id.Booking, id.Code))
+	return secureEqual(id.text, c.Ticket(id.Group, id.Event, id.Booking, id.Code))
 }
 
 // MadeEarlier reports whether the ciphers of an earlier era made the id.
 func (id *TicketID) MadeEarlier(c *Ciphers) bool {
-	return slices.ContainsFunc(c.past, func(a era) bool { return same(id.text, a.ticket(id.Group, id.Event, id.Booking, id.Code)) })
+	return slices.ContainsFunc(c.past, func(a era) bool {
+		return secureEqual(id.text, a.ticket(id.Group, id.Event, id.Booking, id.Code))
+	})
 }
 
-func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+func secureEqual(a, b string) bool {
+	return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
 
 const (
 	checkin       Kind = 45
@@ -87,7 +93,7 @@ func ParseCheckin(text string) (id CheckinID, ok bool) {
 	}, true
 }
 
-// Names reports whether this is the id of the check-in with the id's number, if that has this booking and time.
+// Names verifies the id. booking and at come from the stored check-in that has the id's number.
 func (id *CheckinID) Names(c *Ciphers, booking uint32, at int64) bool {
-	return same(id.text, c.Checkin(id.Group, id.Event, id.Number, booking, at))
+	return secureEqual(id.text, c.Checkin(id.Group, id.Event, id.Number, booking, at))
 }

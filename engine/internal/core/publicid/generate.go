@@ -7,13 +7,14 @@ import (
 
 // This file generates unguessable codes that people can read and type, for invitations and vouchers.
 
-// letters has no two that people take for each other in print or handwriting. So 12 of them are one of 10¹⁶ codes.
+// letters leaves out characters that look alike in print or handwriting. Twelve of them give 10¹⁶ codes.
 // Somebody who tries a million codes against a list of 500,000 finds one with a probability of 0.004 %.
 const letters = "ACDEFGHJKMNPQRTWXY3479"
 
+// A code has three blocks of four letters.
 const (
-	groups = 3
-	group  = 4 // letters
+	codeBlocks = 3
+	blockLen   = 4
 )
 
 // GenerateCodes returns n different codes such as ACDE-FGHJ-KMNP. The same secret key and seed give the same codes.
@@ -21,9 +22,9 @@ func GenerateCodes(key [32]byte, seed string, n int) []string {
 	rng := rand.NewChaCha8(sha256.Sum256(append(key[:], seed...)))
 	codes, known := make([]string, 0, n), make(map[string]bool, n)
 	for len(codes) < n {
-		var b [groups*(group+1) - 1]byte
+		var b [codeBlocks*(blockLen+1) - 1]byte
 		for i := range b {
-			if b[i] = '-'; (i+1)%(group+1) != 0 {
+			if b[i] = '-'; (i+1)%(blockLen+1) != 0 {
 				b[i] = letters[rng.Uint64()%uint64(len(letters))]
 			}
 		}

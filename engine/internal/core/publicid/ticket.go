@@ -12,7 +12,7 @@ const (
 	ticketPrefix = "tkt_"
 	ticketPlain  = plainLen + 4
 	ticketLen    = len(ticketPrefix) + ((ticketPlain+macLen)*8+4)/5 // characters
-	// eraDigits is the length of the time of a restore, with which the ids of later bookings' tickets begin.
+	// After a restore, new ticket ids begin with the time of that restore, in eraDigits digits.
 	eraDigits = 9
 )
 
@@ -72,7 +72,7 @@ func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 	return c.now.ticketsFrom(group, event, next)
 }
 
-// LostTickets yields the bounds between which the ids of tickets sort that restores have lost.
+// LostTickets yields, for each restore, the range of the ticket ids that it has lost.
 func (c *Ciphers) LostTickets(group int, event uint32) iter.Seq2[string, string] {
 	return func(yield func(from, to string) bool) {
 		all := append(slices.Clip(c.past), c.now)

@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// A room's own rate is used once it was measured for measuredLeast. The estimate stays wider
-	// until it was measured for measuredWell.
-	measuredLeast = 5 * time.Second
-	measuredWell  = 60 * time.Second
+	// A room's own rate is used once it was measured for minMeasured. The estimate stays wider
+	// until it was measured for steadyAfter.
+	minMeasured = 5 * time.Second
+	steadyAfter = 60 * time.Second
 )
 
 // Span is a range for a time from now, in whole seconds; Low <= High.
@@ -35,7 +35,7 @@ type estimateInput struct {
 
 // rate returns the admissions a second, and whether that rate was measured.
 func (f *estimateInput) rate() (perSecond float64, measured bool) {
-	if f.Measured >= measuredLeast && f.Admitted > 0 {
+	if f.Measured >= minMeasured && f.Admitted > 0 {
 		return float64(f.Admitted) / f.Measured.Seconds(), true
 	}
 	return min(f.PerMin, f.Turnover) / 60, false
@@ -53,7 +53,7 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 // room's pace, and the others as sessions end.
 func (f *estimateInput) pace() progress.Pace {
 	rate, measured := f.rate()
-	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && f.Measured >= measuredWell}
+	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && f.Measured >= steadyAfter}
 	if !measured {
 		p.Free, p.FreePerSecond = f.Free, f.PerMin/60
 	}

@@ -70,7 +70,7 @@ func (r *Room) MakeCodes(seed string, n int) []string {
 // Invite adds invitations, or changes the seats of those that the room has. It is idempotent. It returns how many are
 // new. Errors: waitroom.ErrTooManyInvitations, and consensus errors.
 func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
-	if err := r.checkRoomFor(ctx, list); err != nil {
+	if err := r.checkCapacity(ctx, list); err != nil {
 		return 0, err
 	}
 	for done := 0; len(list) > 0; done++ {
@@ -85,8 +85,8 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
 }
 
-// checkRoomFor refuses a list that is too long before any part of it is added.
-func (r *Room) checkRoomFor(ctx context.Context, list []waitroom.Invitation) error {
+// checkCapacity refuses a list that is too long before any part of it is added.
+func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) error {
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
 	}

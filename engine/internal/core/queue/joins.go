@@ -17,12 +17,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file batches the joins of a waiting room, so that concurrent callers share log entries.
+
 // maxSenders is how many of a room's join commands may be in progress at the same time. Joins that
 // arrive meanwhile wait for the next command. The more people arrive, the more of them share a log
 // entry.
 const maxSenders = 2
 
-var errJoinAnswer = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
+var errJoinResult = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
 
 // joiner is one join that waits for its result.
 type joiner struct {
@@ -189,14 +191,14 @@ func (s *joinSenders) start(r *Room) {
 		return
 	}
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
-		r.joins.answer(batch, nil, replicas.NotApplied(outcome.ErrClosed))
+		r.joins.deliver(batch, nil, replicas.NotApplied(outcome.ErrClosed))
 	}
 }
 
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
 		joined, err := r.sendBatch(batch)
-		r.joins.answer(batch, joined, replicas.AsClosed(err))
+		r.joins.deliver(batch, joined, replicas.AsClosed(err))
 	}
 }
 
@@ -216,7 +218,7 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	return r.JoinAll(ctx, entrants)
 }
 
-func (q *joinQueue) answer(batch []*joiner, joined []waitroom.Joined, err error) {
+func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
 	q.mu.Lock()
 	for i, j := range batch {
 		if j.state, j.err = joinDone, err; err == nil {
@@ -251,7 +253,7 @@ func (r *Room) proposeJoin(ctx context.Context, cmd command.Command, n int) ([]w
 	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a place keeps it
 	err = cmp.Or(err, res.Err)
 	if err == nil && len(res.Joined) != n {
-		err = replicas.Applied(errJoinAnswer)
+		err = replicas.Applied(errJoinResult)
 	}
 	return res.Joined, err
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file adjusts the admission rate of rooms with an automatic pace to the latency of claims.
+
 const (
 	paceEvery = time.Second
 	// paceTarget is the highest 99th percentile of the claims' latency at which the pace still
@@ -19,13 +21,13 @@ const (
 )
 
 // nextPace returns the next pace, in admissions a minute: a little more while claims are fast, and
-// much less as soon as they are slow. It stays between a twentieth of most (at least 1) and most.
-func nextPace(pace, most uint32, p99 time.Duration) uint32 {
-	step := max(most/20, 1)
+// much less as soon as they are slow. It stays between a twentieth of limit (at least 1) and limit.
+func nextPace(pace, limit uint32, p99 time.Duration) uint32 {
+	step := max(limit/20, 1)
 	if p99 > paceTarget {
 		return max(uint32(float64(pace)*0.7), step)
 	}
-	return max(min(pace+step, most), step)
+	return max(min(pace+step, limit), step)
 }
 
 // StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
@@ -53,8 +55,8 @@ func pacesToChange(g *raftfsm.Group, p99 time.Duration) (due []waitroom.Set) {
 			if _, archived := rs.Archived(no); archived {
 				continue
 			}
-			was, most, auto := rs.Room(no).AutoPace()
-			if pace := nextPace(was, most, p99); auto && pace != was {
+			was, limit, auto := rs.Room(no).AutoPace()
+			if pace := nextPace(was, limit, p99); auto && pace != was {
 				due = append(due, waitroom.Set{Room: no, Mask: waitroom.SetPace, Pace: pace})
 			}
 		}

@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file builds a room's progress document, from which waiting buyers compute their own positions: see package progress.
+
 const (
 	// placesPerSecond is how fast a crowd should read its drawn places, if the first admissions leave enough time.
 	placesPerSecond = 5000

@@ -29,11 +29,11 @@ type Config struct {
 type Queues struct {
 	Config
 	ctx   context.Context // ends when the engine is closed
-	rooms sync.Map        // place → *Room
+	rooms sync.Map        // roomKey → *Room
 	joins joinSenders
 }
 
-type place struct {
+type roomKey struct {
 	group int
 	no    uint32
 }
@@ -53,8 +53,8 @@ func (q *Queues) Forget() { q.rooms.Clear() }
 // ForgetArchived clears the known rooms that were evicted.
 func (q *Queues) ForgetArchived() {
 	for key := range q.rooms.Range {
-		at := key.(place)
-		_ = q.Replicas.Reader(at.group).ViewRooms(func(rs *waitroom.Rooms) { // a replica that has halted needs no memory
+		at := key.(roomKey)
+		_ = q.Replicas.Reader(at.group).ViewRooms(func(rs *waitroom.Rooms) { // a halted replica is skipped
 			if _, archived := rs.Archived(at.no); archived {
 				q.rooms.Delete(key)
 			}
@@ -93,13 +93,13 @@ func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) (*Room, error) {
 	if err != nil {
 		return nil, err
 	}
-	actual, _ := q.rooms.LoadOrStore(place{group, info.No}, room)
+	actual, _ := q.rooms.LoadOrStore(roomKey{group, info.No}, room)
 	return actual.(*Room), nil
 }
 
 // cachedRoom returns a room that was read before, or nil.
 func (q *Queues) cachedRoom(group int, no uint32) *Room {
-	room, _ := q.rooms.Load(place{group, no})
+	room, _ := q.rooms.Load(roomKey{group, no})
 	r, _ := room.(*Room)
 	return r
 }

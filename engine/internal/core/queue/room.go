@@ -35,7 +35,7 @@ type Room struct {
 
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
-	id, _ := json.Marshal(r.ID) // a string always can be
+	id, _ := json.Marshal(r.ID) // it cannot fail for a string
 	r.inTokens = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
 	for _, t := range info.Config.Tiers {
 		r.Tiers = append(r.Tiers, t.Name)
@@ -158,8 +158,8 @@ const usualHolderLen = 128
 // 32-byte key and the holder. HMAC would protect against length extension. Here the missing half of
 // the digest does so, at a third of the cost, which matters when a crowd arrives.
 func (r *Room) EntrantID(holder string) (id [16]byte) {
-	var room [32 + usualHolderLen]byte // append allocates for longer holders
-	sum := sha256.Sum256(append(append(room[:0], r.entrants[:]...), holder...))
+	var buf [32 + usualHolderLen]byte // append allocates for longer holders
+	sum := sha256.Sum256(append(append(buf[:0], r.entrants[:]...), holder...))
 	copy(id[:], sum[:])
 	return id
 }

@@ -80,7 +80,8 @@ func withSample(list []Sample, s Sample) []Sample {
 	return append(list, Sample{max(s.At, last.At), s.Line})
 }
 
-// add makes room by dropping the sample that changes the area under the curves least, so a rush outlasts the quiet weeks after it.
+// add appends a sample. A full history drops the sample whose loss changes the area under the curves least, so that a rush is still
+// visible after weeks of quiet.
 func (s *samples) add(next Sample) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,10 +89,10 @@ func (s *samples) add(next Sample) {
 		return
 	}
 	drop, least := 0, int64(math.MaxInt64)
-	apart := func(a, b int) int64 { return int64(max(a-b, b-a)) }
+	diff := func(a, b int) int64 { return int64(max(a-b, b-a)) }
 	for i := 1; i < len(s.list)-newestSamples; i++ {
 		a, b := s.list[i-1], s.list[i]
-		if area := (s.list[i+1].At - b.At) * (apart(a.Waiting, b.Waiting) + apart(a.Inside, b.Inside) + apart(a.AdmittedMinute, b.AdmittedMinute)); area < least {
+		if area := (s.list[i+1].At - b.At) * (diff(a.Waiting, b.Waiting) + diff(a.Inside, b.Inside) + diff(a.AdmittedMinute, b.AdmittedMinute)); area < least {
 			drop, least = i, area
 		}
 	}

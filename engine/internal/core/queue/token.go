@@ -60,8 +60,8 @@ type token struct {
 	entrant [16]byte
 }
 
-// codec has the memory for making or reading one token, and HMACs whose keys are already set up, which would take longer than to
-// sign. With them a token costs as little at its first use as at later ones, so tokens need no cache.
+// codec has the buffers for making or reading one token, and cached signers, since setting up a key takes longer than signing.
+// Verifying a token is then so cheap that tokens need no cache.
 type codec struct {
 	signed  []byte // the token up to its last dot
 	payload []byte

@@ -113,7 +113,7 @@ func (w *bookingWalk) scanBookings(s *shard.State) {
 	}
 }
 
-// scanOrders scans up to ScanAtOnce orders. It begins with few, since what it finds beyond the page is found again for the next one.
+// scanOrders scans up to ScanAtOnce orders. It starts small and doubles, because matches beyond the page are wasted work.
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
 	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, w.orders, false

@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file finds bookings by their short codes, and reads the code and the buyer of a booking from one of its parts.
+
 // scanCode tries the next event of a group that can have the query's code. Few can, so it reads hardly any archived event.
 func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	at := w.at

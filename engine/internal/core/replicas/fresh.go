@@ -16,7 +16,7 @@ import (
 // StaleWait is how long a read of level Stale waits for this process's own writes to arrive.
 const StaleWait = 500 * time.Millisecond
 
-// ErrNotHere says that the group's replica here is behind the directory's: it does not have an
+// ErrNotHere means that the local replica of a group is behind the directory's: it does not have an
 // event or a room yet that the directory lists.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 

@@ -28,7 +28,7 @@ import (
 
 const (
 	defaultGroups = 8
-	fileName      = "engine.json"
+	identityFile  = "engine.json"
 )
 
 // Identity holds what was fixed when the data directory was first used.
@@ -79,7 +79,7 @@ func loadIdentity(w *DirSettings) (*Identity, error) {
 
 // readIdentity returns the directory's identity, or nil if the directory is new.
 func readIdentity(dir string) (*Identity, error) {
-	path := filepath.Join(dir, fileName)
+	path := filepath.Join(dir, identityFile)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		if hasData(dir) {
@@ -186,7 +186,7 @@ func (id *Identity) Save(dir string) error {
 	if err := disk.MakeDir(dir); err != nil {
 		return fmt.Errorf("usher: data directory: %w", err)
 	}
-	if err := disk.ReplaceFile(filepath.Join(dir, fileName), append(raw, '\n'), true); err != nil {
+	if err := disk.ReplaceFile(filepath.Join(dir, identityFile), append(raw, '\n'), true); err != nil {
 		return fmt.Errorf("usher: data directory: %w", err)
 	}
 	return nil

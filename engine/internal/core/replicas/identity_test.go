@@ -74,7 +74,7 @@ func TestLostIdentity(t *testing.T) {
 		t.Errorf("logs without an identity: %v", err)
 	}
 	for _, text := range []string{"", "{}", `{"node_ids":["../x"],"groups":1,"log_store":"wal"}`, `{"node_ids":["a"],"groups":65,"log_store":"wal"}`} {
-		if err := os.WriteFile(filepath.Join(dir, fileName), []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, identityFile), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := loadIdentity(wanted(dir, nil)); !errors.Is(err, disk.ErrDamaged) || strings.Contains(err.Error(), "nil") {

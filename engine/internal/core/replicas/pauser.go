@@ -2,13 +2,16 @@ package replicas
 
 import "context"
 
+// A server may limit how many calls run at once. A call gives up its turn while it waits for replication, and takes it again
+// afterwards. The functions here report that to the Pauser in the context, and do nothing without one.
+
 // Pauser is told when a call waits. engine.Pauser documents it.
 type Pauser interface {
 	Pause()
 	Resume(context.Context) error
 }
 
-// meter is the rest of an engine.Meter.
+// meter is the method that an engine.Meter adds to a Pauser.
 type meter interface {
 	Use(ctx context.Context, bytes int) error
 }

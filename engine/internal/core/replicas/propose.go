@@ -59,11 +59,11 @@ func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryab
 
 // retry continues Decide after the first attempt has failed with err.
 func (s *Set) retry(ctx context.Context, group int, r *propose.Request, retryable bool, err error) (*propose.Request, error) {
-	return s.repeat(ctx, r, retryable, err, func(r *propose.Request) error { return s.proposeOnce(ctx, group, r) })
+	return s.retryWith(ctx, r, retryable, err, func(r *propose.Request) error { return s.proposeOnce(ctx, group, r) })
 }
 
-// repeat is retry with the function that makes an attempt.
-func (s *Set) repeat(ctx context.Context, r *propose.Request, retryable bool, err error, attempt func(*propose.Request) error) (*propose.Request, error) {
+// retryWith is retry with the function that makes an attempt.
+func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool, err error, attempt func(*propose.Request) error) (*propose.Request, error) {
 	deadline := time.Now().Add(ElectionWait)
 	unknown := false // whether an earlier attempt may have been applied
 	for err != nil {
@@ -150,7 +150,7 @@ func AsClosed(err error) error {
 	return &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed}
 }
 
-// AfterSteps marks the error of an operation with several writes, so many of which have taken effect. Once one has, the
+// AfterSteps marks the error of an operation with several writes. done counts those that have taken effect. Once one has, the
 // operation's outcome is unknown, whatever that of the failed step is.
 func AfterSteps(done int, err error) error {
 	if err == nil || done == 0 {

@@ -21,7 +21,7 @@ func TestRepeatedExtension(t *testing.T) {
 	} {
 		r := propose.NewRequest()
 		r.Cmd = &shard.Extend{Key: c.key}
-		r, err := New(t.Context(), false).repeat(t.Context(), r, true, c.first, func(r *propose.Request) error {
+		r, err := New(t.Context(), false).retryWith(t.Context(), r, true, c.first, func(r *propose.Request) error {
 			r.Result.Err, r.Result.Expires = inventory.ErrNotExtendable, 5000
 			return nil
 		})

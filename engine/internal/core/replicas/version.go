@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file has the version gates of rolling upgrades: a feature is used only once all nodes support its cluster version.
+
 // KnowFormerKeys reports whether all nodes support commands with a former idempotency key. It waits for no update of the
 // cluster: without callers' keys, which need the same version, no request was made under a former one.
 func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
@@ -56,9 +58,8 @@ func (*versionError) Is(target error) bool { return target == ErrOldNodes }
 // ErrOldNodes matches the error of AwaitVersion for a cluster whose version is too low.
 var ErrOldNodes = errors.New("usher: some nodes are not upgraded")
 
-// Version returns a version that all nodes support, which is the newest one if it is below want. A replica that is
-// behind may have an old value, so Version then catches up with the directory's leader. If all replicas are in this
-// process, it returns want.
+// Version returns a version that all nodes support. Before it returns one below want, it catches up with the directory's leader,
+// since this replica may have an old value. If all replicas are in this process, it returns want.
 func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err error) {
 	if s.alone {
 		return want, nil

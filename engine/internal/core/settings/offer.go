@@ -8,9 +8,10 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file decides which prices and ticket types a caller sees.
 
 // hides returns a function that reports whether a ticket type is reserved for others than the buyers of these channels.
 func (s *Settings) hides(channels []string) func(ticketType string) bool {
@@ -85,28 +86,4 @@ func (s *Settings) checkReserved() error {
 		}
 	}
 	return nil
-}
-
-// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change; empty: there is none.
-func (s *Settings) NeedsVersion16() string {
-	for _, v := range s.Vouchers {
-		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
-			return LimitedVouchers
-		}
-	}
-	switch {
-	case s.Checkout != nil:
-		return "events with checkout settings"
-	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
-		return "display names of ticket types and fees"
-	case s.CancelOnDispute != "":
-		return "events with cancel_on_dispute"
-	case s.HoldLimits().Life != 0:
-		return "events with max_hold_seconds"
-	case s.Unpublished:
-		return "unpublished events"
-	case len(s.ReservedTypes) > 0:
-		return "reserved ticket types"
-	}
-	return ""
 }

@@ -105,8 +105,8 @@ func (s *Settings) EndOfDay() time.Time {
 	return localtime.NextDay(day, localtime.Zone(s.Timezone))
 }
 
-// DefaultOffsale returns when the sale of an event that is created at a time ends without OffsaleAt, in unix ms: with the event's
-// day. It returns 0 for never, if that day has passed by then or the sale begins after it.
+// DefaultOffsale returns the end of the sale for an event without OffsaleAt, in unix ms: the end of the event's day. It returns 0,
+// for never, if that day is over when the event is created or when its sale begins.
 func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	end := s.EndOfDay()
 	if !localtime.InRange(end) {

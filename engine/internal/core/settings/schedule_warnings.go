@@ -32,19 +32,19 @@ func (s Schedule) Warnings(was Schedule, now time.Time) (all []chart.Problem) {
 	}
 	moved := was.Settings == nil || s.MovedFrom(was.Settings)
 	if moved {
-		warn("event_date", s.doubtDate(now))
-		warn("show_time", s.doubtShowTime())
+		warn("event_date", s.dateWarning(now))
+		warn("show_time", s.showTimeWarning())
 	}
 	if moved || s.Onsale() != was.Onsale() {
-		warn("onsale_at", s.doubtOnsale(was, now))
+		warn("onsale_at", s.onsaleWarning(was, now))
 	}
 	if moved || s.Offsale != was.Offsale {
-		warn("offsale_at", s.doubtOffsale(was, now))
+		warn("offsale_at", s.offsaleWarning(was, now))
 	}
 	return all
 }
 
-func (s Schedule) doubtDate(now time.Time) string {
+func (s Schedule) dateWarning(now time.Time) string {
 	switch {
 	case now.Before(s.missedAt()):
 		return ""
@@ -56,7 +56,7 @@ func (s Schedule) doubtDate(now time.Time) string {
 	return s.When() + " has passed, and seats can still be sold until " + s.Format(time.UnixMilli(s.Offsale))
 }
 
-func (s Schedule) doubtShowTime() string {
+func (s Schedule) showTimeWarning() string {
 	found, _ := s.starts()
 	if len(found) < 2 {
 		return ""
@@ -64,7 +64,7 @@ func (s Schedule) doubtShowTime() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-func (s Schedule) doubtOnsale(was Schedule, now time.Time) string {
+func (s Schedule) onsaleWarning(was Schedule, now time.Time) string {
 	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
 		if was.Settings != nil && s.Onsale() == was.Onsale() && s.Onsale() > now.UnixMilli() {
 			return "the sale still begins " + s.Relative(*s.OnsaleAt)
@@ -78,7 +78,7 @@ func (s Schedule) doubtOnsale(was Schedule, now time.Time) string {
 	return problem
 }
 
-func (s Schedule) doubtOffsale(was Schedule, now time.Time) string {
+func (s Schedule) offsaleWarning(was Schedule, now time.Time) string {
 	changed := was.Settings != nil
 	if s.OffsaleAt == nil {
 		if changed && was.saleOver(now) && !s.saleOver(now) && s.MovedFrom(was.Settings) {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -37,12 +39,12 @@ const (
 
 // New fills in the defaults of a spec, and rejects invalid values. It leaves out the channels, and checks nothing that
 // depends on the chart.
-func New(spec *eventspec.Spec) (*Settings, error) { return from(spec, nil) }
+func New(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, nil) }
 
 // Changed is New for an event that has the settings s.
-func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return from(spec, s) }
+func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, s) }
 
-func from(spec *eventspec.Spec, was *Settings) (*Settings, error) {
+func fromSpec(spec *eventspec.Spec, was *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
@@ -170,6 +172,30 @@ func (s *Settings) NeedsBoxOffice() string {
 		return "events with min_per_claim or max_per_claim"
 	case s.KeepAfterDecline:
 		return "events with keep_after_decline"
+	}
+	return ""
+}
+
+// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change; empty: there is none.
+func (s *Settings) NeedsVersion16() string {
+	for _, v := range s.Vouchers {
+		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
+			return LimitedVouchers
+		}
+	}
+	switch {
+	case s.Checkout != nil:
+		return "events with checkout settings"
+	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
+		return "display names of ticket types and fees"
+	case s.CancelOnDispute != "":
+		return "events with cancel_on_dispute"
+	case s.HoldLimits().Life != 0:
+		return "events with max_hold_seconds"
+	case s.Unpublished:
+		return "unpublished events"
+	case len(s.ReservedTypes) > 0:
+		return "reserved ticket types"
 	}
 	return ""
 }

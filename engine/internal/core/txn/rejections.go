@@ -16,14 +16,14 @@ import (
 // This file stores an error as bytes, so that the log can keep it as the response to an idempotency key. Nodes of
 // two releases read the same bytes. They are in gob, which tolerates fields that only one side knows.
 
-// types are the errors that keep their fields. It is written only while packages are initialized.
-var types = []reflect.Type{reflect.TypeFor[*invalid.FieldError](), reflect.TypeFor[*invalid.UnknownSeatError]()}
+// rejectionTypes are the errors that keep their fields. It is written only while packages are initialized.
+var rejectionTypes = []reflect.Type{reflect.TypeFor[*invalid.FieldError](), reflect.TypeFor[*invalid.UnknownSeatError]()}
 
 // RegisterRejections makes errors of these types, which are pointers to structs, keep their exported fields. Call it from init. The
 // name of a type is stored, so it must not change.
 func RegisterRejections(errs ...error) {
 	for _, err := range errs {
-		types = append(types, reflect.TypeOf(err))
+		rejectionTypes = append(rejectionTypes, reflect.TypeOf(err))
 	}
 }
 
@@ -31,7 +31,7 @@ func RegisterRejections(errs ...error) {
 // fields of a registered type that it wraps, if they fit.
 func encodeRejection(err error) []byte {
 	plain := outcome.Append(nil, err)
-	for _, t := range types {
+	for _, t := range rejectionTypes {
 		target := reflect.New(t)
 		if !errors.As(err, target.Interface()) {
 			continue
@@ -68,7 +68,7 @@ func decodeTyped(data []byte) error {
 	if dec.Decode(&name) != nil {
 		return nil
 	}
-	for _, t := range types {
+	for _, t := range rejectionTypes {
 		if v := reflect.New(t.Elem()); t.Elem().Name() == name && dec.DecodeValue(v) == nil {
 			return v.Interface().(error)
 		}

@@ -19,8 +19,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// exactAhead is up to where every change of a party's place in line is reported. Further back, only a change of its first three bits
-// is: otherwise each party that leaves would concern all behind it.
+// With up to exactAhead parties ahead, every change of a party's position is reported. Further back, only a change of the position's
+// three highest bits is: otherwise each party that leaves would notify everybody behind it.
 const exactAhead = 8
 
 // part is a record over several events. Its item has the id of the first event's record.
@@ -82,7 +82,7 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 				return nil
 			})
 		}
-		if !isMissing(err) {
+		if err != nil && !isMissing(err) {
 			return nil, err
 		}
 	}
@@ -97,16 +97,16 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 				return nil
 			})
 		}
-		if !isMissing(err) {
+		if err != nil && !isMissing(err) {
 			return nil, err
 		}
 	}
 	return h, nil
 }
 
-// isMissing reports whether err is nil, or means that a part's first event cannot be read now. A later poll tries again.
+// isMissing reports whether err means that a part's first event cannot be read now. A later poll tries again.
 func isMissing(err error) bool {
-	return err == nil || errors.Is(err, inventory.ErrUnknownHold) || errors.Is(err, inventory.ErrUnknownBooking) ||
+	return errors.Is(err, inventory.ErrUnknownHold) || errors.Is(err, inventory.ErrUnknownBooking) ||
 		errors.Is(err, shard.ErrUnknownEvent) || errors.Is(err, outcome.ErrHalted)
 }
 

@@ -14,8 +14,8 @@ func TestThin(t *testing.T) {
 			m.Attempt([]uint32{7}, i%4 == 0)
 		}
 		m.Tick(time.Second)
-		if want := min(second+1, 1) * maxThin; int(m.thin.Load()) != want {
-			t.Fatalf("thinned out by %d bits, want %d", m.thin.Load(), want)
+		if want := min(second+1, 1) * maxSampleShift; int(m.sampleShift.Load()) != want {
+			t.Fatalf("thinned out by %d bits, want %d", m.sampleShift.Load(), want)
 		}
 	}
 	p := m.Pulse()
@@ -34,8 +34,8 @@ func TestThin(t *testing.T) {
 func TestThinBySteps(t *testing.T) {
 	m := NewMap(stadium(t, 10), HalfLife)
 	for claims, want := range map[float64]uint32{0: 0, 4095: 0, 4096: 1, 8191: 1, 8192: 2, 16384: 3, 1e6: 3} {
-		if m.thinOut(claims, time.Second); m.thin.Load() != want {
-			t.Errorf("%v claims a second: %d bits, want %d", claims, m.thin.Load(), want)
+		if m.setSampling(claims, time.Second); m.sampleShift.Load() != want {
+			t.Errorf("%v claims a second: %d bits, want %d", claims, m.sampleShift.Load(), want)
 		}
 	}
 }
