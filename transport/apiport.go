@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/transport/internal/front"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -39,7 +39,7 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	defer s.places.api.Store(nil)
 	behind := s.httpServer(http.HandlerFunc(s.serveAPIHTTP), writeTimeout)
 	behind.ConnState = trackConns(s.conns)
-	server := front.New(behind, s.conns, s.serveAPIFront)
+	server := listener.NewFront(behind, s.conns, s.serveAPIFront)
 	server.Malformed, server.Linger = s.rejectMalformed, s.linger
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(s.secured(l, "http/1.1")) }()
@@ -56,7 +56,7 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 }
 
 // serveAPIFront takes every route, since this listener sends no streams.
-func (s *Server) serveAPIFront(x *front.Exchange) {
+func (s *Server) serveAPIFront(x *listener.Exchange) {
 	f := s.newFrontConn(x)
 	defer f.free()
 	if f.apiOnly = true; f.match() && f.readHeader() {
@@ -103,7 +103,7 @@ func (s *Server) notOnAPIPort(host string) error {
 }
 
 // rejectMalformed responds to a request that could not be parsed.
-func (s *Server) rejectMalformed(x *front.Exchange, status int) {
+func (s *Server) rejectMalformed(x *listener.Exchange, status int) {
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
 	if status == http.StatusRequestHeaderFieldsTooLarge {
 		p.Status, p.Detail = status, fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)

@@ -5,10 +5,10 @@ import (
 	"errors"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/live/wire"
+	"github.com/usherhq/usher/transport/internal/live"
 )
 
-const epochBytes = wire.EpochBytes
+const epochBytes = live.EpochBytes
 
 // BinFrame is a parsed binary frame: a delta if Delta is set, otherwise a snapshot.
 type BinFrame struct {
@@ -32,9 +32,9 @@ func ParseBinFrame(data []byte) (BinFrame, error) {
 	r := binReader{data: data[1:]}
 	f := BinFrame{ID: r.uvarint()}
 	switch data[0] {
-	case wire.BinSnapshot:
+	case live.BinSnapshot:
 		r.snapshot(&f)
-	case wire.BinDelta:
+	case live.BinDelta:
 		r.delta(&f)
 	default:
 		r.bad = true
@@ -80,7 +80,7 @@ func (r *binReader) snapshot(f *BinFrame) {
 		return
 	}
 	f.Seats = int(n)
-	copy(f.Epoch[:], r.take(wire.EpochBytes))
+	copy(f.Epoch[:], r.take(live.EpochBytes))
 	f.Packed = r.take((n + 3) / 4)
 }
 

@@ -14,10 +14,10 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 
 	"github.com/gorilla/websocket"
-	"github.com/usherhq/usher/transport/internal/front"
+	"github.com/usherhq/usher/transport/internal/listener"
 )
 
 func liveHeap() int {
@@ -79,7 +79,7 @@ func TestBothListenersTimeOutAlike(t *testing.T) {
 				}
 			})
 		}
-		for _, length := range []int{9, 2 * front.MaxBody} {
+		for _, length := range []int{9, 2 * listener.MaxFrontBody} {
 			all.Go(func() {
 				c := l.connect()
 				must(fmt.Fprintf(c, "%s%*s", head("POST", "/v1/reservations", fmt.Sprint("Content-Length: ", length)), length-1, ""))
@@ -102,7 +102,7 @@ func TestStalledStreamsOverTLS(t *testing.T) {
 	defer c.Close()
 	stallStreams(c, "GET "+testEvent, maxStreams)
 	frames := http2.NewFramer(nil, c)
-	for resets := 0; resets < maxStreams-size/3/budget.Small; {
+	for resets := 0; resets < maxStreams-size/3/limits.SmallBody; {
 		if reset, ok := must(frames.ReadFrame()).(*http2.RSTStreamFrame); ok && reset.ErrCode == http2.ErrCodeInternal {
 			resets++
 		}

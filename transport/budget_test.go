@@ -18,11 +18,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/alloctest"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
-	"github.com/usherhq/usher/transport/internal/live/socket"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // subjectsOf returns what fills the wildcards of a path with things of the venue hall. A route with a new wildcard and a body
@@ -160,9 +159,9 @@ func TestUnreadResponsesAreCounted(t *testing.T) {
 				continue
 			}
 			c := p.leaveUnread(way, path, admin)
-			uncounted := budget.Small
+			uncounted := limits.SmallBody
 			if way == "socket" {
-				uncounted = socket.BufferSize // a response that fits is copied into the connection's own buffer
+				uncounted = live.SocketBufferSize // a response that fits is copied into the connection's own buffer
 			}
 			if b := w.h.budget(); size > uncounted {
 				if long++; used(b.Responses) < size-1 && used(b.Exports) == 0 {
@@ -193,10 +192,10 @@ func TestUnreadResponsesStayWithinTheirShare(t *testing.T) {
 				t.Fatalf("%s: %d bytes are unread", way, n)
 			}
 		}
-		if rest, _ := io.ReadAll(unread[0]); len(rest) > budget.Small {
+		if rest, _ := io.ReadAll(unread[0]); len(rest) > limits.SmallBody {
 			t.Errorf("%s: the oldest response was not dropped", way)
 		}
-		must(io.CopyN(io.Discard, slow, 2*budget.Small)) // another organizer's is older, and is kept
+		must(io.CopyN(io.Discard, slow, 2*limits.SmallBody)) // another organizer's is older, and is kept
 		h.unchecked().get(testSeats).is(200)
 		h.ops().awaitMetrics(`usher_budget_size{budget="response-memory"} 1.048576e+06`).lacks(`usher_budget_rejected_total{budget="response-memory"} 0`)
 		for _, c := range append(unread, slow) {
@@ -216,7 +215,7 @@ func TestCallsShareCachedBodies(t *testing.T) {
 	}
 	socket, c := h.dial("").ws, h.connect()
 	body := `{"calls":[` + strings.Join(frames, ",") + `]}`
-	alloctest.AtMost(t, 10*size, func() {
+	testutil.AllocatesAtMost(t, 10*size, func() {
 		must(fmt.Fprint(c, head("POST", "/v1/batch", "Connection: close", fmt.Sprint("Content-Length: ", len(body))), body))
 		got := must(io.Copy(io.Discard, c))
 		for _, frame := range frames {
@@ -249,7 +248,7 @@ func TestBodiesHaveAShare(t *testing.T) {
 			t.Errorf("headers alone take %d bytes", used(h.budget().Requests))
 		}
 		for _, c := range silent {
-			go c.Write(make([]byte, budget.Small+1))
+			go c.Write(make([]byte, limits.SmallBody+1))
 		}
 		synctest.Wait()
 		if n := used(h.budget().Requests); n == 0 || n > 2<<20 {
@@ -313,7 +312,7 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 				t.Errorf("%s: %d requests wait where they can be counted", call, running.Load())
 			}
 			time.Sleep(2 * time.Second)
-			if n := int(running.Load()); n == 0 || n*budget.Small > size/3 {
+			if n := int(running.Load()); n == 0 || n*limits.SmallBody > size/3 {
 				t.Errorf("%s: %d requests are still stalled", call, n)
 			}
 			client.Close()

@@ -4,13 +4,13 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // neverStored is the Cache-Control of a read that no cache may keep. Fastly ignores no-store but not private, and without
 // stale-if-error CloudFront may serve the last response to anybody while the origin is down.
-const neverStored = answer.Private + ", stale-if-error=0"
+const neverStored = response.Private + ", stale-if-error=0"
 
 func isRead(method string) bool { return method == http.MethodGet || method == http.MethodHead }
 
@@ -27,7 +27,7 @@ func (s *Server) guardCaching(r *dispatch.Request, caching string, set func(name
 	case caching == "" || strings.Contains(caching, "no-store"):
 		set("Cache-Control", neverStored)
 		fallthrough
-	case caching == answer.Unshared:
+	case caching == response.Unshared:
 		set("Vary", "*") // matches no later request, also in a cache that overrides Cache-Control
 	case !strings.HasPrefix(caching, "private") && s.sharedAcrossOrigins(r, caching):
 		set("Access-Control-Allow-Origin", "*")

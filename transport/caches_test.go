@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/transport/internal/files"
+	"github.com/usherhq/usher/transport/internal/content"
 )
 
 // cdn is a mock of a shared cache. No time passes in it, and it ignores which headers Vary names.
@@ -76,7 +76,7 @@ func TestCachesKeepNoPrivateResponse(t *testing.T) {
 
 func TestCachesKeepNothingThatMustBeCurrent(t *testing.T) {
 	page := http.NewServeMux()
-	page.Handle("/page.js", files.New("page.js", nil))
+	page.Handle("/page.js", content.NewFile("page.js", nil))
 	for _, c := range newServer(t, config(func(c *Config) { c.Page = page })).unchecked().behindEach(fastly, cloudflare) {
 		for _, path := range []string{
 			"/v1/events", "/v1/charts/hall", "/v1/events/none", "/missing.js", "/page.js",

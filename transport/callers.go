@@ -10,13 +10,13 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
 // ReasonHeader is a header in which operators can say why they change something. It is recorded in the audit log.
@@ -57,7 +57,7 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 func (c *callers) authenticateDirect(r *http.Request, page string) (context.Context, error) {
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
-		if addr, known := sender.Of(r, c.proxies); known {
+		if addr, known := proxy.ClientAddr(r, c.proxies); known {
 			caller.Address = addr
 		}
 		return engine.WithCaller(r.Context(), caller), err
@@ -83,7 +83,7 @@ func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	if c.check != nil {
 		caller, err := c.check(r)
-		if addr, known := sender.Of(r, c.proxies); known && !caller.Address.IsValid() {
+		if addr, known := proxy.ClientAddr(r, c.proxies); known && !caller.Address.IsValid() {
 			caller.Address = addr
 		}
 		return caller, err
@@ -92,7 +92,7 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	if err == nil {
 		caller, err = c.narrowed(caller, engine.CallerFrom(r.Context()))
 	}
-	if addr, known := sender.Of(r, c.proxies); known {
+	if addr, known := proxy.ClientAddr(r, c.proxies); known {
 		caller.Address = addr
 	}
 	return caller, err

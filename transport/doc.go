@@ -20,31 +20,34 @@
 package transport
 
 // For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
-// frontconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
+// frontconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages in internal do not
+// know the Server.
 //
-//	internal/dispatch  the pipeline that every API request passes, and Define, which makes a route
-//	internal/api       the routes under /v1, in a file for each resource
-//	internal/scope     limits a caller to its own events, holds and bookings
-//	internal/backend   the engine behind Config.Engine, resolved once
-//	internal/calls     the adapter for calls in batches and in websocket frames
-//	internal/live      websockets, and the hubs that send them the changes of events and waiting rooms
-//	internal/live/wire the bytes of seat maps and their changes
-//	internal/gateway   both ends of a gateway's link, and its mirrors
-//	internal/front     serves the most frequent reads of the main listener without net/http
-//	internal/observe   request ids, the log of slow and failed requests, and spans
-//	internal/ops       the operations listener
-//	internal/sender    the client's address, also behind proxies
-//	internal/limits    rate limits
-//	internal/people    bot protection
-//	internal/https     TLS, with a response to clients that come without it
-//	internal/request   strict decoding of JSON, queries and headers
-//	internal/bodies    the request bodies of reservations and events
-//	internal/accept    content negotiation
-//	internal/answer    response bodies: JSON, cached, compressed, streamed
-//	internal/jsonw     functions that append JSON
-//	internal/exports   whole lists as CSV, NDJSON or HTML
-//	internal/problem   the status and code of every error
-//	charts             importers of seat maps
-//	web                the page, the web components and the npm package
+// A request passes these, in this order:
 //
-// Begin with internal/dispatch/pipeline.go, then internal/api/reservations.go.
+//	listener  connections: file limits, TLS, and the most frequent requests without net/http
+//	proxy     the client's address and the base path, also behind proxies
+//	calls     unpacks the calls in batches and in websocket frames
+//	dispatch  the pipeline that every API request passes, and Define, which makes a route
+//	limits    rate limits, and each caller's share of memory and CPU
+//	api       the routes under /v1, in a file for each resource
+//	request   strict decoding of JSON, queries and headers
+//	scope     limits a caller to its own events, holds and bookings
+//	botcheck  bot protection
+//	backend   the engine behind Config.Engine, resolved once
+//	problem   the status and code of every error
+//	content   content negotiation, and static files
+//	response  response bodies: JSON, cached, compressed, streamed
+//	observe   request ids, the log of slow and failed requests, and spans
+//
+// The others are:
+//
+//	live        websockets, and the hubs that send them the changes of events and waiting rooms
+//	gateway/    a gateway's link, its two ends (upstream, relay), and its mirrors
+//	boxoffice/  the files that staff upload and download: spreadsheets, lists of codes, and exports
+//	sessions    signing in to the console
+//	ops         the operations listener
+//	apicheck    for tests: checks requests and responses against the API's description
+//	testutil    for tests: small helpers
+//
+// Begin with internal/dispatch/pipeline.go, then internal/api/claims.go.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // Checkup is the result of a node's go-live checks. See Config.Checkup.
@@ -50,7 +50,7 @@ func withCheckup(examine func(context.Context) Checkup, next http.Handler) http.
 	mux := http.NewServeMux()
 	mux.Handle("/", next)
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, r *http.Request) {
-		_ = answer.JSON(w, http.StatusOK, examine(r.Context())) // strings cannot fail
+		_ = response.JSON(w, http.StatusOK, examine(r.Context())) // strings cannot fail
 	})
 	return mux
 }

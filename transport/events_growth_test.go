@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/alloctest"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // TestEventsAndChartsOfOthersCostNothing is not parallel, because it counts all that the process allocates.
@@ -32,7 +32,7 @@ func TestEventsAndChartsOfOthersCostNothing(t *testing.T) {
 	allocated := func(call func()) int {
 		least := math.MaxInt // without what fills a cache, or runs in the background
 		for range 20 {
-			least = min(least, alloctest.Bytes(call))
+			least = min(least, testutil.AllocatedBytes(call))
 		}
 		return least
 	}

@@ -18,7 +18,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/apidocs"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 )
 
 // fourWays are the ways in which a call can come in.
@@ -117,9 +117,9 @@ func stallStreams(c net.Conn, call string, n int) {
 	}
 }
 
-func (h *testServer) budget() *budget.Budget { return &h.node.pipeline.Budget }
+func (h *testServer) budget() *limits.Budget { return &h.node.pipeline.Budget }
 
-func used(p *budget.Pool) int {
+func used(p *limits.Pool) int {
 	n, _ := p.Stats()
 	return n
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -178,7 +178,7 @@ func TestFullServerStillResponds(t *testing.T) {
 		const files = 32
 		h := newServer(t, config(func(c *Config) { c.Limits.OpenFiles, c.Limits.Connections = files, files-files/8 }))
 		l := &fileCounter{Listener: listen()}
-		h.server.files = &conns.Files{Most: files, Count: func() int { return int(l.open.Load()) }, Full: h.server.conns.Shed}
+		h.server.files = &listener.FileLimit{Most: files, Count: func() int { return int(l.open.Load()) }, Full: h.server.conns.Shed}
 		port := h.runOn(l.Listener, func(ctx context.Context, _ net.Listener) error { return h.server.Serve(ctx, l, nil) })
 		watcher := port.dial("")
 		for c := watcher; c != nil; {

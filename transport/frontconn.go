@@ -11,13 +11,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/api"
-	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/front"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/observe"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/sender"
 )
 
 // hotReads are the resources that a whole crowd reads. Their responses must be complete documents, as those of writes are.
@@ -32,7 +31,7 @@ var hotReads = map[string]bool{
 }
 
 // serveFront serves writes, hot reads and handshakes as onMainPort and serveHTTP would. It leaves other requests to them.
-func (s *Server) serveFront(x *front.Exchange) {
+func (s *Server) serveFront(x *listener.Exchange) {
 	f := s.newFrontConn(x)
 	defer f.free()
 	switch {
@@ -52,7 +51,7 @@ func (s *Server) serveFront(x *front.Exchange) {
 type frontConn struct {
 	dispatch.Request
 	server  *Server
-	x       *front.Exchange
+	x       *listener.Exchange
 	header  request.HeaderList
 	host    string
 	apiOnly bool   // the request has come to the API-only listener
@@ -61,7 +60,7 @@ type frontConn struct {
 
 var frontConns = sync.Pool{New: func() any { return new(frontConn) }}
 
-func (s *Server) newFrontConn(x *front.Exchange) *frontConn {
+func (s *Server) newFrontConn(x *listener.Exchange) *frontConn {
 	f := frontConns.Get().(*frontConn)
 	f.server, f.x = s, x
 	f.Conn, f.Method, f.Header, f.WritesFirst = f, x.Method, &f.header, true
@@ -119,7 +118,7 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 	}
 	origin := request.First(f.header.Values("Origin"))
 	caller, err := s.callers.with(ctx, request.First(f.header.Values("Authorization")), origin)
-	if addr, known := sender.OfPeer(f.x.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
+	if addr, known := proxy.ClientAddrOfPeer(f.x.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
 		caller.Address = addr
 	} else {
 		s.noteProxy(addr, known)
@@ -143,7 +142,7 @@ func (f *frontConn) OpenBody(int64) (io.Reader, int64) { return &frontBody{x: f.
 
 // frontBody reads a body that has not come with its head.
 type frontBody struct {
-	x    *front.Exchange
+	x    *listener.Exchange
 	read int // bytes
 }
 
@@ -160,7 +159,7 @@ func (b *frontBody) Read(to []byte) (int, error) {
 func (*frontConn) SetReadDeadline(time.Time) {}
 
 func (f *frontConn) Breaker() func() {
-	socket := conns.Below(f.x.Conn())
+	socket := listener.Below(f.x.Conn())
 	return func() { _ = socket.Close() }
 }
 

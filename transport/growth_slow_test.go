@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 )
 
 // What a call may allocate, in bytes. Garbage counts, so that nothing depends on the collector or on time. The race detector
@@ -166,7 +166,7 @@ func (w *rightsWorld) measure(caller, method string, a asked) cost {
 	r.Header.Set("Content-Type", cmp.Or(r.Header.Get("Content-Type"), "application/json"))
 	p, b := &costProbe{header: http.Header{}}, w.h.budget()
 	b.Requests.Watch(p.noteMemory)
-	for _, pool := range []*budget.Pool{b.Turns, b.Writes, b.Uploads, b.Exports, b.Downloads} {
+	for _, pool := range []*limits.Pool{b.Turns, b.Writes, b.Uploads, b.Exports, b.Downloads} {
 		pool.Watch(p.noteTurns)
 	}
 	p.total = totalAllocated()

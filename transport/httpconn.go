@@ -10,9 +10,9 @@ import (
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
-	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -79,9 +79,9 @@ func (c *httpConn) Host() string { return c.r.Host }
 // no cache may store.
 func (c *httpConn) Base() string {
 	if c.r.Header[link.ClientHeader] == nil || outsideAPI(&c.Request) {
-		return mount.Of(c.r)
+		return proxy.BasePath(c.r)
 	}
-	if base := c.r.Header.Get(mount.RelayHeader); mount.Valid(base) {
+	if base := c.r.Header.Get(proxy.BasePathHeader); proxy.ValidBasePath(base) {
 		return base
 	}
 	return ""

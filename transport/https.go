@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/https"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // checkTLS refuses a configuration with which every handshake would fail.
@@ -43,7 +43,7 @@ func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 			return cert, err
 		}
 	}
-	return https.Listener(l, c, answerPlain)
+	return listener.TLS(l, c, answerPlain)
 }
 
 // answerPlain responds to a request that was sent to an HTTPS port without TLS. Browsers are redirected. Other clients get an
@@ -63,8 +63,8 @@ func answerPlain(r *http.Request) *http.Response {
 // onMainPort is what Serve puts before Handler. It is not part of Handler, because embedders put that behind what they like.
 func (s *Server) onMainPort(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !s.proxyNoted.Load() && sender.Forwarded(r) {
-			s.noteProxy(sender.Of(r, s.trusted))
+		if !s.proxyNoted.Load() && proxy.Forwarded(r) {
+			s.noteProxy(proxy.ClientAddr(r, s.trusted))
 		}
 		s.unlisted.observe(r, s.trusted)
 		s.requireHTTPS(r.Host, w.Header().Set)
@@ -87,9 +87,9 @@ func onUsualPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
 }
 
-// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [sender.Of].
+// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [proxy.ClientAddr].
 func (s *Server) noteProxy(addr netip.Addr, known bool) {
-	if known || !addr.IsValid() || sender.Within(s.trusted, addr) || s.proxyNoted.Swap(true) {
+	if known || !addr.IsValid() || proxy.Within(s.trusted, addr) || s.proxyNoted.Swap(true) {
 		return
 	}
 	s.log.Warn("a request came through an untrusted proxy, or its client claims so: all clients of such a proxy count as one address", "proxy", addr)

@@ -41,7 +41,7 @@ func (l *CallerLimits) fields() map[limits.Limit]*int {
 }
 
 // values returns the limits as package limits takes them.
-func (l CallerLimits) values() (v limits.Values) {
+func (l CallerLimits) values() (v limits.Rates) {
 	for limit, figure := range l.fields() {
 		v[limit] = *figure
 	}

@@ -11,8 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/raftfsm/syserr"
-	"github.com/usherhq/usher/transport/internal/conns"
-	"github.com/usherhq/usher/transport/internal/front"
+	"github.com/usherhq/usher/transport/internal/listener"
 )
 
 // Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
@@ -29,13 +28,13 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	public.ConnState = trackConns(s.conns)
 	servers := []portServer{public}
 	if s.callers.check == nil { // Config.Callers may look at anything in an http.Request
-		servers[0] = front.New(public, s.conns, s.serveFront)
+		servers[0] = listener.NewFront(public, s.conns, s.serveFront)
 	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
 	if ops != nil {
 		// A profile takes as long as the operator asks, and is sent only at its end.
 		private := s.httpServer(s.ops, 5*time.Minute)
-		operators := &conns.Tracker{Most: maxOpsConns}
+		operators := &listener.Tracker{Most: maxOpsConns}
 		defer watchConns(operators)()
 		private.ConnState = trackConns(operators)
 		servers = append(servers, private)
@@ -125,12 +124,12 @@ func (s *Server) bounded(l net.Listener) net.Listener {
 
 // boundedOps limits the connections of the operations listener. They have their own bound, so that operators can connect while
 // the public listeners are full.
-func boundedOps(l net.Listener, t *conns.Tracker) net.Listener {
-	return (&conns.Files{Most: t.Most, Count: t.Len, Full: t.Shed}).Bound(l)
+func boundedOps(l net.Listener, t *listener.Tracker) net.Listener {
+	return (&listener.FileLimit{Most: t.Most, Count: t.Len, Full: t.Shed}).Bound(l)
 }
 
 // watchConns runs a tracker until stop is called.
-func watchConns(t *conns.Tracker) (stop func()) {
+func watchConns(t *listener.Tracker) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { t.Run(ctx) })
@@ -141,7 +140,7 @@ func watchConns(t *conns.Tracker) (stop func()) {
 }
 
 // trackConns returns the ConnState hook that tells a tracker about the connections of an http.Server.
-func trackConns(t *conns.Tracker) func(net.Conn, http.ConnState) {
+func trackConns(t *listener.Tracker) func(net.Conn, http.ConnState) {
 	return func(c net.Conn, state http.ConnState) {
 		switch state {
 		case http.StateNew:

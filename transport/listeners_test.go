@@ -15,8 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/conns"
-	"github.com/usherhq/usher/transport/internal/front"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -52,7 +51,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
 	var open atomic.Int32
-	h.server.files = &conns.Files{Most: 4, Count: func() int { return int(open.Load()) }, Full: h.server.conns.Shed}
+	h.server.files = &listener.FileLimit{Most: 4, Count: func() int { return int(open.Load()) }, Full: h.server.conns.Shed}
 	main := h.mainPort()
 	for range 4 {
 		open.Add(1)
@@ -82,7 +81,7 @@ func TestBothListenersTreatRequestsAlike(t *testing.T) {
 		l.announce("POST", "/v1/reservations", 1<<20, admin).fails(413, "too_large")
 		l.post("/v1/reservations", strings.Repeat(" ", 1<<20)).fails(401, "unauthenticated") // its client reads only when all is sent
 
-		c, body := l.connect(), reservation(fmt.Sprint("s", i))+strings.Repeat(" ", 2*front.MaxBody)
+		c, body := l.connect(), reservation(fmt.Sprint("s", i))+strings.Repeat(" ", 2*listener.MaxFrontBody)
 		must(fmt.Fprint(c, head("POST", "/v1/reservations", admin, "Expect: 100-continue", fmt.Sprint("Content-Length: ", len(body)))))
 		readResponse(t, c).is(100)
 		must(fmt.Fprint(c, body))

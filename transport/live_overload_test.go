@@ -6,9 +6,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
-	"github.com/usherhq/usher/transport/internal/live/slots"
 )
 
 func TestFullServerPrefersTheFrontOfTheLine(t *testing.T) {
@@ -17,7 +16,7 @@ func TestFullServerPrefersTheFrontOfTheLine(t *testing.T) {
 	admitted := must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: testEventID, HolderID: "first"})).Ticket
 	shop := h.keyOf(access.Shop)
 	watcher := h.follower(live.ProtocolJSON)
-	others := must(h.server.pipeline.Budget.Sockets.Take(budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), 189))
+	others := must(h.server.pipeline.Budget.Sockets.Take(limits.PartyOf(engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), 189))
 
 	h.dialStatus(503, live.ProtocolJSON)
 	waits := map[int]bool{}
@@ -31,7 +30,7 @@ func TestFullServerPrefersTheFrontOfTheLine(t *testing.T) {
 		t.Errorf("all return after %v seconds", waits)
 	}
 
-	with := func(ticket string) string { return live.ProtocolJSON + " " + slots.TicketPrefix + ticket }
+	with := func(ticket string) string { return live.ProtocolJSON + " " + live.TicketPrefix + ticket }
 	h.dialStatus(503, with("invalid"))
 	h.dialStatus(503, with(tickets[1000]))
 	h.dialStatus(101, with(tickets[999]))

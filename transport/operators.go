@@ -9,12 +9,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/sender"
 )
 
 // forOperators serves operators with h. Others get only probes and metrics, without the names of nodes.
@@ -71,7 +71,7 @@ func withoutQuery(r *http.Request) *http.Request {
 // operator returns who makes a request on the operations listener. A process on this machine is an admin. It is named
 // by its key, if it has sent one. TrustCallers does not count: it is for callers of the API.
 func (c *callers) operator(r *http.Request) (engine.Caller, error) {
-	if sender.Local(r) {
+	if proxy.IsLocal(r) {
 		return c.admin(r), nil
 	}
 	if c.upstream != nil { // an admin's key must never be sent to a gateway
@@ -87,7 +87,7 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 
 // admin returns the caller of a request from this machine.
 func (c *callers) admin(r *http.Request) engine.Caller {
-	addr, _ := sender.Of(r, nil)
+	addr, _ := proxy.ClientAddr(r, nil)
 	caller := engine.Caller{Address: addr}
 	if token := request.BearerToken(r.Header.Get("Authorization")); token != "" && c.access != nil {
 		if i, err := c.access.Recognise(r.Context(), token); err == nil {
@@ -113,7 +113,7 @@ func (c *callers) knowsKeys() error {
 // no rate limit or budget, so that a stolen key cannot keep its owner from revoking it.
 func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config
-	unlimited.Limiter, unlimited.Budget = nil, budget.Budget{}
+	unlimited.Limiter, unlimited.Budget = nil, limits.Budget{}
 	keys := dispatch.New(unlimited)
 	keys.Add(s.answers.KeyRoutes()...)
 	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)

@@ -11,9 +11,9 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -131,7 +131,7 @@ func canonicalOrigin(origin string) string { return integration.CanonicalOrigin(
 // responds with 405.
 const (
 	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
-	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + people.Header
+	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + botcheck.Header
 	corsMaxAge  = "600" // seconds a browser may remember a preflight
 	// A page whose origin a venue has removed is no longer confined, so its preflights must not last.
 	corsVenueMaxAge = "5"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/mount"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // eagerPage is a page that knows which URLs its scripts will request first. The Server sends these URLs with the page.
@@ -39,7 +39,7 @@ func (s *Server) servePage(page http.Handler) handler {
 				for _, address := range eager.First(ev.EventID, ev.ChartID, ev.ChartSHA256) {
 					from := reads
 					if from == "" || strings.HasPrefix(address, eventList) {
-						from = mount.Of(r)
+						from = proxy.BasePath(r)
 					}
 					w.Header().Add("Link", "<"+from+address+">; rel=preload; as=fetch; crossorigin")
 				}

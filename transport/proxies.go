@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // Of each proxySample forwarded reads, proxyQuorum must point to an unlisted proxy. A few always do, such as those from offices.
@@ -37,13 +37,13 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	if r.Method != http.MethodGet || r.Header["X-Forwarded-For"] == nil {
 		return
 	}
-	addr, known := sender.Of(r, trusted)
+	addr, known := proxy.ClientAddr(r, trusted)
 	if !known {
 		return
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if addr != sender.Alleged(r) {
+	if addr != proxy.AllegedAddr(r) {
 		if u.relayed++; u.relayed == proxyQuorum {
 			u.found.Set(1)
 			u.warn.Do(func() {

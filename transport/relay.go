@@ -18,7 +18,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/gateway/forward"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
@@ -30,9 +29,9 @@ import (
 // authenticates that.
 
 // forwarder returns what serves a gateway's routes.
-func (s *Server) forwarder() *forward.Forwarder {
+func (s *Server) forwarder() *upstream.Forwarder {
 	own := s.answers.Routes()
-	return &forward.Forwarder{
+	return &upstream.Forwarder{
 		Mirrors: s.mirrors, Budget: s.pipeline.Budget,
 		Seats: own[slices.IndexFunc(own, func(t dispatch.Route) bool { return t.Pattern == api.SeatsPath })],
 		Client: func(r *dispatch.Request) link.Client {

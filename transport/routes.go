@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/apidocs"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/content"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/files"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
@@ -86,7 +86,7 @@ func inConsole(path string) bool { return path == "/console" || strings.HasPrefi
 // withDocumentation serves the documentation beside the operators' routes. Its examples then call these.
 func withDocumentation(routes http.Handler) http.Handler {
 	mux := besideDocumentation(routes)
-	mux.Handle("/docs/here.js", files.New("here.js", []byte("export const operators = true;\n")))
+	mux.Handle("/docs/here.js", content.NewFile("here.js", []byte("export const operators = true;\n")))
 	return mux
 }
 

@@ -16,27 +16,25 @@ import (
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/api"
-	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
-	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/gateway/forward"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/scope"
+	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
 	engine   backend.Engine
-	mirrors  *forward.Mirrors // nil on a node
+	mirrors  *upstream.Mirrors // nil on a node
 	relay    *relay.Server
 	limits   Limits
 	log      *slog.Logger
@@ -49,9 +47,9 @@ type Server struct {
 	sessions *sessions.Service
 	answers  *api.API
 	places   places
-	conns    *conns.Tracker
-	files    *conns.Files  // nil without Limits.OpenFiles
-	discards *rate.Limiter // of the bytes of rejected bodies
+	conns    *listener.Tracker
+	files    *listener.FileLimit // nil without Limits.OpenFiles
+	discards *rate.Limiter       // of the bytes of rejected bodies
 
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
@@ -99,9 +97,9 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.stop = sync.OnceFunc(func() { close(s.stopping) })
 	s.places.secure = cfg.TLS != nil
-	s.conns = &conns.Tracker{Most: maxIdleConns, Proxies: cfg.TrustedProxies}
+	s.conns = &listener.Tracker{Most: maxIdleConns, Proxies: cfg.TrustedProxies}
 	if most := cfg.Limits.OpenFiles; most > 0 {
-		s.files = &conns.Files{Most: most, Count: conns.CountFiles, Full: s.conns.Shed}
+		s.files = &listener.FileLimit{Most: most, Count: listener.CountFiles, Full: s.conns.Shed}
 	}
 	// The parts register their metrics, and an application's Registerer may panic.
 	if err := g.Run("Config", "Registerer", func() error { return s.assemble(&cfg, b) }); err != nil {
@@ -121,13 +119,13 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		if err != nil {
 			return err
 		}
-		s.mirrors = forward.NewMirrors(u, s.limits.CacheBytes, s.log)
+		s.mirrors = upstream.NewMirrors(u, s.limits.CacheBytes, s.log)
 		b = s.mirrors.Backend()
 	}
 	s.engine, s.origins = b.Engine, newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers)
-	limiter, err := limits.New(s.limits.Callers.values(), s.log, cfg.Registerer)
+	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err
 	}
@@ -135,7 +133,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if err != nil {
 		return err
 	}
-	shared, err := budget.New(budget.Sizes{
+	shared, err := limits.NewBudget(limits.BudgetSizes{
 		RequestBytes: s.limits.RequestBytes, ResponseBytes: s.limits.ResponseBytes,
 		Uploads: s.limits.ChartUploads, Exports: s.limits.Exports, FeedWaits: s.limits.FeedWaits, Sockets: s.limits.Connections,
 	}, s.log, cfg.Registerer)

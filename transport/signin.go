@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/identity"
-	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
 // SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.

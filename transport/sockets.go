@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // socketCallers says who uses a websocket. A websocket can outlast its caller's token, so this is asked again and again.
@@ -58,7 +58,7 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 	opener := engine.CallerFrom(r.Context())
 	origin, address := r.Header.Get("Origin"), opener.Address
 	if !address.IsValid() {
-		address, _ = sender.Of(r, c.proxies)
+		address, _ = proxy.ClientAddr(r, c.proxies)
 	}
 	var given *engine.Caller // by a middleware; nil if no token can be trusted, which saves memory for each websocket
 	if i := opener.Identity; i != nil && i.KeyID == "" && c.mayTrust() {

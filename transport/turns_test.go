@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/draft"
-	"github.com/usherhq/usher/transport/internal/alloctest"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // TestReadsTakeTurns checks that a batch or a websocket of slow reads leaves CPUs for others.
@@ -145,7 +145,7 @@ func TestAReadGivesUpItsTurnWhileItWaits(t *testing.T) {
 		h := newServer(t, withFaults).unchecked()
 		turns := h.budget().Turns
 		h.faults.before("Bookings", func(ctx context.Context) error {
-			party := budget.Of(engine.CallerFrom(ctx))
+			party := limits.PartyOf(engine.CallerFrom(ctx))
 			for err := error(nil); err == nil; {
 				_, err = turns.Take(party, 1)
 			}
@@ -158,14 +158,14 @@ func TestAReadGivesUpItsTurnWhileItWaits(t *testing.T) {
 }
 
 // takeAll uses up a party's share of a pool, n units at a time, until release is called.
-func takeAll(p *budget.Pool, party budget.Party, n int) (release func()) {
+func takeAll(p *limits.Pool, party limits.Party, n int) (release func()) {
 	g := p.Open(party)
 	for g.Grow(n) == nil {
 	}
 	return g.Release
 }
 
-var hallParty = budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Shop, Organizer: "hall"}})
+var hallParty = limits.PartyOf(engine.Caller{Identity: &access.Identity{Role: access.Shop, Organizer: "hall"}})
 
 // TestAWriteTakesItsTurnAgain gives the turn of a closing to somebody else as soon as it waits for the leader.
 func TestAWriteTakesItsTurnAgain(t *testing.T) {
@@ -221,7 +221,7 @@ func TestAResponseIsCountedBeforeItIsBuilt(t *testing.T) {
 		must(h.engine.Drafts().Save(t.Context(), draft.Save{ChartID: "hall", Design: []byte(design)}))
 
 		release := takeAll(h.budget().Oversized, hallParty, 1)
-		alloctest.AtMost(t, 1<<20, func() { h.get(hallDraft, key).fails(503, "overloaded").has("oversized-reads") })
+		testutil.AllocatesAtMost(t, 1<<20, func() { h.get(hallDraft, key).fails(503, "overloaded").has("oversized-reads") })
 		h.get("/v1/drafts", key).is(200)
 		release()
 		h.get(hallDraft, key).is(200).field("chart_id", "hall").has(design)

@@ -50,7 +50,7 @@ func (x *hashIndex) add(hash, record uint32) {
 	if x.used++; 4*x.used > 3*len(x.slots) {
 		old := x.slots
 		x.slots = make([]indexSlot, max(8, 2*len(old)))
-		clear(x.slots) // fresh memory is written before it is read, as in table.Table.Add
+		clear(x.slots) // fresh memory is written before it is read, as in spreadsheet.Table.Add
 		for _, s := range old {
 			if s.hash != 0 {
 				x.put(s)

@@ -7,8 +7,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // An order has one e-mail address. Those of its other attendees become metadata, with their names, so that an erasure can find
@@ -33,11 +32,11 @@ type attendee struct {
 }
 
 // noteAttendee notes the addresses of a line that are not the buyer's.
-func (r *reader) noteAttendee(row table.Row, b *draft) {
+func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	note := func(at int, doubt string) {
 		for _, email := range address.FindAllString(row.Cell(at), maxAttendeeFields) {
 			if !strings.EqualFold(email, b.Email) && len(b.attendees) < maxNoted {
-				b.attendees = append(b.attendees, attendee{strings.TrimSpace(sheet.Clip(r.name(row), maxValue) + " <" + email + ">"), doubt})
+				b.attendees = append(b.attendees, attendee{strings.TrimSpace(spreadsheet.Clip(r.name(row), maxValue) + " <" + email + ">"), doubt})
 			}
 		}
 	}

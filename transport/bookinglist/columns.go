@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // The fields of a booking file.
@@ -49,70 +49,70 @@ const (
 	columns // the number of fields above
 )
 
-var fields = [columns]sheet.Field{
-	colOrder: {Name: "order_reference", Twice: sheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
+var fields = [columns]spreadsheet.Field{
+	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
 		"Buchungsnummer, Bestellcode, commande, numéro de commande, n° de commande, réservation, pedido, número de pedido, n° de pedido, reserva, " +
 		"order num, order nr, booking num, booking code, reservation id, reservation code"},
-	colEvent: {Name: "event_id", Twice: sheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
+	colEvent: {Name: "event_id", Twice: spreadsheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
 		"Veranstaltungstitel, Veranstaltungskürzel, Vorstellung, Termin, événement, spectacle, séance, evento, función"},
-	colEventDate: {Name: "event_date", Twice: sheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
+	colEventDate: {Name: "event_date", Twice: spreadsheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
 		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento"},
-	colEventTime: {Name: "event_time", Twice: sheet.Prefer, Words: "event start time, show time, performance time, start time"},
-	colSeat:      {Name: "seat_id", Twice: sheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
-	colSection: {Name: "section", Twice: sheet.Agree, Weak: "sector, seat sector, seat block, section label, section code, block name",
+	colEventTime: {Name: "event_time", Twice: spreadsheet.Prefer, Words: "event start time, show time, performance time, start time"},
+	colSeat:      {Name: "seat_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
+	colSection: {Name: "section", Twice: spreadsheet.Agree, Weak: "sector, seat sector, seat block, section label, section code, block name",
 		Words: "section name, seat section, seat zone, seating location 1, block, Bereich, Sitzbereich, secteur, bloc, sección, bloque"},
-	colRow: {Name: "row", Twice: sheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila",
+	colRow: {Name: "row", Twice: spreadsheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila",
 		Weak: "row label, row letter, row num, row nr, row code, seat row name, seat row label, seat row no, seat row number, table, table no, table number, Tisch, mesa"},
-	colNumber: {Name: "number", Twice: sheet.Agree, EvenEmpty: true, Weak: "number, seat num, seat nr, seat col, seat column, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
+	colNumber: {Name: "number", Twice: spreadsheet.Agree, EvenEmpty: true, Weak: "number, seat num, seat nr, seat col, seat column, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
 		Words: "seat, seat no, seat number, seating location 3, Sitz, Platz, Platz-Nr, Sitzplatz, Platznummer, Sitznummer, Sitzplatznummer, siège, place, numéro de place, asiento, butaca"},
-	colArea:     {Name: "area_id", Twice: sheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
-	colQuantity: {Name: "quantity", Twice: sheet.Add, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
-	colProduct: {Name: "ticket_type", Twice: sheet.Prefer, Weak: "category, price category, Kategorie, Preiskategorie, catégorie, categoría",
+	colArea:     {Name: "area_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
+	colQuantity: {Name: "quantity", Twice: spreadsheet.Add, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
+	colProduct: {Name: "ticket_type", Twice: spreadsheet.Prefer, Weak: "category, price category, Kategorie, Preiskategorie, catégorie, categoría",
 		Words: "ticket class, ticket name, product, product name, item, item name, Produkt, Ticketart, Tickettyp, Kartenart, Artikel, type de billet, tarif, produit, tipo de entrada, producto"},
-	colHolder: {Name: "holder_id", Twice: sheet.Prefer, Words: "holder, customer id, customer no, customer number, Kundennummer, Kunden-Nr, numéro de client, número de cliente"},
-	colName: {Name: "name", Twice: sheet.Prefer, Fits: isName, Weak: "customer, customer name, buyer, buyer name, purchaser name, order name, Kunde, cliente",
+	colHolder: {Name: "holder_id", Twice: spreadsheet.Prefer, Words: "holder, customer id, customer no, customer number, Kundennummer, Kunden-Nr, numéro de client, número de cliente"},
+	colName: {Name: "name", Twice: spreadsheet.Prefer, Fits: isName, Weak: "customer, customer name, buyer, buyer name, purchaser name, order name, Kunde, cliente",
 		Words: "attendee name, ticket full name, Name Teilnehmer*in, Teilnehmername, names, full name, attendee, guest name, guest, ticket holder, Gast, Besucher, Teilnehmer, nom complet, participant, nombre completo"},
-	colFirstName: {Name: "first_name", Twice: sheet.Prefer, Weak: "buyer first name, purchaser first name, customer first name",
+	colFirstName: {Name: "first_name", Twice: spreadsheet.Prefer, Weak: "buyer first name, purchaser first name, customer first name",
 		Words: "attendee first name, ticket first name, attendee name: given name, given name, forename, Vorname, prénom, nombre"},
-	colLastName: {Name: "last_name", Twice: sheet.Prefer, Weak: "buyer last name, buyer surname, purchaser last name, customer last name",
+	colLastName: {Name: "last_name", Twice: spreadsheet.Prefer, Weak: "buyer last name, buyer surname, purchaser last name, customer last name",
 		Words: "attendee last name, attendee surname, ticket last name, attendee name: family name, family name, surname, Nachname, Familienname, nom, nom de famille, apellido, apellidos"},
-	colEmail: {Name: "email", Twice: sheet.Prefer, Words: "buyer email, order email, purchaser email, mail, email address, customer email, E-Mail-Adresse, courriel, adresse e-mail, correo, " +
+	colEmail: {Name: "email", Twice: spreadsheet.Prefer, Words: "buyer email, order email, purchaser email, mail, email address, customer email, E-Mail-Adresse, courriel, adresse e-mail, correo, " +
 		"correo electrónico, attendee email, ticket email, E-Mail Teilnehmer*in"},
-	colBookedAt: {Name: "booked_at", Twice: sheet.Prefer, Weak: "date, Datum, fecha",
+	colBookedAt: {Name: "booked_at", Twice: spreadsheet.Prefer, Weak: "date, Datum, fecha",
 		Words: "booked, booking date, order date, purchase date, order completed date, order created date, ticket created date, purchased, sold, created, created at, created date, date created, " +
 			"Bestelldatum, Kaufdatum, Buchungsdatum, date de commande, date d'achat, fecha de compra"},
-	colBookedTime: {Name: "booked_time", Twice: sheet.Prefer, Words: "order time, purchase time, Bestelluhrzeit, Bestellzeit"},
-	colZone:       {Name: "timezone", Twice: sheet.Agree, Words: "event timezone, Zeitzone"},
-	colUnitPrice:  {Name: "unit_price", Money: true, Twice: sheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
-	colPrice:      {Name: "price", Money: true, Twice: sheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
-	colLineTotal:  {Name: "line_total", Money: true, Twice: sheet.Agree},
-	colTotal: {Name: "total", Money: true, Twice: sheet.Agree, Fits: sheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
+	colBookedTime: {Name: "booked_time", Twice: spreadsheet.Prefer, Words: "order time, purchase time, Bestelluhrzeit, Bestellzeit"},
+	colZone:       {Name: "timezone", Twice: spreadsheet.Agree, Words: "event timezone, Zeitzone"},
+	colUnitPrice:  {Name: "unit_price", Money: true, Twice: spreadsheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
+	colPrice:      {Name: "price", Money: true, Twice: spreadsheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
+	colLineTotal:  {Name: "line_total", Money: true, Twice: spreadsheet.Agree},
+	colTotal: {Name: "total", Money: true, Twice: spreadsheet.Agree, Fits: spreadsheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
 		"Bestellsumme, Summe, Gesamtbetrag, Gesamtpreis, Gesamtsumme, montant total, importe total"},
 	// A file does not say whether its prices include these, so they count only if they are mapped.
-	colFee:           {Name: "add_to_price", Twice: sheet.Join},
-	colDiscount:      {Name: "subtract_from_price", Twice: sheet.Join},
-	colRefunded:      {Name: "paid_back", Twice: sheet.Join},
-	colLineRefunded:  {Name: "line_paid_back", Twice: sheet.Join},
-	colOrderRefunded: {Name: "order_paid_back", Twice: sheet.Join},
+	colFee:           {Name: "add_to_price", Twice: spreadsheet.Join},
+	colDiscount:      {Name: "subtract_from_price", Twice: spreadsheet.Join},
+	colRefunded:      {Name: "paid_back", Twice: spreadsheet.Join},
+	colLineRefunded:  {Name: "line_paid_back", Twice: spreadsheet.Join},
+	colOrderRefunded: {Name: "order_paid_back", Twice: spreadsheet.Join},
 	colBuyerName:     {Name: "exported_buyer_name"},
 	colOrderFee:      {Name: "exported_booking_fee"},
-	colCurrency:      {Name: "currency", Twice: sheet.Agree, Weak: "currency code, currency iso", Words: "Währung, devise, moneda, divisa"},
-	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
+	colCurrency:      {Name: "currency", Twice: spreadsheet.Agree, Weak: "currency code, currency iso", Words: "Währung, devise, moneda, divisa"},
+	colPayment: {Name: "payment_id", Twice: spreadsheet.Prefer,
 		Words: "payment, payment reference, payment ref, transaction, transaction id, Zahlungsreferenz, Transaktion, Transaktions-ID, paiement, pago"},
-	colStatus: {Name: "status", Twice: sheet.Join, Words: "order status, booking status, ticket status, attendee status, payment status, Bestellstatus, Ticketstatus, Zahlungsstatus, statut"},
-	colVoid: {Name: "void", Twice: sheet.Join, Words: "voided, void status, cancelled, canceled, cancelled at, canceled at, order cancelled, order canceled, is cancelled, refunded, is fully refunded, " +
+	colStatus: {Name: "status", Twice: spreadsheet.Join, Words: "order status, booking status, ticket status, attendee status, payment status, Bestellstatus, Ticketstatus, Zahlungsstatus, statut"},
+	colVoid: {Name: "void", Twice: spreadsheet.Join, Words: "voided, void status, cancelled, canceled, cancelled at, canceled at, order cancelled, order canceled, is cancelled, refunded, is fully refunded, " +
 		"deleted, blocked, storniert, Storno, erstattet, gesperrt, annulé, remboursé, cancelado, anulado"},
 	colJSON: {Name: "metadata_json"},
 }
 
 // isName tells a name from a number, and from the answer to "Guest?".
 func isName(cell string) bool {
-	w := sheet.Word(cell)
-	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !sheet.Yes[w] && !sheet.No[w])
+	w := spreadsheet.Word(cell)
+	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !spreadsheet.Yes[w] && !spreadsheet.No[w])
 }
 
-var layout = &sheet.Layout{
+var layout = &spreadsheet.Layout{
 	Fields:   fields[:],
 	IsHeader: func(has []bool, n int) bool { return has[colOrder] && n >= 2 },
 	Keys:     []int{colOrder, colSeat, colNumber},
@@ -130,15 +130,17 @@ func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`)
 
 // risks describes the columns that are not understood, but must not be passed over.
-var risks = []sheet.Risk{
+var risks = []spreadsheet.Risk{
 	{
 		Header:  header(`status|statut|cancel|refund|void|revok|invalid|delet|expired|chargeback|disput|transferred|exchanged|returned|\btest\b|storn|erstatt|annul|anula|rembours|reembols`),
-		Matters: sheet.Filled, Could: "say whether a ticket is valid", Fields: "status, void, or paid_back for the amount of a partial refund",
+		Matters: spreadsheet.Filled, Could: "say whether a ticket is valid", Fields: "status, void, or paid_back for the amount of a partial refund",
 	},
 	{
-		Header:  isValid,
-		Matters: func(cell, _ string) bool { return sheet.No[sheet.Word(cell)] && !sheet.IsAmount(cell) || cell == "0" },
-		Could:   "say whether a ticket is valid", Fields: "status",
+		Header: isValid,
+		Matters: func(cell, _ string) bool {
+			return spreadsheet.No[spreadsheet.Word(cell)] && !spreadsheet.IsAmount(cell) || cell == "0"
+		},
+		Could: "say whether a ticket is valid", Fields: "status",
 	},
 	{ // Beside ticks, an empty cell means no. No field reads it that way.
 		Header:  isValid,
@@ -146,60 +148,62 @@ var risks = []sheet.Risk{
 		Could:   "mean that lines without it are not valid",
 	},
 	{
-		Matters: func(cell, _ string) bool { return len(cell) < 40 && ended[sheet.Word(cell)] },
+		Matters: func(cell, _ string) bool { return len(cell) < 40 && ended[spreadsheet.Word(cell)] },
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{
 		Header:  header(``), // any but the harmless ones
-		Matters: func(cell, _ string) bool { return len(cell) < 40 && doubtful[sheet.Word(cell)] },
+		Matters: func(cell, _ string) bool { return len(cell) < 40 && doubtful[spreadsheet.Word(cell)] },
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{ // A state may be part of an address, where OK is Oklahoma.
 		Header: header(`\b(state|zustand|etat|estado)\b`),
 		Matters: func(cell, first string) bool {
-			return (len(cell) > 2 && valid[sheet.Word(cell)]) != (len(first) > 2 && valid[sheet.Word(first)])
+			return (len(cell) > 2 && valid[spreadsheet.Word(cell)]) != (len(first) > 2 && valid[spreadsheet.Word(first)])
 		},
 		Could: "say whether a ticket is valid", Fields: "status",
 	},
 	{
 		Header:  header(`\b(seats?|seating|rows?|section|siege|asiento|butaca)\b|^sitz|^platz|reihe$`),
-		Matters: sheet.Filled, Could: "say which seat is meant", Fields: "seat_id, section, row or number",
+		Matters: spreadsheet.Filled, Could: "say which seat is meant", Fields: "seat_id, section, row or number",
 	},
 	{
-		Header:  header(sheet.Quantities),
-		Matters: func(cell, _ string) bool { return cell != "1" && sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
-		Could:   "say how many tickets there are", Fields: "quantity",
+		Header: header(spreadsheet.Quantities),
+		Matters: func(cell, _ string) bool {
+			return cell != "1" && spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell)
+		},
+		Could: "say how many tickets there are", Fields: "quantity",
 	},
 	{ // These add to another quantity, so 1 matters too.
-		Header:  header(sheet.KindsOfGuests),
-		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Header:  header(spreadsheet.KindsOfGuests),
+		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "say how many tickets there are", Fields: "quantity (several such columns are added up)",
 	},
 	{
 		Header:  header(`^(date|datum|fecha|day|tag|time|uhrzeit|night)$|^(event|show|performance|session|occurrence|occasion|screening|concert|match|venue|valid|gultig)\b|^(veranstaltung|vorstellung|termin)|time ?slot`),
-		Matters: sheet.Varies, Could: "say which event is meant", Fields: "event_id, event_date or event_time",
+		Matters: spreadsheet.Varies, Could: "say which event is meant", Fields: "event_id, event_date or event_time",
 	},
 	{
 		Header:  header(`\b(price|amount|total|subtotal|paid|cost|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|prix|montant|frais|remise|precio|importe|descuento)\b|preis|betrag|summe|gebuhr|rabatt`),
-		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Unless:  []int{colTotal, colLineTotal}, Could: "change what was paid", Fields: "line_total, total, unit_price, add_to_price or subtract_from_price",
 	},
 	{ // Even a total does not say that all of it was paid.
 		Header:  header(`\b(balance|outstanding|due|deposit|solde|acompte|saldo)\b|anzahlung|restbetrag`),
-		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "mean that only a part was paid", Fields: "total, or paid_back to subtract it",
 	},
 }
 
 // presets has the exports whose headers mean something else than they do elsewhere.
-var presets = []sheet.Preset{
+var presets = []spreadsheet.Preset{
 	{ // Usher. Its price is in minor units, and its ledger has money that no ticket stands for any more.
 		When: []string{"booking_id", "price_text"},
 		Columns: map[string]string{
-			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
-			"paid": sheet.Ignore, "refunded": sheet.Ignore, "charged_back": sheet.Ignore, "net": sheet.Ignore, "owed": sheet.Ignore, "kept": sheet.Ignore, "for_resale": sheet.Ignore,
-			"booked_local": sheet.Ignore, "cancelled_local": sheet.Ignore, "checked_in_local": sheet.Ignore,
-			"buyer_name": "exported_buyer_name", "booking_code": sheet.Metadata, "accepted_terms": sheet.Metadata, "terms_accepted_at": sheet.Metadata,
+			"price_text": "line_total", "price": spreadsheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": spreadsheet.Metadata, "category": spreadsheet.Metadata,
+			"paid": spreadsheet.Ignore, "refunded": spreadsheet.Ignore, "charged_back": spreadsheet.Ignore, "net": spreadsheet.Ignore, "owed": spreadsheet.Ignore, "kept": spreadsheet.Ignore, "for_resale": spreadsheet.Ignore,
+			"booked_local": spreadsheet.Ignore, "cancelled_local": spreadsheet.Ignore, "checked_in_local": spreadsheet.Ignore,
+			"buyer_name": "exported_buyer_name", "booking_code": spreadsheet.Metadata, "accepted_terms": spreadsheet.Metadata, "terms_accepted_at": spreadsheet.Metadata,
 		},
 	},
 	{ // Eventbrite's attendee reports, whose amounts are those of one ticket.
@@ -216,7 +220,7 @@ var presets = []sheet.Preset{
 	},
 	{ // Tito. Number counts its tickets.
 		When:    []string{"Ticket Reference", "Void Status"},
-		Columns: map[string]string{"Number": sheet.Metadata, "Ticket": "ticket_type"},
+		Columns: map[string]string{"Number": spreadsheet.Metadata, "Ticket": "ticket_type"},
 	},
 	{ // Hi.Events. Its list of attendees does not name their orders, so each becomes a booking.
 		When:    []string{"Public ID", "Status", "Last Name"},

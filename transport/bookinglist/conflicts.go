@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // Each line is read as tickets of its own, with their present status. That is wrong for a list of transactions, where a refund
@@ -35,10 +34,10 @@ type endings struct {
 	statuses map[int]int    // may have the status of the whole order; by column
 }
 
-func newConflicts(s *sheet.Sheet) conflicts {
+func newConflicts(s *spreadsheet.Sheet) conflicts {
 	c := conflicts{endings: map[string]*endings{}, numbers: map[cellKey]int{}, optional: map[int]bool{}}
 	for at := range s.Columns {
-		if column := &s.Columns[at]; !column.Mapped() && ticketNumber.MatchString(sheet.Phrase(strings.ReplaceAll(column.Header, "#", " no"))) {
+		if column := &s.Columns[at]; !column.Mapped() && ticketNumber.MatchString(spreadsheet.Phrase(strings.ReplaceAll(column.Header, "#", " no"))) {
 			c.numberColumns = append(c.numberColumns, at)
 		}
 	}
@@ -46,7 +45,7 @@ func newConflicts(s *sheet.Sheet) conflicts {
 }
 
 // noteStatus is part of the survey, since a line may end one above it. endedBy is as that method returns it.
-func (r *reader) noteStatus(row table.Row, performance string, endedBy int) {
+func (r *reader) noteStatus(row spreadsheet.Row, performance string, endedBy int) {
 	c, reference := &r.conflicts, r.Text(row, colOrder)
 	first := reference != c.previous
 	if first {
@@ -77,11 +76,11 @@ func (r *reader) noteStatus(row table.Row, performance string, endedBy int) {
 }
 
 func (r *reader) isAboutOrder(at int) bool {
-	return aboutOrder.MatchString(sheet.Phrase(r.Columns[at].Header))
+	return aboutOrder.MatchString(spreadsheet.Phrase(r.Columns[at].Header))
 }
 
 // seatKeys returns a line's seats as they are written: those of an ended line need not be in the chart.
-func (r *reader) seatKeys(row table.Row, performance string) (keys []string) {
+func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []string) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		keys = append(keys, performance+"\n"+strings.TrimSpace(id))
 	}
@@ -92,7 +91,7 @@ func (r *reader) seatKeys(row table.Row, performance string) (keys []string) {
 }
 
 // checkStillValid asks about a valid line that another line of its order may have ended.
-func (r *reader) checkStillValid(row table.Row, performance string) {
+func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	reference := r.Text(row, colOrder)
 	e := r.conflicts.endings[reference]
 	if e == nil {
@@ -104,27 +103,27 @@ func (r *reader) checkStillValid(row table.Row, performance string) {
 	}
 	if reversal != 0 {
 		r.Ask(row.Number, "", "", "%s may cancel this line of order %s. Export the tickets and not the transactions, or keep only the lines of valid tickets",
-			r.Place(reversal), sheet.Quote(reference))
+			r.Place(reversal), spreadsheet.Quote(reference))
 		return
 	}
 	for _, at := range slices.Concat(r.All(colStatus), r.All(colVoid)) {
 		if line := e.statuses[at]; line != 0 && row.Cell(at) == "" && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",
-				sheet.Quote(r.Columns[at].Header), r.Place(line), sheet.Quote(reference))
+				spreadsheet.Quote(r.Columns[at].Header), r.Place(line), spreadsheet.Quote(reference))
 		}
 	}
 }
 
 // checkTicketNumber asks about a ticket without a seat that has two lines. Nothing else would keep it from being booked twice.
-func (r *reader) checkTicketNumber(row table.Row, performance string) {
+func (r *reader) checkTicketNumber(row spreadsheet.Row, performance string) {
 	for _, at := range r.conflicts.numberColumns {
-		if sheet.IsBlank(row.Cell(at)) || r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
+		if spreadsheet.IsBlank(row.Cell(at)) || r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
 			continue
 		}
 		key := cellKey{at, strings.Join([]string{r.Text(row, colOrder), performance, r.Text(row, colProduct), row.Cell(at)}, "\n")}
 		if line, name := r.conflicts.numbers[key], r.Columns[at].Header; line != 0 {
 			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or choose %s if these are different tickets",
-				sheet.Quote(name), sheet.Quote(row.Cell(at)), r.Place(line), sheet.Choice(sheet.Metadata))
+				spreadsheet.Quote(name), spreadsheet.Quote(row.Cell(at)), r.Place(line), spreadsheet.Choice(spreadsheet.Metadata))
 		}
 		r.conflicts.numbers[key] = row.Number
 	}

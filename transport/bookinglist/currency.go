@@ -5,14 +5,13 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // ParseAmount reads a single amount as a file may have it, such as "1.234,50 €" or "₩55,000". currency is the event's, and may be
 // empty. It decides what a shared sign or a bare number means. An amount that would have to be rounded is an error.
 func ParseAmount(text, currency string) (engine.Money, error) {
-	return sheet.ParseAmount(text, sheet.Currencies{Event: currency})
+	return spreadsheet.ParseAmount(text, spreadsheet.Currencies{Event: currency})
 }
 
 // findCurrencies finds the currency in the header of each column with amounts. One header may name it for all.
@@ -27,8 +26,8 @@ func (r *reader) findCurrencies() {
 }
 
 // currenciesOf returns what is known about the currency of a line's amounts, apart from their headers.
-func (r *reader) currenciesOf(row table.Row) sheet.Currencies {
-	c := sheet.Currencies{Line: r.Text(row, colCurrency), Chosen: r.currency}
+func (r *reader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
+	c := spreadsheet.Currencies{Line: r.Text(row, colCurrency), Chosen: r.currency}
 	name, _ := r.performanceOf(row)
 	if p := r.performances[name]; p != nil && p.event != nil {
 		c.Event = p.event.currency

@@ -9,9 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/formula"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // The engine's limits for what is stored with a booking. A long survey question must not keep its order out.
@@ -23,17 +21,17 @@ const (
 )
 
 // personal returns a name or an address. Eventbrite writes "Info Requested" for those that a buyer has not entered.
-func (r *reader) personal(row table.Row, field int) string {
+func (r *reader) personal(row spreadsheet.Row, field int) string {
 	for _, at := range r.All(field) {
 		if cell := row.Cell(at); cell != "" && !strings.EqualFold(cell, "Info Requested") {
-			return formula.Plain(cell)
+			return spreadsheet.UnescapeFormula(cell)
 		}
 	}
 	return ""
 }
 
 // name returns the attendee's name for the line's tickets.
-func (r *reader) name(row table.Row) string {
+func (r *reader) name(row spreadsheet.Row) string {
 	name, first, last := r.personal(row, colName), r.personal(row, colFirstName), r.personal(row, colLastName)
 	isBuyers := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
 	switch {
@@ -46,7 +44,7 @@ func (r *reader) name(row table.Row) string {
 }
 
 // addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
-func (r *reader) addBuyer(row table.Row, b *draft) error {
+func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
 	for _, f := range []struct {
 		field int
 		to    *string
@@ -64,8 +62,8 @@ func (r *reader) addBuyer(row table.Row, b *draft) error {
 }
 
 // addDate takes the earliest date of an order's lines.
-func (r *reader) addDate(row table.Row, b *draft, e *event) error {
-	text := sheet.WithClock(r.Text(row, colBookedAt), r.Text(row, colBookedTime))
+func (r *reader) addDate(row spreadsheet.Row, b *draft, e *event) error {
+	text := spreadsheet.WithClock(r.Text(row, colBookedAt), r.Text(row, colBookedTime))
 	if text == "" {
 		return nil
 	}
@@ -87,7 +85,7 @@ func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, c := range r.Columns {
 		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
-		if key := sheet.Clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
+		if key := spreadsheet.Clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
 			if used[key]++; used[key] > 1 {
 				key = fmt.Sprint(key, " ", used[key])
 			}
@@ -97,18 +95,18 @@ func (r *reader) findKept() {
 }
 
 // addKept adds a line's metadata to its booking.
-func (r *reader) addKept(row table.Row, b *draft) error {
+func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
 		var all map[string]any
 		d := json.NewDecoder(bytes.NewReader([]byte(text)))
 		if d.UseNumber(); d.Decode(&all) != nil || all == nil {
-			return fmt.Errorf("the metadata %s is not a JSON object", sheet.Quote(text))
+			return fmt.Errorf("the metadata %s is not a JSON object", spreadsheet.Quote(text))
 		}
 		maps.Copy(all, b.Metadata)
 		b.Metadata, b.hasJSON = all, true
 	}
 	for _, c := range r.kept {
-		text := formula.Plain(row.Cell(c.at))
+		text := spreadsheet.UnescapeFormula(row.Cell(c.at))
 		if first, has := b.Metadata[c.key]; !has {
 			r.addMetadata(b, c.key, text)
 		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, c.key) {
@@ -122,14 +120,14 @@ func (r *reader) addMetadata(b *draft, key, text string) {
 	switch {
 	case text == "":
 	case len(b.Metadata) >= maxFields:
-		r.cut.Add(b.row, fmt.Sprintf("a booking has at most %d fields of metadata, so %s was left out", maxFields, sheet.Quote(key)))
+		r.cut.Add(b.row, fmt.Sprintf("a booking has at most %d fields of metadata, so %s was left out", maxFields, spreadsheet.Quote(key)))
 	default:
 		if len(text) > maxValue {
-			r.cut.Add(b.row, fmt.Sprintf("%s was cut to %d bytes", sheet.Quote(key), maxValue))
+			r.cut.Add(b.row, fmt.Sprintf("%s was cut to %d bytes", spreadsheet.Quote(key), maxValue))
 		}
 		if b.Metadata == nil {
 			b.Metadata = make(map[string]any)
 		}
-		b.Metadata[key] = sheet.Clip(text, maxValue)
+		b.Metadata[key] = spreadsheet.Clip(text, maxValue)
 	}
 }

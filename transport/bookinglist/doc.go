@@ -6,5 +6,5 @@
 // answer its questions.
 //
 // columns.go has the headers of other systems. read.go walks the lines, and asks status.go, events.go, places.go and
-// people.go about each. money.go then settles the amounts, which takes all lines of an order.
+// attendees.go about each. money.go then settles the amounts, which takes all lines of an order.
 package bookinglist

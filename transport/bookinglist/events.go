@@ -12,8 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // Engine is the part of *engine.Engine that [EventsOf] uses.
@@ -65,7 +64,7 @@ var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?
 const maxPerformances = 2000
 
 // performanceOf returns the name of a line's performance, and what the name consists of.
-func (r *reader) performanceOf(row table.Row) (name string, p performance) {
+func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance) {
 	for _, at := range r.All(colEvent) {
 		if cell := row.Cell(at); cell != "" {
 			p.cells = append(p.cells, cell)
@@ -73,7 +72,7 @@ func (r *reader) performanceOf(row table.Row) (name string, p performance) {
 	}
 	date, clock := r.Text(row, colEventDate), r.Text(row, colEventTime)
 	p.onlyTime = date == ""
-	if p.row, p.date = row.Number, cmp.Or(sheet.WithClock(date, clock), clock); p.date != "" {
+	if p.row, p.date = row.Number, cmp.Or(spreadsheet.WithClock(date, clock), clock); p.date != "" {
 		p.cells = append(p.cells, p.date)
 	}
 	return strings.Join(p.cells, " "), p
@@ -133,7 +132,7 @@ func (r *reader) matchEvents(names []string) error {
 func (r *reader) eventNamed(name string, p *performance) string {
 	day, _, _ := strings.Cut(p.date, " ")
 	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
-		if id := r.eventIDs[sheet.Key(text)]; id != "" {
+		if id := r.eventIDs[spreadsheet.Key(text)]; id != "" {
 			return id
 		}
 	}
@@ -167,10 +166,10 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		case text == p.date && !p.onlyTime:
 			return r.compareTime(text, e)
 		case text == p.date && e.time != "":
-			if byTime = r.compareTime(sheet.WithClock(e.date, text), e); byTime != stands {
+			if byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e); byTime != stands {
 				return byTime
 			}
-		case text == p.date, sheet.IsAmount(text): // a number may be the event's id
+		case text == p.date, spreadsheet.IsAmount(text): // a number may be the event's id
 		default:
 			if v := r.compareTime(text, e); v != unreadable {
 				return v
@@ -184,9 +183,9 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 
 // compareTime says whether a text is the time of an event. Of an ambiguous date, either reading may be.
 func (r *reader) compareTime(text string, e *event) verdict {
-	readings := []*sheet.Dates{r.dates}
-	if _, err := r.dates.Read(text, e.zone); errors.Is(err, sheet.ErrAmbiguous) {
-		readings = []*sheet.Dates{r.Dates("day"), r.Dates("month")}
+	readings := []*spreadsheet.Dates{r.dates}
+	if _, err := r.dates.Read(text, e.zone); errors.Is(err, spreadsheet.ErrAmbiguous) {
+		readings = []*spreadsheet.Dates{r.Dates("day"), r.Dates("month")}
 	}
 	v := unreadable
 	for _, dates := range readings {
@@ -207,7 +206,7 @@ func (r *reader) askWhichEvent(name, why string) {
 		r.Ask(row, "event", "", "names no event, and no event was chosen")
 	} else {
 		r.Ask(row, "performance", name, "%s %s. Choose %s, or %s if its lines are not wanted",
-			sheet.Quote(name), why, sheet.AnyEvent, sheet.Choice(Skip))
+			spreadsheet.Quote(name), why, spreadsheet.AnyEvent, spreadsheet.Choice(Skip))
 	}
 }
 
@@ -247,7 +246,7 @@ func (r *reader) event(id string) (*event, error) {
 }
 
 // zoneOf returns the time zone of a line's order date: the user's, the one that the file names, or the event's.
-func (r *reader) zoneOf(row table.Row, e *event) *time.Location {
+func (r *reader) zoneOf(row spreadsheet.Row, e *event) *time.Location {
 	name := r.Text(row, colZone)
 	switch {
 	case r.o.Zone != nil:
@@ -259,7 +258,7 @@ func (r *reader) zoneOf(row table.Row, e *event) *time.Location {
 	case r.zones[name] == nil:
 		zone, err := time.LoadLocation(name)
 		if err != nil || name == "Local" {
-			r.Ask(row.Number, "timezone", name, "%s is not a time zone such as Europe/Berlin: choose the zone of the file's times", sheet.Quote(name))
+			r.Ask(row.Number, "timezone", name, "%s is not a time zone such as Europe/Berlin: choose the zone of the file's times", spreadsheet.Quote(name))
 			zone = time.UTC
 		}
 		r.zones[strings.Clone(name)] = zone

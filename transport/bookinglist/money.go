@@ -9,8 +9,7 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 const (
@@ -36,13 +35,13 @@ type charge struct {
 }
 
 // readCharge reads the amounts of a line.
-func (r *reader) readCharge(row table.Row, c *charge) error {
+func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
 	var sums [columns]int64
 	var has [columns]bool
 	known := r.currenciesOf(row)
 	for _, field := range moneyFields {
 		for _, at := range r.All(field) {
-			if row.Cell(at) == "" || field >= colFee && sheet.IsBlank(row.Cell(at)) {
+			if row.Cell(at) == "" || field >= colFee && spreadsheet.IsBlank(row.Cell(at)) {
 				continue
 			}
 			known.Header, known.Chosen = r.currencies[at], cmp.Or(r.currency, c.currency)
@@ -69,9 +68,9 @@ func (r *reader) readCharge(row table.Row, c *charge) error {
 }
 
 // ownFee reads the booking fee of Usher's export. It is in the same unit as the column price: minor in CSV, major in a workbook.
-func (r *reader) ownFee(row table.Row, c *charge) (err error) {
+func (r *reader) ownFee(row spreadsheet.Row, c *charge) (err error) {
 	at := r.At(colOrderFee)
-	if sheet.IsBlank(row.Cell(at)) || c.price == none {
+	if spreadsheet.IsBlank(row.Cell(at)) || c.price == none {
 		return nil
 	}
 	minor := r.Sheet.Sheet == ""
@@ -82,7 +81,7 @@ func (r *reader) ownFee(row table.Row, c *charge) (err error) {
 		c.fee = int64(n)
 		return nil
 	}
-	m, err := r.amounts.Read(row, at, sheet.Currencies{Line: c.currency})
+	m, err := r.amounts.Read(row, at, spreadsheet.Currencies{Line: c.currency})
 	c.fee = m.Amount
 	return err
 }
@@ -90,7 +89,7 @@ func (r *reader) ownFee(row table.Row, c *charge) (err error) {
 // checkPaid asks about a column "Paid" that has only 1 and 0, which may be yes and no.
 func (r *reader) checkPaid() {
 	at := r.At(colTotal)
-	if at < 0 || r.Columns[at].Mapped() || sheet.Word(r.Columns[at].Header) != "paid" {
+	if at < 0 || r.Columns[at].Mapped() || spreadsheet.Word(r.Columns[at].Header) != "paid" {
 		return
 	}
 	for row := range r.Lines() {
@@ -100,7 +99,7 @@ func (r *reader) checkPaid() {
 	}
 	header := r.Columns[at].Header
 	r.Ask(r.Header.Number, "column", header, "column %s has only 1 and 0. Choose %s if it says whether an order is paid, or %s if these are amounts",
-		sheet.Quote(header), sheet.Choice("status"), sheet.Choice("total"))
+		spreadsheet.Quote(header), spreadsheet.Choice("status"), spreadsheet.Choice("total"))
 }
 
 // evidence counts what speaks for each of two readings of a column.
@@ -118,7 +117,7 @@ func (r *reader) decide(field int, e evidence, row int, rule string) (small, ok 
 		return e.small, true
 	}
 	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.small {
-		r.Warn(row, "column %s was read as %s", sheet.Quote(header), rule)
+		r.Warn(row, "column %s was read as %s", spreadsheet.Quote(header), rule)
 		return false, true
 	}
 	return false, false
@@ -126,10 +125,10 @@ func (r *reader) decide(field int, e evidence, row int, rule string) (small, ok 
 
 // isExplicit reports whether the header of a field, or its mapping, leaves no doubt about what it is the amount of.
 func (r *reader) isExplicit(field int) bool {
-	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[sheet.Word(r.Columns[r.At(field)].Header)]
+	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[spreadsheet.Word(r.Columns[r.At(field)].Header)]
 }
 
-var explicit = sheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
+var explicit = spreadsheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
 
 // settlePrices makes each price that of its whole line. "Price" beside a quantity may be that of one ticket.
 func (r *reader) settlePrices() {
@@ -183,12 +182,12 @@ func (r *reader) pricesAreForEach() bool {
 	each, ok := r.decide(colPrice, e, c.row, ofLine)
 	switch {
 	case each:
-		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", sheet.Quote(header))
+		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", spreadsheet.Quote(header))
 	case e.isClear():
-		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", sheet.Quote(header), ofLine)
+		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", spreadsheet.Quote(header), ofLine)
 	case !ok:
 		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Choose %s for each, or %s for all",
-			sheet.Quote(header), c.count, sheet.Choice("unit_price"), sheet.Choice("price"))
+			spreadsheet.Quote(header), c.count, spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
 	}
 	return each
 }
@@ -226,7 +225,7 @@ func (r *reader) totalsAreForLines() bool {
 	lines, ok := r.decide(colTotal, e, doubt, "the total of the whole order, repeated on each of its lines")
 	if !ok {
 		r.Ask(doubt, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
-			sheet.Quote(header), sheet.Choice("line_total"), sheet.Choice("total"))
+			spreadsheet.Quote(header), spreadsheet.Choice("line_total"), spreadsheet.Choice("total"))
 	}
 	return lines
 }
@@ -253,7 +252,7 @@ func (r *reader) checkRefunds(totalsAreForLines bool) {
 	}
 	if header := r.Columns[r.At(colRefunded)].Header; doubt != 0 {
 		r.Ask(doubt, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
-			sheet.Quote(header), sheet.Choice("line_paid_back"), sheet.Choice("order_paid_back"))
+			spreadsheet.Quote(header), spreadsheet.Choice("line_paid_back"), spreadsheet.Choice("order_paid_back"))
 	}
 }
 
@@ -311,7 +310,7 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
 			header := r.totalHeader
-			return c.row, sheet.NeedsMapping(header, "order %s has two totals in column %s: if they are those of the lines, choose %s", b.OrderReference, sheet.Quote(header), sheet.Choice("line_total"))
+			return c.row, spreadsheet.NeedsMapping(header, "order %s has two totals in column %s: if they are those of the lines, choose %s", b.OrderReference, spreadsheet.Quote(header), spreadsheet.Choice("line_total"))
 		}
 		if c.booking != b && total == none {
 			continue
@@ -345,8 +344,8 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	case !shared || back > 0 && total-back == amount:
 		amount = total - back
 	case amount == none || total != amount && total != sum(o.charges, nil):
-		return b.row, sheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
-			b.OrderReference, sheet.Choice(sheet.Metadata))
+		return b.row, spreadsheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
+			b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
 	}
 	if amount < 0 || amount > maxAmount {
 		return b.row, fmt.Errorf("the amount of order %s is negative, or more than %d in minor units", b.OrderReference, int64(maxAmount))
@@ -392,20 +391,20 @@ func (r *reader) takeTotalsFromOtherSheet() {
 		r.totalHeader = r.Columns[r.At(colTotal)].Header
 		return
 	}
-	i := slices.IndexFunc(r.Others, func(s *sheet.Sheet) bool { return s.Has(colTotal) })
+	i := slices.IndexFunc(r.Others, func(s *spreadsheet.Sheet) bool { return s.Has(colTotal) })
 	if i < 0 {
 		return
 	}
 	s := r.Others[i]
 	at := s.At(colTotal)
 	r.totalHeader = s.Columns[at].Header
-	amounts, header := sheet.Amounts{Decimal: r.o.Decimal}, s.Currency(at)
-	orderOf := func(row table.Row) (*order, sheet.Currencies) {
+	amounts, header := spreadsheet.Amounts{Decimal: r.o.Decimal}, s.Currency(at)
+	orderOf := func(row spreadsheet.Row) (*order, spreadsheet.Currencies) {
 		o := r.byReference[s.Text(row, colOrder)]
 		if o == nil || len(o.bookings) == 0 {
-			return nil, sheet.Currencies{Chosen: r.currency}
+			return nil, spreadsheet.Currencies{Chosen: r.currency}
 		}
-		return o, sheet.Currencies{Line: s.Text(row, colCurrency), Header: header, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
+		return o, spreadsheet.Currencies{Line: s.Text(row, colCurrency), Header: header, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
 	}
 	for row := range s.Lines() {
 		_, known := orderOf(row)
@@ -417,7 +416,7 @@ func (r *reader) takeTotalsFromOtherSheet() {
 			m, err := amounts.Read(row, at, known)
 			if c.currency = cmp.Or(c.currency, m.Currency); err != nil || c.total != none || c.currency != m.Currency {
 				r.Ask(r.Header.Number, "sheet", r.Sheet.Sheet, "%s of order %s cannot be used, or is given twice. To go by the prices, choose the sheet %s",
-					s.Cell(row.Number, at), s.Text(row, colOrder), sheet.Quote(r.Sheet.Sheet))
+					s.Cell(row.Number, at), s.Text(row, colOrder), spreadsheet.Quote(r.Sheet.Sheet))
 			}
 			c.total = m.Amount
 		}
@@ -425,5 +424,5 @@ func (r *reader) takeTotalsFromOtherSheet() {
 	s.Warnings = nil
 	s.Report(amounts.Notes()...)
 	r.Warnings = append(r.Warnings, s.Warnings...)
-	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", sheet.Quote(r.totalHeader), sheet.Quote(s.Sheet))
+	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", spreadsheet.Quote(r.totalHeader), spreadsheet.Quote(s.Sheet))
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/unclear"
 )
 
@@ -60,7 +60,7 @@ const (
 var ErrTooLong = errors.New("the file has too many tickets")
 
 // ParseMapping parses a mapping in the form of the command line and the HTTP API: KEY=VALUE for each entry.
-func ParseMapping(pairs []string) (map[string]string, error) { return sheet.Pairs(pairs) }
+func ParseMapping(pairs []string) (map[string]string, error) { return spreadsheet.Pairs(pairs) }
 
 // Fields returns the values that Options.Columns can have. The last two are "metadata" and "ignore".
 func Fields() []string { return layout.Targets() }

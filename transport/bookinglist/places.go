@@ -9,9 +9,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/formula"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // goods is what a line sells: seats, places in an area, or an extra.
@@ -24,8 +22,8 @@ type goods struct {
 // errAsked means that a line has led to a question, which stops the import.
 var errAsked = errors.New("asked")
 
-func (r *reader) goodsOf(row table.Row, x *placeIndex) (g goods, err error) {
-	if r.products[sheet.Key(r.Text(row, colProduct))] == Skip {
+func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error) {
+	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
 	if g.seats, err = r.seatsOf(row, x); err == nil && g.seats == nil {
@@ -40,11 +38,11 @@ func (r *reader) goodsOf(row table.Row, x *placeIndex) (g goods, err error) {
 }
 
 // quantity returns the sum of a line's quantities, 0 if they are empty or wrong.
-func (r *reader) quantity(row table.Row) (sum int, _ error) {
+func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 	text := r.Text(row, colQuantity)
 	for _, at := range r.All(colQuantity) {
-		if cell := formula.Plain(row.Cell(at)); !sheet.IsBlank(cell) {
-			n, ok := sheet.Count(cell, engine.MaxSeatsPerHold)
+		if cell := spreadsheet.UnescapeFormula(row.Cell(at)); !spreadsheet.IsBlank(cell) {
+			n, ok := spreadsheet.Count(cell, engine.MaxSeatsPerHold)
 			if sum += n; !ok {
 				text, sum = cell, 0
 				break
@@ -53,7 +51,7 @@ func (r *reader) quantity(row table.Row) (sum int, _ error) {
 	}
 	switch {
 	case sum == 0 && text != "":
-		return 0, fmt.Errorf("%s is not a number of places from 1 to %d", sheet.Quote(text), engine.MaxSeatsPerHold)
+		return 0, fmt.Errorf("%s is not a number of places from 1 to %d", spreadsheet.Quote(text), engine.MaxSeatsPerHold)
 	case sum > engine.MaxSeatsPerHold:
 		return 0, fmt.Errorf("it has more than %d places", engine.MaxSeatsPerHold)
 	}
@@ -62,7 +60,7 @@ func (r *reader) quantity(row table.Row) (sum int, _ error) {
 
 // seatsOf returns the ids of a line's seats. Ids that the chart does not have are the other system's own, so row and number count
 // instead.
-func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
+func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		if ids = append(ids, strings.Clone(strings.TrimSpace(id))); len(ids) > engine.MaxSeatsPerHold {
 			return nil, fmt.Errorf("it has more than %d seats", engine.MaxSeatsPerHold)
@@ -82,7 +80,7 @@ func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
 	case err == nil && id != ids[0]:
 		header := r.Columns[r.At(colSeat)].Header
 		r.Ask(row.Number, "column", header, "column %s names seat %s, but row and number name %s. To go by row and number, choose %s",
-			sheet.Quote(header), ids[0], id, sheet.Choice(sheet.Metadata))
+			spreadsheet.Quote(header), ids[0], id, spreadsheet.Choice(spreadsheet.Metadata))
 		return nil, errAsked
 	}
 	return ids, nil
@@ -104,7 +102,7 @@ var (
 )
 
 // areaOf returns the area of a line without a seat, or Extra.
-func (r *reader) areaOf(row table.Row, x *placeIndex) (string, error) {
+func (r *reader) areaOf(row spreadsheet.Row, x *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)
 	key := [3]string{r.Text(row, colArea), section, product}
@@ -122,7 +120,7 @@ func (r *reader) areaOf(row table.Row, x *placeIndex) (string, error) {
 		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, choose their area: %s", x.areaList())
 	default:
 		r.Ask(row.Number, "product", name, "%s has no seat, and is not one of the standing areas (%s). Choose %s if it is standing room, %s if it is not a ticket, or %s to leave it out",
-			sheet.Quote(name), x.areaList(), sheet.AnyArea, sheet.Choice(Extra), sheet.Choice(Skip))
+			spreadsheet.Quote(name), x.areaList(), spreadsheet.AnyArea, spreadsheet.Choice(Extra), spreadsheet.Choice(Skip))
 	}
 	return "", errAsked
 }
@@ -136,7 +134,7 @@ type areaKey struct {
 // findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
 func (r *reader) findArea(x *placeIndex, area, section, product string) string {
 	for _, name := range []string{product, area, section} {
-		if said := r.products[sheet.Key(name)]; said == Extra || said == Skip {
+		if said := r.products[spreadsheet.Key(name)]; said == Extra || said == Skip {
 			return said
 		} else if said != "" {
 			return cmp.Or(x.area(said), said)
@@ -149,13 +147,13 @@ func (r *reader) findArea(x *placeIndex, area, section, product string) string {
 	switch {
 	case area != "" && !x.known:
 		return strings.Clone(area)
-	case place == "" && !r.seated[product] && extras.MatchString(sheet.Phrase(product)):
+	case place == "" && !r.seated[product] && extras.MatchString(spreadsheet.Phrase(product)):
 		return Extra
-	case place == "" && !r.seated[product] && mayBeExtra.MatchString(sheet.Phrase(product)):
+	case place == "" && !r.seated[product] && mayBeExtra.MatchString(spreadsheet.Phrase(product)):
 		return ""
 	case r.o.AreaID != "" && area == "":
 		return cmp.Or(x.area(r.o.AreaID), r.o.AreaID)
-	case len(x.areas) == 1 && (standing.MatchString(sheet.Phrase(cmp.Or(place, product))) || place+product == "" && len(x.ids) == 0):
+	case len(x.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(place, product))) || place+product == "" && len(x.ids) == 0):
 		return x.areas[0].AreaID
 	}
 	return ""
@@ -170,7 +168,7 @@ func (x *placeIndex) areaList() string {
 }
 
 // addSeats adds a line's seats to its booking.
-func (r *reader) addSeats(row table.Row, b *draft, seats []string) error {
+func (r *reader) addSeats(row spreadsheet.Row, b *draft, seats []string) error {
 	name, kind := r.name(row), r.ticketType(row)
 	for _, id := range seats {
 		key := [2]string{b.EventID, id}
@@ -190,7 +188,7 @@ func (r *reader) addSeats(row table.Row, b *draft, seats []string) error {
 }
 
 // addPlaces adds a line's places in an area to its booking.
-func (r *reader) addPlaces(row table.Row, b *draft, area string, n int) error {
+func (r *reader) addPlaces(row spreadsheet.Row, b *draft, area string, n int) error {
 	if len(b.Tickets)+n > engine.MaxSeatsPerHold {
 		return fmt.Errorf("order %s has more than %d places", b.OrderReference, engine.MaxSeatsPerHold)
 	}
@@ -209,9 +207,9 @@ func (r *reader) addPlaces(row table.Row, b *draft, area string, n int) error {
 }
 
 // ticketType returns the type of a line's tickets. A category only says where they are.
-func (r *reader) ticketType(row table.Row) string {
+func (r *reader) ticketType(row spreadsheet.Row) string {
 	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
 		return ""
 	}
-	return sheet.Clip(r.Text(row, colProduct), maxType)
+	return spreadsheet.Clip(r.Text(row, colProduct), maxType)
 }

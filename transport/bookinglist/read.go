@@ -12,8 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/unclear"
 )
 
@@ -27,29 +26,29 @@ const maxProblems = 100_000
 
 // ReadContext is like Read, but stops when ctx ends, and returns its error.
 func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
-	s, err := sheet.Open(ctx, data, layout, sheet.Options{Charset: o.Charset, Sheet: o.Sheet, Columns: o.Columns})
+	s, err := spreadsheet.Open(ctx, data, layout, spreadsheet.Options{Charset: o.Charset, Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
-		return nil, sheet.Explain(err)
+		return nil, spreadsheet.Explain(err)
 	}
 	if isReadableExport(s) {
 		return describe(s), errReadableExport(s)
 	}
 	if s.Header.Number == 0 {
 		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, choose %s for its column",
-			sheet.Choice("order_reference"))
+			spreadsheet.Choice("order_reference"))
 		return describe(s.Likely(o.Columns)), s.Err()
 	}
 	r := &reader{
-		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: sheet.Keyed(o.Statuses), products: sheet.Keyed(o.Products), eventIDs: sheet.Keyed(o.Performances),
+		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: spreadsheet.Keyed(o.Statuses), products: spreadsheet.Keyed(o.Products), eventIDs: spreadsheet.Keyed(o.Performances),
 		verdicts: map[cellKey]verdict{}, performances: map[string]*performance{}, events: map[string]*event{}, charts: map[*chart.Chart]*placeIndex{}, zones: map[string]*time.Location{},
 		seated: map[string]bool{}, areas: map[areaKey]string{}, currencies: map[int]string{}, byReference: map[string]*order{}, seats: map[[2]string]int{},
-		conflicts: newConflicts(s), amounts: sheet.Amounts{Decimal: o.Decimal},
+		conflicts: newConflicts(s), amounts: spreadsheet.Amounts{Decimal: o.Decimal},
 	}
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
 	list := describe(s)
-	list.Guessed = sheet.Guesses(&r.amounts, r.dates)
+	list.Guessed = spreadsheet.Guesses(&r.amounts, r.dates)
 	if err := s.Err(); err != nil {
 		return list, err
 	}
@@ -60,7 +59,7 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 }
 
 // describe returns a list that only says how a sheet is read.
-func describe(s *sheet.Sheet) *List {
+func describe(s *spreadsheet.Sheet) *List {
 	list := &List{Sheet: s.Sheet, Sheets: s.Sheets, Columns: make([]Column, len(s.Columns)), Samples: make([][]string, len(s.Columns))}
 	for at, c := range s.Readings() {
 		list.Columns[at], list.Samples[at] = Column{c.Header, c.Field, c.Example}, c.Samples
@@ -69,9 +68,9 @@ func describe(s *sheet.Sheet) *List {
 }
 
 type reader struct {
-	*sheet.Sheet
+	*spreadsheet.Sheet
 	o                            *Options
-	statuses, products, eventIDs map[string]string // the mappings of o, with keys as sheet.Key returns them
+	statuses, products, eventIDs map[string]string // the mappings of o, with keys as spreadsheet.Key returns them
 
 	// From the header:
 	kept        []keptColumn
@@ -82,8 +81,8 @@ type reader struct {
 
 	// From the survey:
 	lines        int
-	dates        *sheet.Dates
-	amounts      sheet.Amounts
+	dates        *spreadsheet.Dates
+	amounts      spreadsheet.Amounts
 	performances map[string]*performance // by name
 	seated       map[string]bool         // products that have a seat in some line
 	conflicts    conflicts
@@ -103,7 +102,7 @@ type reader struct {
 	tickets     int
 	problems    []lineProblem
 
-	ended, skipped, extras, cut, reduced, free, foreign, unlisted sheet.Repeated
+	ended, skipped, extras, cut, reduced, free, foreign, unlisted spreadsheet.Repeated
 	differ                                                        []string // metadata keys whose values differ within an order
 	firstDiffer                                                   int
 }
@@ -156,7 +155,7 @@ func (r *reader) read() error {
 	for _, b := range r.drafts {
 		if len(b.Tickets) == 0 && b.extra != "" && !b.rejected {
 			r.Ask(b.row, "product", b.extra, "order %s would get no ticket for %s. Choose %s if it is standing room, or %s if it is not a ticket",
-				sheet.Quote(b.OrderReference), sheet.Quote(b.extra), sheet.AnyArea, sheet.Choice(Extra))
+				spreadsheet.Quote(b.OrderReference), spreadsheet.Quote(b.extra), spreadsheet.AnyArea, spreadsheet.Choice(Extra))
 		}
 	}
 	r.settle()
@@ -175,7 +174,7 @@ func (r *reader) checkHeader() bool {
 	line := r.Header.Number
 	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
 		if said := r.o.Statuses[status]; said != Import && said != Skip {
-			r.Ask(line, "status", status, "the status %s can be %s or %s, not %s", sheet.Quote(status), sheet.Choice(Import), sheet.Choice(Skip), sheet.Quote(said))
+			r.Ask(line, "status", status, "the status %s can be %s or %s, not %s", spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip), spreadsheet.Quote(said))
 		}
 	}
 	for _, other := range r.Others {
@@ -190,7 +189,7 @@ func (r *reader) checkHeader() bool {
 	switch {
 	case !r.Has(placeFields...) && r.o.AreaID == "":
 		r.Ask(line, "column", "", "no seat column was found: use seat_id, or row and seat; for standing areas, use area_id and quantity. "+
-			"If the file lists orders, export their tickets or positions instead. If a column has another name, choose %s for it", sheet.Choice("seat_id"))
+			"If the file lists orders, export their tickets or positions instead. If a column has another name, choose %s for it", spreadsheet.Choice("seat_id"))
 	case !r.Has(colEvent, colEventDate) && r.o.EventID == "":
 		r.Ask(line, "event", "", "there is no event column, and no event was chosen")
 	default:
@@ -231,21 +230,21 @@ func (r *reader) survey() error {
 }
 
 // isHeading reports whether a line has words in a single cell.
-func isHeading(row table.Row) bool { return strings.Contains(sheet.Only(row), " ") }
+func isHeading(row spreadsheet.Row) bool { return strings.Contains(spreadsheet.Only(row), " ") }
 
 // line adds a line to its booking.
-func (r *reader) line(row table.Row) {
+func (r *reader) line(row spreadsheet.Row) {
 	reference := r.Text(row, colOrder)
 	switch {
 	case row.Flaw != "":
 		r.rejectUnknown(row, reference, row.Flaw)
 	case isHeading(row):
-		r.Refuse(row.Number, fmt.Errorf("%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", sheet.Quote(sheet.Only(row))))
-	case sheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
-		r.Refuse(row.Number, fmt.Errorf("%s may be a total. Delete the line if it is, or else give the order another number", sheet.Quote(reference)))
+		r.Refuse(row.Number, fmt.Errorf("%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", spreadsheet.Quote(spreadsheet.Only(row))))
+	case spreadsheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
+		r.Refuse(row.Number, fmt.Errorf("%s may be a total. Delete the line if it is, or else give the order another number", spreadsheet.Quote(reference)))
 	case reference == "" && r.endedBy(row) < 0:
 		r.rejectUnknown(row, "", "it has no order number")
-	case sheet.IsShortened(reference):
+	case spreadsheet.IsShortened(reference):
 		r.reject(nil, row.Number, fmt.Errorf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
 	default:
 		o, c := r.order(reference), charge{row: row.Number, count: 1, price: none, total: none}
@@ -261,7 +260,7 @@ func (r *reader) line(row table.Row) {
 }
 
 // addLine adds all but the money. It sets c.booking, unless the line is left out.
-func (r *reader) addLine(row table.Row, o *order, c *charge) error {
+func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 	if at := r.endedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
@@ -272,12 +271,12 @@ func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 	name, _ := r.performanceOf(row)
 	p := r.performances[name]
 	if p == nil || p.event == nil {
-		r.skipped.Add(row.Number, sheet.Quote(name)+" was left out")
+		r.skipped.Add(row.Number, spreadsheet.Quote(name)+" was left out")
 		return nil
 	}
 	g, err := r.goodsOf(row, p.event.places)
 	if g.area == Skip {
-		r.skipped.Add(row.Number, sheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
+		r.skipped.Add(row.Number, spreadsheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
 		return nil
 	}
 	r.checkStillValid(row, name)
@@ -291,10 +290,10 @@ func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 	}
 	switch {
 	case g.area == Extra:
-		if product := r.Text(row, colProduct); b.extra == "" && r.products[sheet.Key(product)] == "" && extras.MatchString(sheet.Phrase(product)) {
+		if product := r.Text(row, colProduct); b.extra == "" && r.products[spreadsheet.Key(product)] == "" && extras.MatchString(spreadsheet.Phrase(product)) {
 			b.extra = strings.Clone(product)
 		}
-		r.extras.Add(row.Number, sheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
+		r.extras.Add(row.Number, spreadsheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
 	case g.area != "":
 		err = r.addPlaces(row, b, g.area, g.count)
 	default:
@@ -322,7 +321,7 @@ func (r *reader) order(reference string) *order {
 }
 
 // draft returns an order's booking for an event, and adds it if it is new.
-func (r *reader) draft(o *order, row table.Row, eventID string) *draft {
+func (r *reader) draft(o *order, row spreadsheet.Row, eventID string) *draft {
 	if i := slices.IndexFunc(o.bookings, func(b *draft) bool { return b.EventID == eventID }); i >= 0 {
 		return o.bookings[i]
 	}
@@ -342,7 +341,7 @@ func (r *reader) reject(b *draft, row int, err error) {
 
 // rejectUnknown is reject for a line whose booking is uncertain. Without an order number, it may continue the order above, as
 // merged cells do.
-func (r *reader) rejectUnknown(row table.Row, reference, text string) {
+func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 	if reference != "" {
 		o := r.order(reference)
 		o.flawed = true
@@ -358,7 +357,7 @@ func (r *reader) rejectUnknown(row table.Row, reference, text string) {
 
 // result returns the bookings that have no problem, and adds the last warnings.
 func (r *reader) result() (bookings []Booking) {
-	var empty sheet.Repeated
+	var empty spreadsheet.Repeated
 	for _, b := range r.drafts {
 		switch {
 		case b.rejected:
@@ -380,7 +379,7 @@ func (r *reader) result() (bookings []Booking) {
 		r.Warn(r.ended.Line, "lines with a status such as cancelled were skipped: %d, starting with this one", r.ended.Count)
 	}
 	if r.differ != nil {
-		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", table.List(sheet.QuoteAll(r.differ)))
+		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", spreadsheet.ListNames(spreadsheet.QuoteAll(r.differ)))
 	}
 	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unlisted)
 	r.Report(r.amounts.Notes()...)

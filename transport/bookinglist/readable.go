@@ -1,10 +1,10 @@
 package bookinglist
 
-import "github.com/usherhq/usher/transport/internal/sheet"
+import "github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 
 // isReadableExport recognizes Usher's lists of orders and of payments for people. They have display names in place of the ids of
 // events, seats and ticket types, so an import would have to guess.
-func isReadableExport(s *sheet.Sheet) bool {
+func isReadableExport(s *spreadsheet.Sheet) bool {
 	missing := map[string]bool{"Order": true, "To pay out": true, "Of which kept": true}
 	for _, c := range s.Columns {
 		delete(missing, c.Header)
@@ -12,7 +12,7 @@ func isReadableExport(s *sheet.Sheet) bool {
 	return len(missing) == 0
 }
 
-func errReadableExport(s *sheet.Sheet) error {
+func errReadableExport(s *spreadsheet.Sheet) error {
 	return &UnclearError{Questions: []Question{{
 		Where:   s.Place(s.Header.Number),
 		Problem: "this is Usher's readable export, which does not identify events and seats exactly. Export the orders again in the format for programs, and import that file",

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // Seat is a seat of an event, as it is printed on a ticket.
@@ -26,7 +26,7 @@ type placeIndex struct {
 	ids      map[string]bool
 	byNumber map[[2]string][]*Seat // by row and number, as label returns them
 	areas    []chart.Area
-	byName   map[string][]string // the ids of areas, by their names as sheet.Phrase returns them
+	byName   map[string][]string // the ids of areas, by their names as spreadsheet.Phrase returns them
 }
 
 func indexChart(c *chart.Chart) *placeIndex {
@@ -46,7 +46,7 @@ func indexChart(c *chart.Chart) *placeIndex {
 			names = append(names, a.Category)
 		}
 		for _, name := range names {
-			if name = sheet.Phrase(name); name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
+			if name = spreadsheet.Phrase(name); name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
 				x.byName[name] = append(x.byName[name], a.AreaID)
 			}
 		}
@@ -103,11 +103,11 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 	}
 	switch len(found) {
 	case 0:
-		return "", fmt.Errorf("the event has no seat %s in row %s of section %s", sheet.Quote(number), sheet.Quote(row), sheet.Quote(section))
+		return "", fmt.Errorf("the event has no seat %s in row %s of section %s", spreadsheet.Quote(number), spreadsheet.Quote(row), spreadsheet.Quote(section))
 	case 1:
 		return found[0], nil
 	}
-	return "", fmt.Errorf("row %s, seat %s can be %s or %s: add a column section, or seat_id", sheet.Quote(row), sheet.Quote(number), found[0], found[1])
+	return "", fmt.Errorf("row %s, seat %s can be %s or %s: add a column section, or seat_id", spreadsheet.Quote(row), spreadsheet.Quote(number), found[0], found[1])
 }
 
 // labelled returns the ids of up to two seats with these labels.
@@ -128,7 +128,7 @@ func (x *placeIndex) labelled(section, row, number string) (found []string) {
 
 // area returns the id of the one area that has this id, name or category, otherwise "".
 func (x *placeIndex) area(name string) string {
-	ids := x.byName[sheet.Phrase(name)]
+	ids := x.byName[spreadsheet.Phrase(name)]
 	if len(ids) == 1 {
 		return ids[0]
 	}

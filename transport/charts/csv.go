@@ -10,8 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // onlySection is the section of seats for which the document names none. Seat ids leave it out.
@@ -28,7 +27,7 @@ const onlyCategory = "Standard"
 // colours from the palette. It sets as even if the file has problems.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
 	_, params, _ := mime.ParseMediaType(o.ContentType)
-	t, err := openSheet(ctx, data, sheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
+	t, err := openSheet(ctx, data, spreadsheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +62,7 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 
 // A sheetReader has the chart that has been read so far.
 type sheetReader struct {
-	table    *sheet.Sheet
+	table    *spreadsheet.Sheet
 	options  Options
 	choices  []Choice
 	disputed []string // the headers that questions are about, such as the second for one field
@@ -104,16 +103,16 @@ type sheetReader struct {
 	views         map[string]chart.View // by their addresses
 
 	problems   []chart.Problem
-	stopped    bool           // at a limit
-	filled     sheet.Repeated // empty cells that took the value above
-	partly     sheet.Repeated // sections without the first part of their name
-	unexpanded sheet.Repeated // single seats that look like several
-	unplaced   sheet.Repeated // ranges of seats that have a position
-	unnamed    sheet.Repeated // rows without a name beside rows with names
-	unordered  sheet.Repeated // rows whose seats have no numbers to order them by
-	spelled    sheet.Repeated // categories that differ in letter case
-	skipped    sheet.Repeated // headings and remarks
-	viewless   sheet.Repeated // views that were left out
+	stopped    bool                 // at a limit
+	filled     spreadsheet.Repeated // empty cells that took the value above
+	partly     spreadsheet.Repeated // sections without the first part of their name
+	unexpanded spreadsheet.Repeated // single seats that look like several
+	unplaced   spreadsheet.Repeated // ranges of seats that have a position
+	unnamed    spreadsheet.Repeated // rows without a name beside rows with names
+	unordered  spreadsheet.Repeated // rows whose seats have no numbers to order them by
+	spelled    spreadsheet.Repeated // categories that differ in letter case
+	skipped    spreadsheet.Repeated // headings and remarks
+	viewless   spreadsheet.Repeated // views that were left out
 }
 
 type markColumn struct {
@@ -149,10 +148,10 @@ func (in *sheetReader) read() {
 }
 
 // cell returns a cell of the row, "" if the row is too short.
-func (in *sheetReader) cell(row table.Row, c column) string { return row.Cell(in.at[c]) }
+func (in *sheetReader) cell(row spreadsheet.Row, c column) string { return row.Cell(in.at[c]) }
 
 // line reads the seats of a row.
-func (in *sheetReader) line(row table.Row) {
+func (in *sheetReader) line(row spreadsheet.Row) {
 	section, name, number := in.place(row)
 	numbers := in.numbers(row, number)
 	floor := in.floorOf(row, section)
@@ -177,7 +176,7 @@ func (in *sheetReader) line(row table.Row) {
 
 // place returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
 // empty except for the first, so an empty cell takes the value above it.
-func (in *sheetReader) place(row table.Row) (section, name, number string) {
+func (in *sheetReader) place(row spreadsheet.Row) (section, name, number string) {
 	section, name, number = in.sectionOf(row), in.label(row.Number, colRow, in.cell(row, colRow)), in.label(row.Number, colNumber, in.cell(row, colNumber))
 	if strings.IndexByte(name, ' ') > 0 {
 		name = withoutLeadingWord(name, rowWords)
@@ -188,7 +187,7 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 	if in.rowInNumber {
 		seat, ok := in.split(number)
 		if !ok && number != "" {
-			in.noteCell(row.Number, in.at[colNumber], "number %s does not name one row and its seats, as A12 and A1-A12 do: correct it, or add a row column", sheet.Quote(number))
+			in.noteCell(row.Number, in.at[colNumber], "number %s does not name one row and its seats, as A12 and A1-A12 do: correct it, or add a row column", spreadsheet.Quote(number))
 		}
 		name, number = seat.row, cmp.Or(seat.number, number)
 		if seat.section != "" && len(in.sectionAt) == 0 {
@@ -201,17 +200,17 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 	last := &in.chart.Sections[in.section]
 	if section == "" {
 		section = last.Name
-		in.filled.Add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", sheet.Quote(section)))
+		in.filled.Add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", spreadsheet.Quote(section)))
 	}
 	if above := last.Rows[in.row].Name; name == "" && section == last.Name && above != "" {
 		name = above
-		in.filled.Add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", sheet.Quote(name)))
+		in.filled.Add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", spreadsheet.Quote(name)))
 	}
 	return section, name, number
 }
 
 // sectionOf joins the values of all columns that name the section, without repeating any. It sets partlyNamed.
-func (in *sheetReader) sectionOf(row table.Row) string {
+func (in *sheetReader) sectionOf(row spreadsheet.Row) string {
 	if len(in.sectionAt) == 0 {
 		return in.current
 	}
@@ -224,7 +223,7 @@ func (in *sheetReader) sectionOf(row table.Row) string {
 	if section != "" {
 		in.partlyNamed = slices.ContainsFunc(in.sectionAt, func(at int) bool { return row.Cell(at) == "" })
 		if in.floors.at < 0 && in.cell(row, colSection) == "" {
-			in.partly.Add(row.Number, fmt.Sprintf("column %s is empty, so the section is only called %s (%s)", sheet.Quote(in.table.Columns[in.at[colSection]].Header), sheet.Quote(section), mergedCells))
+			in.partly.Add(row.Number, fmt.Sprintf("column %s is empty, so the section is only called %s (%s)", spreadsheet.Quote(in.table.Columns[in.at[colSection]].Header), spreadsheet.Quote(section), mergedCells))
 		}
 	}
 	return section

@@ -5,8 +5,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // mergedCells is the usual cause of an empty cell.
@@ -38,7 +37,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 		} else if in.ignored != "" {
 			cause += ". If a column that was ignored (" + in.ignored + ") tells them apart, have it read as the section"
 		}
-		in.addProblem(line, "duplicates seat %s at %s: %s", sheet.Quote(id), in.table.Place(before), cause)
+		in.addProblem(line, "duplicates seat %s at %s: %s", spreadsheet.Quote(id), in.table.Place(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked
 	}
 	in.made[id] = line
@@ -47,7 +46,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 
 // area reads a line of standing room, which has a number of places but neither a row nor a seat number. It returns
 // false if the line is something else.
-func (in *sheetReader) area(row table.Row) bool {
+func (in *sheetReader) area(row spreadsheet.Row) bool {
 	count := in.countOf(row)
 	if count == 0 || in.cell(row, colRow) != "" || in.cell(row, colNumber) != "" {
 		return false
@@ -119,7 +118,7 @@ func (in *sheetReader) enterRow(name string) {
 
 // category returns the row's category, and adds it to the chart if it is new. Names that differ only in letter case are
 // one category.
-func (in *sheetReader) category(row table.Row) string {
+func (in *sheetReader) category(row spreadsheet.Row) string {
 	line, cell := row.Number, in.cell(row, colCategory)
 	if in.at[colCategory] < 0 {
 		cell = onlyCategory
@@ -137,7 +136,7 @@ func (in *sheetReader) category(row table.Row) string {
 		in.folded[strings.ToLower(cell)] = name
 		in.chart.Categories = append(in.chart.Categories, chart.Category{Name: name, Color: colorOf(len(in.chart.Categories))})
 	} else {
-		in.spelled.Add(line, fmt.Sprintf("category %s was treated as %s: they differ in letter case only", sheet.Quote(cell), sheet.Quote(name)))
+		in.spelled.Add(line, fmt.Sprintf("category %s was treated as %s: they differ in letter case only", spreadsheet.Quote(cell), spreadsheet.Quote(name)))
 	}
 	in.categories[cell] = name
 	return name

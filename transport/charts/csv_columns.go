@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // A compound is the meaning of a header as databases have them: a noun, perhaps with "seat" before it and "name" or "no" after it.
@@ -23,11 +23,11 @@ const (
 	aKey
 )
 
-// compounds has them by their headers, as sheet.Word returns these.
+// compounds has them by their headers, as spreadsheet.Word returns these.
 var compounds = func() map[string]compound {
 	all := map[string]compound{}
 	add := func(field column, vague bool, nouns string) {
-		for noun := range sheet.WordSet(nouns) {
+		for noun := range spreadsheet.WordSet(nouns) {
 			for rank, endings := range []string{aName: ",name,label,letter,char,title", aNumber: "no,nr,num,nbr,number,nummer,code", aKey: "id,key,index,idx"} {
 				for ending := range strings.SplitSeq(endings, ",") {
 					for _, start := range []string{"", "seat", "seating"} {
@@ -50,7 +50,7 @@ var compounds = func() map[string]compound {
 
 // A columnGuess finds meanings for the columns that a sheet's layout has left unused.
 type columnGuess struct {
-	*sheet.Sheet
+	*spreadsheet.Sheet
 	mapping map[string]string // as Options.Columns
 	// complete is set if the layout's own words name the row and the seat. Then no column is displaced, and a location is added only
 	// for a reason, because it changes the ids of seats that may be on sale.
@@ -58,7 +58,7 @@ type columnGuess struct {
 }
 
 // guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
-func guessColumns(t *sheet.Sheet) map[string]string {
+func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g := columnGuess{Sheet: t, mapping: map[string]string{}}
 	g.complete = g.inOwnWords(colNumber) && (g.inOwnWords(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
 	g.pairs()
@@ -67,7 +67,7 @@ func guessColumns(t *sheet.Sheet) map[string]string {
 	row := g.best(colRow)
 	if row >= 0 && number >= 0 && !g.inOwnWords(colRow) {
 		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == aKey) {
-			g.set(row, sheet.Ignore) // the seats name their rows
+			g.set(row, spreadsheet.Ignore) // the seats name their rows
 		}
 	}
 	g.best(colLast)
@@ -81,7 +81,7 @@ func guessColumns(t *sheet.Sheet) map[string]string {
 }
 
 func (g *columnGuess) compound(at int) compound {
-	return compounds[sheet.Word(shortened(g.Columns[at].Header))]
+	return compounds[spreadsheet.Word(shortened(g.Columns[at].Header))]
 }
 
 func (g *columnGuess) set(at int, field string) {
@@ -131,22 +131,22 @@ func (g *columnGuess) best(field column) int {
 
 // usualPairs has headers that give one field twice, with the one to read first.
 var usualPairs = [][2]map[string]bool{
-	{sheet.WordSet("seat id, seat code, seat key, seat guid"), sheet.WordSet("id")},
-	{sheet.WordSet("row label, row name"), sheet.WordSet("row number, row no")},
-	{sheet.WordSet("seat number, seat no, seat num, seat nr"), sheet.WordSet("seat label, seat name")},
+	{spreadsheet.WordSet("seat id, seat code, seat key, seat guid"), spreadsheet.WordSet("id")},
+	{spreadsheet.WordSet("row label, row name"), spreadsheet.WordSet("row number, row no")},
+	{spreadsheet.WordSet("seat number, seat no, seat num, seat nr"), spreadsheet.WordSet("seat label, seat name")},
 }
 
 // pairs answers the sheet's questions about usualPairs.
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
-		return slices.IndexFunc(g.Columns, func(c sheet.Column) bool {
-			return c.Field >= 0 && c.First != "" && !c.Mapped() && words[sheet.Word(c.Header)]
+		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
+			return c.Field >= 0 && c.First != "" && !c.Mapped() && words[spreadsheet.Word(c.Header)]
 		})
 	}
 	for _, pair := range usualPairs {
 		a, b := find(pair[0]), find(pair[1])
-		if a >= 0 && b >= 0 && slices.ContainsFunc(g.Questions, func(q sheet.Question) bool { return q.Key == g.Columns[max(a, b)].Header }) {
-			g.set(b, sheet.Ignore)
+		if a >= 0 && b >= 0 && slices.ContainsFunc(g.Questions, func(q spreadsheet.Question) bool { return q.Key == g.Columns[max(a, b)].Header }) {
+			g.set(b, spreadsheet.Ignore)
 		}
 	}
 }
@@ -154,8 +154,8 @@ func (g *columnGuess) pairs() {
 // marks maps columns such as is_accessible.
 func (g *columnGuess) marks() {
 	for at, c := range g.Columns {
-		rest, found := strings.CutPrefix(sheet.Word(shortened(c.Header)), "is")
-		if m, _ := layout.Meaning(rest); found && m.Field >= colAccessible && m.Field < colKind && (sheet.Yes[sheet.Word(c.First)] || sheet.No[sheet.Word(c.First)]) {
+		rest, found := strings.CutPrefix(spreadsheet.Word(shortened(c.Header)), "is")
+		if m, _ := layout.Meaning(rest); found && m.Field >= colAccessible && m.Field < colKind && (spreadsheet.Yes[spreadsheet.Word(c.First)] || spreadsheet.No[spreadsheet.Word(c.First)]) {
 			g.set(at, columnNames[m.Field])
 		}
 	}
@@ -202,7 +202,7 @@ func (g *columnGuess) locations(row, number int) {
 }
 
 // locationColumns returns the columns that name the section, in the order of the file. Floors displace a column such as "zone".
-func locationColumns(t *sheet.Sheet) []int {
+func locationColumns(t *spreadsheet.Sheet) []int {
 	sections, floors := t.All(colSection), t.All(colFloor)
 	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {
 		sections = nil
@@ -211,7 +211,7 @@ func locationColumns(t *sheet.Sheet) []int {
 }
 
 // different counts the lines that differ in the first seat of the column number, which may be −1, or in one of the other columns.
-func different(t *sheet.Sheet, number int, others ...int) int {
+func different(t *spreadsheet.Sheet, number int, others ...int) int {
 	var h maphash.Hash
 	seen, above := map[uint64]bool{}, make([]string, len(others))
 	for row := range t.Below() {

@@ -4,21 +4,20 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // sheetFloors is what a sheetReader knows about floors.
 type sheetFloors struct {
-	at        int               // the column; −1 if there is none
-	names     map[string]string // the chart's names by their text in lower case
-	current   string            // that of the last line
-	fromAbove sheet.Repeated    // lines whose section lacks the floor in its name
-	dropped   sheet.Repeated    // lines that keep the chart from having floors
+	at        int                  // the column; −1 if there is none
+	names     map[string]string    // the chart's names by their text in lower case
+	current   string               // that of the last line
+	fromAbove spreadsheet.Repeated // lines whose section lacks the floor in its name
+	dropped   spreadsheet.Repeated // lines that keep the chart from having floors
 }
 
 // floorOf returns the floor of a line whose section or area has this name. An empty cell takes the value above it, as merged cells need.
-func (in *sheetReader) floorOf(row table.Row, section string) string {
+func (in *sheetReader) floorOf(row spreadsheet.Row, section string) string {
 	f := &in.floors
 	if f.at < 0 {
 		return ""
@@ -37,7 +36,7 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 		f.dropped.Add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
 	case in.partlyNamed:
 		f.fromAbove.Add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
-			sheet.Quote(f.current), sheet.Quote(section), mergedCells))
+			spreadsheet.Quote(f.current), spreadsheet.Quote(section), mergedCells))
 	}
 	return f.current
 }
@@ -45,7 +44,7 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 // checkFloor notes a line that continues the current section on another floor. The seat map would show its seats on the wrong one.
 func (in *sheetReader) checkFloor(line int, floor string) {
 	if s := &in.chart.Sections[in.section]; s.Floor != floor && s.Floor != "" {
-		in.floors.dropped.Add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", sheet.Quote(s.Name), mergedCells))
+		in.floors.dropped.Add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", spreadsheet.Quote(s.Name), mergedCells))
 	}
 }
 
@@ -56,7 +55,7 @@ func (in *sheetReader) settleFloors() {
 	case f.dropped.Count > 0:
 		in.warn(f.dropped.Line, "%s", f.dropped.Text)
 	default:
-		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, have it read as a section", sheet.Quote(in.table.Columns[f.at].Header))
+		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, have it read as a section", spreadsheet.Quote(in.table.Columns[f.at].Header))
 		return
 	}
 	for i := range in.chart.Sections {

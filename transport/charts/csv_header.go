@@ -6,8 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // header takes the columns from the sheet. It reports whether the rows below can be understood.
@@ -30,10 +29,10 @@ func (in *sheetReader) header() bool {
 	var ignored []string
 	for _, c := range t.Columns {
 		if c.Extra && len(ignored) < maxExamples {
-			ignored = append(ignored, sheet.Quote(c.Header))
+			ignored = append(ignored, spreadsheet.Quote(c.Header))
 		}
 	}
-	in.ignored = table.List(ignored)
+	in.ignored = spreadsheet.ListNames(ignored)
 	in.findSections()
 	in.viewAt = in.findView()
 	in.shown = displayNames{at: map[column]int{colSectionShown: t.At(colSectionShown), colCategoryShown: t.At(colCategoryShown)}, names: map[displayKey]string{}}
@@ -57,15 +56,15 @@ func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt, in.floors.at = locationColumns(t), -1
 	if at := t.At(colSection); at >= 0 && !slices.Contains(in.sectionAt, at) {
-		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(t.Columns[at].Header))
+		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", spreadsheet.Quote(t.Columns[at].Header))
 	} else if at >= 0 {
 		in.floors.at = t.At(colFloor)
 	}
 	for i, at := range in.sectionAt {
 		if header := t.Columns[at].Header; i == 0 {
 			in.at[colSection] = at
-		} else if sheet.Word(header) == sheet.Word(t.Columns[in.sectionAt[0]].Header) {
-			in.addProblem(t.Header.Number, "column %s appears twice", sheet.Quote(header))
+		} else if spreadsheet.Word(header) == spreadsheet.Word(t.Columns[in.sectionAt[0]].Header) {
+			in.addProblem(t.Header.Number, "column %s appears twice", spreadsheet.Quote(header))
 		}
 	}
 }
@@ -76,9 +75,9 @@ func (in *sheetReader) checkColumns() {
 	if n := len(in.sectionAt); n > 1 {
 		var names []string
 		for _, i := range in.sectionAt {
-			names = append(names, sheet.Quote(in.table.Columns[i].Header))
+			names = append(names, spreadsheet.Quote(in.table.Columns[i].Header))
 		}
-		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", table.List(names))
+		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", spreadsheet.ListNames(names))
 	}
 	if in.at[colSection] < 0 {
 		in.findHeadings()
@@ -86,7 +85,7 @@ func (in *sheetReader) checkColumns() {
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
-		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", sheet.Quote(in.table.Columns[kind].Header))
+		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", spreadsheet.Quote(in.table.Columns[kind].Header))
 	}
 	switch {
 	case in.at[colNumber] < 0 && in.at[colCount] >= 0:
@@ -122,7 +121,7 @@ func (in *sheetReader) noHeader() {
 		if row.Flaw != "" {
 			in.addProblem(row.Number, "%s", row.Flaw)
 		} else {
-			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s. Add such a line, or say what the columns are", wanted, table.List(sheet.QuoteAll(row.Cells)))
+			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s. Add such a line, or say what the columns are", wanted, spreadsheet.ListNames(spreadsheet.QuoteAll(row.Cells)))
 		}
 		return
 	}
@@ -157,7 +156,7 @@ func (in *sheetReader) drawnHall() (first int) {
 	return 0
 }
 
-func hasEqualMarks(row table.Row) bool {
+func hasEqualMarks(row spreadsheet.Row) bool {
 	marks := slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" || isDigits(cell) })
 	return len(slices.Compact(marks)) < len(marks)
 }

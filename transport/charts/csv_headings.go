@@ -4,15 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
 // with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
 	in.current = onlySection
-	above, heading := "", table.Row{}
+	above, heading := "", spreadsheet.Row{}
 	for row := range in.table.Rows() {
 		switch {
 		case row.Number < in.table.Header.Number:
@@ -20,8 +19,8 @@ func (in *sheetReader) findHeadings() {
 				above = sectionIn(row)
 			}
 		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
-		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, sheet.IsTotal):
-			heading = table.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
+		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, spreadsheet.IsTotal):
+			heading = spreadsheet.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 		case heading.Number > 0:
 			if in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading)); !in.underHeading {
 				return
@@ -30,7 +29,7 @@ func (in *sheetReader) findHeadings() {
 				in.current = above
 			}
 			in.shown.firstUnnamed = above == ""
-			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", sheet.Quote(sectionIn(heading)))
+			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", spreadsheet.Quote(sectionIn(heading)))
 			return
 		}
 	}
@@ -38,7 +37,7 @@ func (in *sheetReader) findHeadings() {
 
 // isHeading reports whether a line has no seat and only one cell of text. Cells in columns that Usher does not read are
 // not counted.
-func (in *sheetReader) isHeading(row table.Row) bool {
+func (in *sheetReader) isHeading(row spreadsheet.Row) bool {
 	if in.numberOf(row) != "" || in.cell(row, colCategory) != "" {
 		return false
 	}
@@ -51,7 +50,7 @@ func (in *sheetReader) isHeading(row table.Row) bool {
 	return n == 1 || filledCells(row) == 1
 }
 
-func filledCells(row table.Row) int {
+func filledCells(row spreadsheet.Row) int {
 	n := 0
 	for _, cell := range row.Cells {
 		if cell != "" {
@@ -62,7 +61,7 @@ func filledCells(row table.Row) int {
 }
 
 // sectionIn returns the section that a heading names: Stalls for "Stalls" and for "Section: Stalls".
-func sectionIn(row table.Row) string {
+func sectionIn(row spreadsheet.Row) string {
 	i := slices.IndexFunc(row.Cells, func(cell string) bool { return cell != "" })
 	text := strings.Clone(row.Cells[i])
 	before, after, found := strings.Cut(text, ":")

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -27,14 +27,14 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 	}
 	switch {
 	case isDate(cell):
-		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], sheet.Quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], spreadsheet.Quote(cell))
 	case isExponential(cell):
 		if number, ok := shownWhole(cell); ok {
 			return number
 		}
-		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], sheet.Quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], spreadsheet.Quote(cell))
 	case strings.HasPrefix(cell, "#") && (strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")) || noValue[cell]:
-		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], sheet.Quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], spreadsheet.Quote(cell))
 	}
 	return cell
 }
@@ -128,7 +128,7 @@ func isMonth(start string) bool {
 }
 
 // longerMonths has the names and abbreviations of four or five letters. "Main 1" and "Deck 2" only begin like a month.
-var longerMonths = sheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
+var longerMonths = spreadsheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
 
 // isDate reports whether s is a date as spreadsheets write it: 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026,
 // 01.02.2026.
@@ -147,7 +147,7 @@ func isDate(s string) bool {
 		case isDigits(p) && len(p) <= 2:
 		case isDigits(p) && len(p) == 4 && (p[:2] == "19" || p[:2] == "20"):
 			years++
-		case len(p) >= 3 && len(p) <= 5 && (isMonth(sheet.Word(p)) || longerMonths[sheet.Word(p)]):
+		case len(p) >= 3 && len(p) <= 5 && (isMonth(spreadsheet.Word(p)) || longerMonths[spreadsheet.Word(p)]):
 			letters++
 		default:
 			return false

@@ -6,8 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // maxHeadings is how many lines without a seat are reported one by one.
@@ -24,13 +23,13 @@ type heading struct {
 func (in *sheetReader) checkRows() {
 	for i := range in.chart.Sections {
 		if j, known := in.rows[i][""]; known && len(in.rows[i]) > 1 {
-			in.unnamed.Add(in.lines[i][j][0], fmt.Sprintf("the row has no name, although other rows of section %s do", sheet.Quote(in.chart.Sections[i].Name)))
+			in.unnamed.Add(in.lines[i][j][0], fmt.Sprintf("the row has no name, although other rows of section %s do", spreadsheet.Quote(in.chart.Sections[i].Name)))
 		}
 	}
 }
 
 // hasOtherWidth reports whether a line of text has more cells than the header or too few for a seat, and notes the problem.
-func (in *sheetReader) hasOtherWidth(row table.Row) bool {
+func (in *sheetReader) hasOtherWidth(row spreadsheet.Row) bool {
 	n, width := len(row.Cells), len(in.table.Header.Cells)
 	if in.table.Sheet != "" || n == width {
 		return false
@@ -47,32 +46,32 @@ func (in *sheetReader) hasOtherWidth(row table.Row) bool {
 }
 
 // hasLongLabel reports whether a line has a name or an id that is too long to repeat for each of its seats, and notes the problem.
-func (in *sheetReader) hasLongLabel(row table.Row) bool {
+func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 	long := func(at int) bool { return len(row.Cell(at)) > maxLabel }
 	for _, columns := range [...][]int{in.at[:colX], in.at[colLast : colLast+1], in.sectionAt} {
 		if i := slices.IndexFunc(columns, long); i >= 0 {
-			in.noteCell(row.Number, columns[i], "%s %s", sheet.Quote(row.Cells[columns[i]]), longLabel)
+			in.noteCell(row.Number, columns[i], "%s %s", spreadsheet.Quote(row.Cells[columns[i]]), longLabel)
 			return true
 		}
 	}
 	if len(in.current) > maxLabel {
-		in.addProblem(row.Number, "the heading %s %s", sheet.Quote(in.current), longLabel)
+		in.addProblem(row.Number, "the heading %s %s", spreadsheet.Quote(in.current), longLabel)
 		return true
 	}
 	return false
 }
 
 // units has the units that some tables have in a line below the header.
-var units = sheet.WordSet("m, cm, mm, ft, px, pt, eur, usd, gbp, chf, text, number")
+var units = spreadsheet.WordSet("m, cm, mm, ft, px, pt, eur, usd, gbp, chf, text, number")
 
 // saysMore reports whether a cell has more than a unit or dashes.
 func saysMore(cell string) bool {
-	w := sheet.Word(cell)
+	w := spreadsheet.Word(cell)
 	return w != "" && !units[w]
 }
 
 // numberOf returns a line's seat number. If that is the first column, headings and remarks are in it too, and have no number.
-func (in *sheetReader) numberOf(row table.Row) string {
+func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
 	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
 		return cell
@@ -89,7 +88,7 @@ func (in *sheetReader) numberOf(row table.Row) string {
 func isFalse(option *bool) bool { return option != nil && !*option }
 
 // rejoined restores a list of seats in a table with one column, where nothing says that its commas do not separate cells.
-func (in *sheetReader) rejoined(row table.Row) table.Row {
+func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	if len(in.table.Columns) == 1 && len(row.Cells) > 1 {
 		if list := strings.Join(row.Cells, ","); in.isRanges(list) {
 			row.Cells = []string{list}
@@ -99,13 +98,13 @@ func (in *sheetReader) rejoined(row table.Row) table.Row {
 }
 
 // isNoSeat reports whether a line has text but no seat: a heading, a remark or units.
-func (in *sheetReader) isNoSeat(row table.Row) bool {
+func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	id, number, category := in.cell(row, colSeatID), in.numberOf(row), in.cell(row, colCategory)
 	if category != "" {
 		in.underHeadings(row)
 		return false
 	}
-	filled := sheet.QuoteAll(row.Cells)
+	filled := spreadsheet.QuoteAll(row.Cells)
 	switch {
 	case !slices.ContainsFunc(row.Cells, saysMore):
 		return true
@@ -113,7 +112,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 		if in.underHeading && in.isHeading(row) {
 			in.current = sectionIn(row)
 		} else if len(in.headings) < maxHeadings {
-			h := heading{line: row.Number, text: table.List(filled)}
+			h := heading{line: row.Number, text: spreadsheet.ListNames(filled)}
 			if in.cell(row, colCount) != "" && in.cell(row, colRow) == "" { // or it is a sum, which must not be sold
 				h.hint = ". If it is standing room, give it a category"
 			}
@@ -127,7 +126,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 
 // underHeadings handles the headings directly above a seat. If the seat names its section itself, they can be skipped.
 // Otherwise they are a problem.
-func (in *sheetReader) underHeadings(row table.Row) {
+func (in *sheetReader) underHeadings(row spreadsheet.Row) {
 	for _, h := range in.headings {
 		if in.cell(row, colSection) != "" || isFalse(in.options.Headings) {
 			in.skipped.Add(h.line, h.text+" is not a seat and was ignored"+h.hint)

@@ -7,18 +7,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // openSheet finds a spreadsheet's header and the meanings of its columns. It tries the less certain ways only where the more certain
 // ones leave something open, so that a cover sheet with the cell "Name" does not pass for a list of seats.
-func openSheet(ctx context.Context, data []byte, o sheet.Options) (*sheet.Sheet, error) {
+func openSheet(ctx context.Context, data []byte, o spreadsheet.Options) (*spreadsheet.Sheet, error) {
 	l := layout
-	t, err := sheet.Open(ctx, data, l, o)
+	t, err := spreadsheet.Open(ctx, data, l, o)
 	if err == nil && t.Header.Number == 0 {
 		l = looseLayout
-		t, err = sheet.Open(ctx, data, l, o)
+		t, err = spreadsheet.Open(ctx, data, l, o)
 	}
 	if err != nil {
 		return nil, err
@@ -32,20 +31,20 @@ func openSheet(ctx context.Context, data []byte, o sheet.Options) (*sheet.Sheet,
 	}
 	maps.Copy(guessed, o.Columns)
 	o.Columns = guessed
-	return sheet.Open(ctx, data, l, o)
+	return spreadsheet.Open(ctx, data, l, o)
 }
 
 // withoutHeader names the columns of a sheet "column A" and so on, if it begins with a seat or the mapping has such names. The sheet
 // has a header once a column is mapped. A single column of seats such as A12 needs no mapping.
-func withoutHeader(t *sheet.Sheet, mapping map[string]string) *sheet.Sheet {
+func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet.Sheet {
 	first := t.Likely(nil).Header
-	letters, keyed := make([]string, len(first.Cells)), sheet.Keyed(mapping)
+	letters, keyed := make([]string, len(first.Cells)), spreadsheet.Keyed(mapping)
 	for i := range letters {
-		letters[i] = "column " + table.Letters(i)
+		letters[i] = "column " + spreadsheet.ColumnLetters(i)
 	}
-	mapped := slices.ContainsFunc(letters, func(name string) bool { return keyed[sheet.Key(name)] != "" })
+	mapped := slices.ContainsFunc(letters, func(name string) bool { return keyed[spreadsheet.Key(name)] != "" })
 	if !mapped && len(letters) == 1 && namesRow(first.Cells[0]) {
-		keyed[sheet.Key(letters[0])], mapped = columnNames[colNumber], true
+		keyed[spreadsheet.Key(letters[0])], mapped = columnNames[colNumber], true
 	}
 	if mapped || slices.ContainsFunc(first.Cells, func(cell string) bool { return isNumbers(cell) || namesRow(cell) }) {
 		t.Prepend(letters)
@@ -54,19 +53,19 @@ func withoutHeader(t *sheet.Sheet, mapping map[string]string) *sheet.Sheet {
 		return t
 	}
 	for _, name := range letters { // or "column A" would be the Spanish "columna"
-		keyed[sheet.Key(name)] = cmp.Or(keyed[sheet.Key(name)], sheet.Ignore)
+		keyed[spreadsheet.Key(name)] = cmp.Or(keyed[spreadsheet.Key(name)], spreadsheet.Ignore)
 	}
 	return t.Likely(keyed)
 }
 
 // looseLayout takes any line that names the seats for a header, also in the words of a database.
-var looseLayout = &sheet.Layout{
+var looseLayout = &spreadsheet.Layout{
 	Fields:   looseFields(),
 	IsHeader: func(has []bool, _ int) bool { return (has[colNumber] || has[colSeatID]) && has[colX] == has[colY] },
 	Keys:     layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
 }
 
-func looseFields() []sheet.Field {
+func looseFields() []spreadsheet.Field {
 	all, words := fields(), map[column][]string{}
 	for word, c := range compounds {
 		if _, known := layout.Meaning(word); !known && (c.field == colNumber || c.field == colRow) {

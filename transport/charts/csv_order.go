@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // order sorts sections, rows and seats by number where the order of the lines is not meaningful: if their lines are
@@ -63,7 +63,7 @@ func (in *sheetReader) orderSeats() {
 			if o != nil {
 				row.Seats, in.lines[i][j] = permuted(row.Seats, o), permuted(in.lines[i][j], o)
 			} else if s.apart && !s.fixed && !s.counted() {
-				in.unordered.Add(in.lines[i][j][0], fmt.Sprintf("the seats of row %s are interleaved with other rows, and have no numbers to sort by: they are kept in file order", sheet.Quote(row.Name)))
+				in.unordered.Add(in.lines[i][j][0], fmt.Sprintf("the seats of row %s are interleaved with other rows, and have no numbers to sort by: they are kept in file order", spreadsheet.Quote(row.Name)))
 			}
 		}
 	}

@@ -7,8 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // maxRange is how many seats one cell can stand for. No row has as many.
@@ -18,8 +17,8 @@ const maxRange = 2000
 var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:[-‐‑‒–—−－~～〜]|\.\.+|…) ?| (?:to|through|thru|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
 
 var (
-	odd  = sheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
-	even = sheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
+	odd  = spreadsheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
+	even = spreadsheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
 )
 
 // A seatRange is one part of a cell as a range of seats, such as 1, 3 and 5 for "1–5 odd".
@@ -44,7 +43,7 @@ func parseRange(s string) (seatRange, bool) {
 	if m[2][0] == '0' {
 		r.digits = len(m[2])
 	}
-	if which := sheet.Word(m[5]); odd[which] || even[which] {
+	if which := spreadsheet.Word(m[5]); odd[which] || even[which] {
 		r.step = 2
 		rest := 0
 		if odd[which] {
@@ -87,7 +86,7 @@ var (
 
 // numbers returns the seats that a row of the table stands for: by a range or list in its cell, or by a column with the
 // last seat's number. It returns nil if the row is a single seat.
-func (in *sheetReader) numbers(row table.Row, cell string) []string {
+func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	last := in.label(row.Number, colLast, in.cell(row, colLast))
 	if last == cell {
 		last = ""
@@ -104,9 +103,9 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 	ranges := parseRanges(cell)
 	if ranges == nil || last == "" && !in.expandsRanges() {
 		if last != "" {
-			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", sheet.Quote(cell))
+			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", spreadsheet.Quote(cell))
 		} else if ranges == nil && in.at[colSeatID] < 0 && (likeSeats.MatchString(cell) || letterRange.MatchString(cell)) {
-			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was treated as one seat: if it is several, write them as in \"1-6, 9\", or a line for each", sheet.Quote(cell)))
+			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was treated as one seat: if it is several, write them as in \"1-6, 9\", or a line for each", spreadsheet.Quote(cell)))
 		}
 		return nil
 	}
@@ -116,16 +115,16 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 			ranges[i].skipTo(count)
 		}
 		if r := ranges[i]; r.first > 100 && r.last < 100 && r.last > r.first%100 { // as in page numbers
-			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was counted down to %d: if it goes up, write the last number in full", sheet.Quote(cell), r.last))
+			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was counted down to %d: if it goes up, write the last number in full", spreadsheet.Quote(cell), r.last))
 		}
 		n += ranges[i].len()
 	}
 	if n > maxRange {
-		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats; the maximum per cell is %d", sheet.Quote(cell), n, maxRange)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats; the maximum per cell is %d", spreadsheet.Quote(cell), n, maxRange)
 		return nil
 	}
 	if count > 0 && n != count {
-		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", sheet.Quote(cell), n, sheet.Quote(in.table.Columns[in.at[colCount]].Header), count)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", spreadsheet.Quote(cell), n, spreadsheet.Quote(in.table.Columns[in.at[colCount]].Header), count)
 	}
 	var all []string
 	for _, r := range ranges {
@@ -134,16 +133,16 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 		}
 	}
 	if in.cell(row, colX) != "" || in.cell(row, colY) != "" {
-		in.unplaced.Add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", sheet.Quote(cell), n))
+		in.unplaced.Add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", spreadsheet.Quote(cell), n))
 	}
 	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 || letterRange.MatchString(in.cell(row, colRow)) {
-		in.unnamed.Add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", sheet.Quote(in.cell(row, colRow))))
+		in.unnamed.Add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", spreadsheet.Quote(in.cell(row, colRow))))
 	}
 	return all
 }
 
 // countOf returns how many seats a row of the table says that it has, 0 if it does not say.
-func (in *sheetReader) countOf(row table.Row) int {
+func (in *sheetReader) countOf(row spreadsheet.Row) int {
 	if in.at[colCount] < 0 {
 		return 0
 	}
@@ -229,7 +228,7 @@ func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 		return ids
 	}
 	in.noteCell(line, in.at[colNumber], "the number expands to %d seats, %s to %s, but there is only one seat_id, %s: remove the id column to generate an id for each seat; if it is a single seat, write its number without \"-\" and \",\"",
-		len(numbers), sheet.Quote(numbers[0]), sheet.Quote(numbers[len(numbers)-1]), sheet.Quote(id))
+		len(numbers), spreadsheet.Quote(numbers[0]), spreadsheet.Quote(numbers[len(numbers)-1]), spreadsheet.Quote(id))
 	for i := range ids {
 		ids[i] = fmt.Sprintf("%s-%d", id, i+1) // lets the rest of the table be checked
 	}
@@ -273,5 +272,5 @@ func (in *sheetReader) checkNumbers() {
 }
 
 func (in *sheetReader) noteCount(at int) {
-	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", sheet.Quote(in.table.Columns[at].Header))
+	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", spreadsheet.Quote(in.table.Columns[at].Header))
 }

@@ -5,8 +5,7 @@ import (
 	"hash/maphash"
 	"slices"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // expandsRanges reports whether numbers such as 5-2 stand for several seats. They may also name one, by its row and seat.
@@ -15,7 +14,7 @@ func (in *sheetReader) expandsRanges() bool {
 		labels, line, example := in.rangesAreLabels()
 		in.guesses.ranges = new(in.choose("ranges", in.options.Ranges, !labels, example))
 		if labels && in.options.Ranges == nil {
-			in.warn(line, "numbers such as %s were treated as single seats, because as ranges they would overlap", sheet.Quote(example))
+			in.warn(line, "numbers such as %s were treated as single seats, because as ranges they would overlap", spreadsheet.Quote(example))
 		}
 	}
 	return *in.guesses.ranges
@@ -75,7 +74,7 @@ func (r seatRange) overlaps(o seatRange) bool {
 }
 
 // hashCells adds some cells of a row to h. An empty cell counts as the one above it, which above remembers for each of the columns.
-func hashCells(h *maphash.Hash, row table.Row, columns []int, above []string) {
+func hashCells(h *maphash.Hash, row spreadsheet.Row, columns []int, above []string) {
 	for i, at := range columns {
 		above[i] = cmp.Or(row.Cell(at), above[i])
 		h.WriteByte(0)

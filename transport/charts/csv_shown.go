@@ -5,16 +5,15 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // displayNames has what a spreadsheet says that buyers see instead of the names of its sections and categories.
 type displayNames struct {
 	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
 	names        map[displayKey]string
-	ignored      sheet.Repeated // lines that contradict an earlier one
-	firstUnnamed bool           // there are seats above the first heading
+	ignored      spreadsheet.Repeated // lines that contradict an earlier one
+	firstUnnamed bool                 // there are seats above the first heading
 }
 
 type displayKey struct {
@@ -23,7 +22,7 @@ type displayKey struct {
 }
 
 // noteDisplayName reads the display name of the line's section or category, which has this name. It need be on one line only.
-func (in *sheetReader) noteDisplayName(row table.Row, c column, name string) {
+func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name string) {
 	cell := row.Cell(in.shown.at[c])
 	if cell == "" {
 		return
@@ -32,16 +31,16 @@ func (in *sheetReader) noteDisplayName(row table.Row, c column, name string) {
 	if first, known := in.shown.names[key]; !known {
 		in.shown.names[key] = strings.Clone(cell)
 	} else if cell != first {
-		in.shown.ignored.Add(row.Number, fmt.Sprintf("display name %s was ignored: %s is already shown as %s", sheet.Quote(cell), sheet.Quote(name), sheet.Quote(first)))
+		in.shown.ignored.Add(row.Number, fmt.Sprintf("display name %s was ignored: %s is already shown as %s", spreadsheet.Quote(cell), spreadsheet.Quote(name), spreadsheet.Quote(first)))
 	}
 }
 
 // tableWords has the headers that make a spreadsheet's rows tables.
-var tableWords = sheet.WordSet("table, Tisch, mesa")
+var tableWords = spreadsheet.WordSet("table, Tisch, mesa")
 
 // present gives the chart its display names, and its rows their kind.
 func (in *sheetReader) present() {
-	header := sheet.Word(in.table.Header.Cell(in.at[colRow]))
+	header := spreadsheet.Word(in.table.Header.Cell(in.at[colRow]))
 	tables := tableWords[header] || tableWords[compounds[header].noun]
 	for i := range in.chart.Categories {
 		c := &in.chart.Categories[i]

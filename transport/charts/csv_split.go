@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // A seatLabel is a cell that names more than the seat's number.
@@ -74,7 +74,7 @@ func (in *sheetReader) findRows() {
 	all, withRow, example, other := 0, 0, "", ""
 	for row := range in.table.Below() {
 		cell := in.numberOf(row)
-		if cell == "" || cell == in.table.Header.Cell(in.at[colNumber]) || sheet.IsTotal(cell) {
+		if cell == "" || cell == in.table.Header.Cell(in.at[colNumber]) || spreadsheet.IsTotal(cell) {
 			continue
 		}
 		all++
@@ -91,7 +91,7 @@ func (in *sheetReader) findRows() {
 	in.sectionInNumber = in.sectionInNumber && in.rowInNumber
 	switch line := in.table.Header.Number; {
 	case in.rowInNumber && withRow == 0:
-		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), sheet.Quote(other))
+		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), spreadsheet.Quote(other))
 	case in.rowInNumber:
 	case in.options.Split == nil && !in.underHeading && different(in.table, in.at[colNumber], in.sectionAt...) < all:
 		in.addProblem(line, "%s, and seat numbers repeat: say which column has the rows", missing(colRow))

@@ -8,8 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // guesses holds what a single cell cannot reveal. Each guess is made from the whole column, when a cell first needs it.
@@ -21,20 +20,20 @@ type guesses struct {
 
 // mark reads the columns that say whether a seat is accessible, a companion's or of restricted view, and whether its row is
 // sold whole.
-func (in *sheetReader) mark(row table.Row, seat *chart.Seat) {
+func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 	for _, m := range in.marksAt {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
 			continue
 		}
-		cell, says := sheet.Word(row.Cells[m.at]), m.meaning
+		cell, says := spreadsheet.Word(row.Cells[m.at]), m.meaning
 		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
 			says = about.Field // "companion" in the column of accessible seats
 		} else if says == colKind {
 			continue
-		} else if cell != "" && !sheet.Yes[cell] && !sheet.No[cell] {
-			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], sheet.Quote(row.Cells[m.at]))
+		} else if cell != "" && !spreadsheet.Yes[cell] && !spreadsheet.No[cell] {
+			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], spreadsheet.Quote(row.Cells[m.at]))
 			continue
-		} else if !sheet.Yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
+		} else if !spreadsheet.Yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
 			continue
 		}
 		switch says {
@@ -62,14 +61,14 @@ const (
 
 // coordinate reads x or y. If the cell is not a number, it notes the problem and returns 0, so that the coordinate is
 // not reported as missing too.
-func (in *sheetReader) coordinate(row table.Row, c column) *float64 {
+func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 	cell := in.cell(row, c)
 	if cell == "" {
 		return nil
 	}
 	v, err := strconv.ParseFloat(cell, 64)
 	if err == nil && (math.IsNaN(v) || math.IsInf(v, 0)) {
-		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], sheet.Quote(cell))
+		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], spreadsheet.Quote(cell))
 		v = 0
 	} else if err != nil || in.table.Sheet == "" && strings.IndexByte(cell, '.') > 0 && couldBeThousands(cell, '.') {
 		v = in.spreadsheetNumber(row.Number, c, cell)
@@ -93,7 +92,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 		}
 	case comma >= 0 && couldBeThousands(number, ','):
 		if in.guesses.comma == unclearComma {
-			in.noteCell(line, in.at[c], "%s %s could mean %s or %s: write it without a comma", columnNames[c], sheet.Quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
+			in.noteCell(line, in.at[c], "%s %s could mean %s or %s: write it without a comma", columnNames[c], spreadsheet.Quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
 			return 0
 		}
 		if in.guesses.comma == thousandsComma {
@@ -104,7 +103,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 	}
 	v, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
 	if err != nil && !math.IsInf(v, 0) {
-		in.noteCell(line, in.at[c], "%s %s is not a number", columnNames[c], sheet.Quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is not a number", columnNames[c], spreadsheet.Quote(cell))
 	}
 	return v
 }

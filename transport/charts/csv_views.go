@@ -6,8 +6,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // findView returns the column with the views, or −1. If several have such a name, it picks the first to contain a URL,
@@ -29,14 +28,14 @@ func (in *sheetReader) findView() int {
 	}
 	for _, other := range named {
 		if other != at {
-			in.warn(in.table.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(in.table.Columns[other].Header))
+			in.warn(in.table.Header.Number, "unrecognized columns were ignored: %s", spreadsheet.Quote(in.table.Columns[other].Header))
 		}
 	}
 	return at
 }
 
 // viewOf returns the view of a line's seats. A cell that is not a URL is ignored with a warning.
-func (in *sheetReader) viewOf(row table.Row) chart.View {
+func (in *sheetReader) viewOf(row spreadsheet.Row) chart.View {
 	cell := row.Cell(in.viewAt)
 	if view, known := in.views[cell]; known || cell == "" {
 		return view

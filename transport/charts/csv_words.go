@@ -3,8 +3,7 @@ package charts
 import (
 	"regexp"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // A column is the meaning of a spreadsheet column.
@@ -69,50 +68,50 @@ var weakWords = [columns]string{
 	colCategory: "price, class, tier name, Preis, Klasse, prix, classe, precio, clase",
 }
 
-// layout is how package sheet reads a chart.
-var layout = &sheet.Layout{
+// layout is how package spreadsheet reads a chart.
+var layout = &spreadsheet.Layout{
 	Fields: fields(),
 	// A text with "no" and "x" is not a header, nor is one with a remark under "View".
 	IsHeader: func(has []bool, n int) bool {
 		return (n > 2 || n == 2 && !has[colView]) && (has[colSection] || has[colRow] || has[colCategory])
 	},
 	Keys:  []int{colCategory},
-	Group: func(s *sheet.Sheet, row table.Row) bool { return s.Text(row, colNumber) == "" },
-	Risks: []sheet.Risk{{
+	Group: func(s *spreadsheet.Sheet, row spreadsheet.Row) bool { return s.Text(row, colNumber) == "" },
+	Risks: []spreadsheet.Risk{{
 		Header:  regexp.MustCompile(`\b(removed|deleted|killed|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`),
-		Matters: sheet.Filled, Could: "mark seats that must not be sold",
+		Matters: spreadsheet.Filled, Could: "mark seats that must not be sold",
 	},
-		unsold(`\b(blocked|locked|held|reserved|unavailable|inactive|gesperrt|reserviert|bloquee?|bloqueado)\b`, sheet.Filled),
+		unsold(`\b(blocked|locked|held|reserved|unavailable|inactive|gesperrt|reserviert|bloquee?|bloqueado)\b`, spreadsheet.Filled),
 		unsold(`\b(for sale|on sale|sellable|saleable|bookable|available|active|enabled|verkauflich|buchbar|verfugbar|aktiv|disponible)\b`,
-			func(cell, _ string) bool { return sheet.No[sheet.Word(cell)] }),
-		unsold(`status|\b(state|availability|statut|etat|estado|zustand)\b`, func(cell, _ string) bool { return notForSale[sheet.Word(cell)] }),
+			func(cell, _ string) bool { return spreadsheet.No[spreadsheet.Word(cell)] }),
+		unsold(`status|\b(state|availability|statut|etat|estado|zustand)\b`, func(cell, _ string) bool { return notForSale[spreadsheet.Word(cell)] }),
 	},
 	FirstSheet: true,
 }
 
-var notForSale = sheet.WordSet("removed, deleted, killed, kill, blocked, locked, held, hold, reserved, sold, broken, closed, inactive, unavailable, not available, not for sale, off sale, " +
+var notForSale = spreadsheet.WordSet("removed, deleted, killed, kill, blocked, locked, held, hold, reserved, sold, broken, closed, inactive, unavailable, not available, not for sale, off sale, " +
 	"entfernt, gelöscht, gesperrt, reserviert, verkauft, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado")
 
 // unsold returns the risk of a column that may keep seats from sale.
-func unsold(header string, matters func(cell, first string) bool) sheet.Risk {
-	return sheet.Risk{
+func unsold(header string, matters func(cell, first string) bool) spreadsheet.Risk {
+	return spreadsheet.Risk{
 		Header: regexp.MustCompile(header), Matters: matters, Could: "mark seats that must not be sold",
 		Warn: "They are ordinary seats in the chart: delete their lines, or block them in each event",
 	}
 }
 
-func fields() []sheet.Field {
-	all := make([]sheet.Field, colCategoryShown+1)
+func fields() []spreadsheet.Field {
+	all := make([]spreadsheet.Field, colCategoryShown+1)
 	for c := range columns {
-		all[c] = sheet.Field{Name: columnNames[c], Words: columnWords[c], Weak: weakWords[c]}
+		all[c] = spreadsheet.Field{Name: columnNames[c], Words: columnWords[c], Weak: weakWords[c]}
 		if c == colSection || c >= colAccessible {
-			all[c].Twice = sheet.Join
+			all[c].Twice = spreadsheet.Join
 		}
 		all[c].EvenEmpty = c == colRow || c == colNumber || c == colX || c == colY // a list of standing room may leave them empty
 	}
-	all[colView] = sheet.Field{Name: "view", Twice: sheet.Join, Words: "seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen"}
-	all[colFloor] = sheet.Field{Name: "floor", Twice: sheet.Join, Words: "level, Etage, Ebene, étage, nivel, planta"}
-	all[colSectionShown] = sheet.Field{Name: "section_display_name", Words: "displayed section, Anzeigename Block, Anzeigename Bereich"}
-	all[colCategoryShown] = sheet.Field{Name: "category_display_name", Words: "displayed category, Anzeigename Kategorie"}
+	all[colView] = spreadsheet.Field{Name: "view", Twice: spreadsheet.Join, Words: "seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen"}
+	all[colFloor] = spreadsheet.Field{Name: "floor", Twice: spreadsheet.Join, Words: "level, Etage, Ebene, étage, nivel, planta"}
+	all[colSectionShown] = spreadsheet.Field{Name: "section_display_name", Words: "displayed section, Anzeigename Block, Anzeigename Bereich"}
+	all[colCategoryShown] = spreadsheet.Field{Name: "category_display_name", Words: "displayed category, Anzeigename Kategorie"}
 	return all
 }

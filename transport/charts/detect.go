@@ -10,7 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // Formats lists the formats that Read and Import accept.
@@ -44,8 +44,8 @@ func detect(data []byte, named string) (string, error) {
 		return "", noChart("is " + other)
 	}
 	found, certain := "csv", true
-	if table.IsZip(data) {
-		found = table.Kind(data)
+	if spreadsheet.IsZip(data) {
+		found = spreadsheet.WorkbookFormat(data)
 	} else if isJSON(data) {
 		var other string
 		if found, certain, other = detectJSON(data); other != "" {
@@ -123,7 +123,7 @@ func oneProblem(problem string) *chart.BadChart {
 
 // utf8Text converts UTF-16 to UTF-8 and removes a byte order mark. It returns other bytes unchanged.
 func utf8Text(data []byte) []byte {
-	if text, ok := table.FromUTF16(data); ok {
+	if text, ok := spreadsheet.FromUTF16(data); ok {
 		return text
 	}
 	return bytes.TrimPrefix(data, []byte("\ufeff"))

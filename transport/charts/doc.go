@@ -11,9 +11,9 @@
 // Each importer turns a document into a draft: a chart, the source location of each of its parts, parse errors, and
 // warnings. Read then converts invalid ids to valid ones (ids.go), and validates the chart. It returns either the
 // chart, with a layout and all warnings (warn.go), or an error that lists every problem in the document's own terms. A
-// duplicate id is rejected, with both locations. Drawings are kept (package drawn). Those that cannot be, and other
+// duplicate id is rejected, with both locations. Drawings are kept (drawing_canvas.go). Those that cannot be, and other
 // fields that users would miss, are dropped with a warning.
 //
-// Package sheet finds the columns and lines of a spreadsheet, and csv_open.go guesses what it leaves open. [Inspect]
+// Package spreadsheet finds the columns and lines of a spreadsheet, and csv_open.go guesses what it leaves open. [Inspect]
 // returns the guesses. Package sample holds the chart of a real stadium.
 package charts

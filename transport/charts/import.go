@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // A Reading is the result of importing a seat map.
@@ -123,7 +122,7 @@ type draft struct {
 	name     func(chart.Place) string // returns where in the document a part of the chart came from
 	problems []chart.Problem          // what could not be read
 	warnings []chart.Problem          // likely errors
-	canvas   *drawn.Canvas            // the drawings, if they are not in the chart yet
+	canvas   *canvas                  // the drawings, if they are not in the chart yet
 	ids      idOrigin                 // who wrote the ids
 	lines    bool                     // places are whole lines, not single fields, so one place may have several problems
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts/sample"
-	"github.com/usherhq/usher/transport/internal/alloctest"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // numbered returns n texts, formatted with their numbers.
@@ -26,7 +26,7 @@ func refusedWithin(t *testing.T, limit int, want, doc string) {
 	t.Helper()
 	data := []byte(doc)
 	var err error
-	alloctest.AtMost(t, limit, func() { _, err = Read(data, "", "") })
+	testutil.AllocatesAtMost(t, limit, func() { _, err = Read(data, "", "") })
 	bad, ok := errors.AsType[*chart.BadChart](err)
 	if !ok || !strings.Contains(bad.Problems[0].Problem+bad.Problems[len(bad.Problems)-1].Problem, want) {
 		t.Errorf("%.300v, want %s", err, want)

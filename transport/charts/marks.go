@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)
 
-// seatMarks has the marks of seats, and how a category's name says each of them. The name is compared as sheet.Word returns
+// seatMarks has the marks of seats, and how a category's name says each of them. The name is compared as spreadsheet.Word returns
 // it, in the languages of spreadsheets' headers.
 var seatMarks = []struct {
 	name string
@@ -42,7 +42,7 @@ var both = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
 
 func categorySays(name string, mark *regexp.Regexp) bool {
 	return slices.ContainsFunc(betweenPhrases.Split(name, -1), func(phrase string) bool {
-		return mark.MatchString(sheet.Word(phrase)) && !denial.MatchString(phrase)
+		return mark.MatchString(spreadsheet.Word(phrase)) && !denial.MatchString(phrase)
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // Advice for files that are not charts.
@@ -102,7 +102,7 @@ func oldOffice(data []byte) string {
 
 // archive says what a ZIP file is. The documents of many applications are ZIP files.
 func archive(data []byte) string {
-	r, err := table.Unzip(data)
+	r, err := spreadsheet.Unzip(data)
 	if err != nil {
 		return strings.TrimPrefix(err.Error(), "is ") + ": copy or save it again. " + forms
 	}

@@ -9,8 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/charts/internal/drawn"
-	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // What Usher reads of a pretix seating plan. The schema is src/pretix/static/seating/seating-plan.schema.json in
@@ -25,7 +24,7 @@ type (
 		name, id string
 		position position
 		rows     []pretixRow
-		areas    drawn.Areas
+		areas    pretixShapes
 	}
 	pretixRow struct {
 		number, label, seatLabel string // "%s" in a label stands for the number
@@ -58,7 +57,7 @@ var (
 		jsonread.May("zone_id", func(r *jsonread.Reader, z *pretixZone) { z.id = readText(r) }),
 		jsonread.May("position", func(r *jsonread.Reader, z *pretixZone) { z.position = readPosition(r) }),
 		jsonread.Need("rows", func(r *jsonread.Reader, z *pretixZone) { z.rows = jsonread.List(r, readPretixRow) }),
-		jsonread.May("areas", func(r *jsonread.Reader, z *pretixZone) { z.areas = drawn.ReadAreas(r) }),
+		jsonread.May("areas", func(r *jsonread.Reader, z *pretixZone) { z.areas = readPretixShapes(r) }),
 	}
 	pretixRowFields = []jsonread.Field[pretixRow]{
 		jsonread.May("row_number", func(r *jsonread.Reader, w *pretixRow) { w.number = readText(r) }),
@@ -102,7 +101,7 @@ func readText(r *jsonread.Reader) string {
 		r.Note(longLabel)
 		return ""
 	}
-	return table.Clean(text)
+	return spreadsheet.Clean(text)
 }
 
 func readPosition(r *jsonread.Reader) position {

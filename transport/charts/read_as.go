@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
 // ReadAs says how a spreadsheet was interpreted. [Options] can change each part.
@@ -57,10 +57,10 @@ func (in *sheetReader) readAs() ReadAs {
 }
 
 // fieldOf returns what a column was used for.
-func (in *sheetReader) fieldOf(t *sheet.Sheet, at int) string {
+func (in *sheetReader) fieldOf(t *spreadsheet.Sheet, at int) string {
 	switch field := t.Columns[at].Field; {
 	case t != in.table && t.Header.Number < 0: // the columns have only letters
-		return sheet.Ignore
+		return spreadsheet.Ignore
 	case t != in.table: // nothing was read
 	case slices.Contains(in.disputed, t.Columns[at].Header):
 		return ""
@@ -69,7 +69,7 @@ func (in *sheetReader) fieldOf(t *sheet.Sheet, at int) string {
 	case at == in.at[colCategory]:
 		return columnNames[colCategory]
 	case field == colSection, field == colView && at != in.viewAt:
-		return sheet.Ignore
+		return spreadsheet.Ignore
 	}
 	return strings.ReplaceAll(t.Use(at), " ", "_")
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // What Usher reads of a seats.io chart as published by its API. The format has no public schema. This follows the
@@ -34,7 +33,7 @@ type (
 		areas                 []sioArea
 		sections              []sioSection
 		focus                 position
-		scenery               drawn.Scenery
+		scenery               sceneryObjects
 	}
 	sioSection struct {
 		path            string
@@ -43,7 +42,7 @@ type (
 		pictured        bool // it has a sioView
 		topLeft         position
 		sub             sioSub
-		look            *drawn.Object
+		look            *seatsioShape
 	}
 	// sioRow is a row, a table with its chairs, or a booth.
 	sioRow struct {
@@ -56,7 +55,7 @@ type (
 		whole, pictured bool
 		center, topLeft position
 		kind            chart.RowKind
-		look            *drawn.Object // nil for an ordinary row
+		look            *seatsioShape // nil for an ordinary row
 	}
 	sioSeat struct {
 		label, shown, category          string
@@ -74,7 +73,7 @@ type (
 		accessible      bool
 		whole, pictured bool
 		center          position
-		look            *drawn.Object
+		look            *seatsioShape
 	}
 )
 
@@ -183,7 +182,7 @@ var sioKinds = map[string]chart.RowKind{"table": chart.RowTable, "booth": chart.
 // readSioFurniture reads a list of tables or booths.
 func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 	return jsonread.List(r, func(r *jsonread.Reader, w *sioRow) {
-		w.kind, w.look = kind, drawn.ReadObject(r)
+		w.kind, w.look = kind, readSeatsioShape(r)
 		readSioRow(r, w)
 	})
 }
@@ -197,7 +196,7 @@ func readIfText(r *jsonread.Reader) (text string) {
 
 func readSioArea(r *jsonread.Reader, a *sioArea) {
 	r.Count("areas", maxAreas)
-	a.path, a.look = r.Where(), drawn.ReadObject(r)
+	a.path, a.look = r.Where(), readSeatsioShape(r)
 	jsonread.Object(r, sioAreaFields, a)
 }
 
@@ -223,12 +222,12 @@ func readSioSub(r *jsonread.Reader, s *sioSub) {
 		jsonread.May("generalAdmissionAreas", func(r *jsonread.Reader, s *sioSub) { s.areas = jsonread.List(r, readSioArea) }),
 		jsonread.May("sections", func(r *jsonread.Reader, s *sioSub) { s.sections = jsonread.List(r, readSioSection) }),
 		jsonread.May("focalPoint", func(r *jsonread.Reader, s *sioSub) { s.focus = readPosition(r) }),
-	}, drawn.SceneryFields(func(s *sioSub) *drawn.Scenery { return &s.scenery })...), s)
+	}, sceneryFields(func(s *sioSub) *sceneryObjects { return &s.scenery })...), s)
 }
 
 func readSioSection(r *jsonread.Reader, s *sioSection) {
 	r.Count("sections", maxSections)
-	s.path, s.look = r.Where(), drawn.ReadObject(r)
+	s.path, s.look = r.Where(), readSeatsioShape(r)
 	jsonread.Object(r, []jsonread.Field[sioSection]{
 		jsonread.Need("label", func(r *jsonread.Reader, s *sioSection) { s.label = readText(r) }),
 		jsonread.May("displayLabel", func(r *jsonread.Reader, s *sioSection) { s.shown = readText(r) }),

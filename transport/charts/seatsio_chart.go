@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // readSeatsio reads a published seats.io chart.
@@ -21,7 +20,7 @@ import (
 //
 // seat_id is the name by which seats.io knows the object: the labels of section (if any), row and seat, as seatID joins
 // them. People see the label that seats.io displays instead, if there is one. An area with bookAsAWhole is a
-// problem, because Usher cannot sell it only as a whole. Package drawn converts what is drawn. Entrances,
+// problem, because Usher cannot sell it only as a whole. drawing_seatsio.go converts what is drawn. Entrances,
 // and marks that Usher does not have, are left out with a warning.
 func readSeatsio(data []byte) (*draft, error) {
 	r, err := readJSON(data)
@@ -67,7 +66,7 @@ type sioBuilder struct {
 	sections   map[string]int         // by floor, path and label, so that two sections with the same label stay two
 	labels     []string               // of the sections
 	zoneNames  map[string]string      // by key
-	canvas     drawn.Canvas
+	canvas     canvas
 	rows       rowCollectors
 	left       leftOut
 	size       tally
@@ -83,7 +82,7 @@ type sioPlace struct {
 	x, y           float64
 }
 
-func (at sioPlace) frame() drawn.Frame { return drawn.Frame{Floor: at.floor, X: at.x, Y: at.y} }
+func (at sioPlace) frame() drawingFrame { return drawingFrame{Floor: at.floor, X: at.x, Y: at.y} }
 
 // key identifies the section in sioBuilder.sections.
 func (at sioPlace) key() string {
@@ -117,7 +116,7 @@ func newSioBuilder(doc *sioChart) *sioBuilder {
 
 // zones draws the names of the zones of a floor.
 func (b *sioBuilder) zones(floor *sioSub, at sioPlace) {
-	var sections []*drawn.Object
+	var sections []*seatsioShape
 	for i := range floor.sections {
 		sections = append(sections, floor.sections[i].look)
 	}
@@ -191,7 +190,7 @@ func within(outer, name string) string {
 // row adds a row or table.
 func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 	if len(w.seats) == 0 {
-		b.canvas.Owned(w.look, at.frame(), "", drawn.Owner{}) // a table without chairs
+		b.canvas.Owned(w.look, at.frame(), "", drawingOwner{}) // a table without chairs
 		return
 	}
 	if b.size.excess(b.chart) != "" {
@@ -252,7 +251,7 @@ func (at sioPlace) ofRow(w *sioRow) sioPlace {
 	return at
 }
 
-func (b *sioBuilder) addRow(at sioPlace, look *drawn.Object, row chart.Row, from rowPart) {
+func (b *sioBuilder) addRow(at sioPlace, look *seatsioShape, row chart.Row, from rowPart) {
 	label, key := cmp.Or(at.section, onlySection), at.key()
 	b.size.row(at.floor+at.shown, row.Name)
 	i, known := b.sections[key]
@@ -265,7 +264,7 @@ func (b *sioBuilder) addRow(at sioPlace, look *drawn.Object, row chart.Row, from
 		b.rows = append(b.rows, rowCollector{})
 	}
 	j := b.rows[i].add(&b.chart.Sections[i], &b.from.sections[i], row, from)
-	b.canvas.Owned(look, at.frame(), chart.RoleTable, drawn.Owner{Section: i, Row: j})
+	b.canvas.Owned(look, at.frame(), chart.RoleTable, drawingOwner{Section: i, Row: j})
 }
 
 // tellSectionsApart adds the label to the name of each section that is displayed like another, and then the floor if
@@ -306,7 +305,7 @@ func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	if a.center.given {
 		area.X, area.Y = pointers(a.center.x+at.x, a.center.y+at.y)
 	}
-	b.canvas.Owned(a.look, at.frame(), chart.RoleArea, drawn.Owner{Area: len(b.chart.Areas)})
+	b.canvas.Owned(a.look, at.frame(), chart.RoleArea, drawingOwner{Area: len(b.chart.Areas)})
 	b.chart.Areas = append(b.chart.Areas, area)
 	b.from.areas = append(b.from.areas, a.path)
 }

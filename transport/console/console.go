@@ -13,8 +13,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/usherhq/usher/transport/internal/files"
-	"github.com/usherhq/usher/transport/internal/mount"
+	"github.com/usherhq/usher/transport/internal/content"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // root is where the console is served, below the base path if there is one.
@@ -24,15 +24,15 @@ const root = "/console/"
 var policy = strings.NewReplacer(
 	"script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'",
 	"img-src 'self'", "img-src 'self' blob:",
-).Replace(files.Policy)
+).Replace(content.SecurityPolicy)
 
 // Handler serves the console at /console/. Every path below it that does not name a file is a screen, and gets the page.
 func Handler() http.Handler { return http.HandlerFunc(serve) }
 
 func serve(w http.ResponseWriter, r *http.Request) {
-	files.Secure(w.Header(), policy, files.NoPopups)
+	content.Secure(w.Header(), policy, content.NoPopups)
 	w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(), microphone=()") // the door scans tickets
-	all, base := loaded(), mount.Of(r)
+	all, base := loaded(), proxy.BasePath(r)
 	switch f, isFile := all[r.URL.Path]; {
 	case isFile:
 		f.Below(base).ServeHTTP(w, r)
@@ -56,20 +56,20 @@ var shared = regexp.MustCompile(`^(designer\.js|designer\.d\.ts|texts/.+)$`)
 
 // loaded has the files by their paths. They are compressed at the first request, so that a server starts no later for them. It
 // panics only if the build is broken.
-var loaded = sync.OnceValue(func() map[string]*files.File {
-	all, tree := map[string]*files.File{root + "icon.svg": files.New("icon.svg", files.Icon)}, built()
+var loaded = sync.OnceValue(func() map[string]*content.File {
+	all, tree := map[string]*content.File{root + "icon.svg": content.NewFile("icon.svg", content.Icon)}, built()
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		content, err := fs.ReadFile(tree, name)
-		all[root+name] = files.New(name, content)
+		data, err := fs.ReadFile(tree, name)
+		all[root+name] = content.NewFile(name, data)
 		all[root+name].Shared = shared.MatchString(name)
 		return err
 	})
 	if err != nil {
 		panic("console: " + err.Error())
 	}
-	all[root+"index.html"] = files.New("index.html", files.Versioned(all[root+"index.html"].Plain, all))
+	all[root+"index.html"] = content.NewFile("index.html", content.Versioned(all[root+"index.html"].Plain, all))
 	return all
 })

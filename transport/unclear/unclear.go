@@ -1,4 +1,5 @@
-// Package unclear has the error for a file that Usher will not import by guessing. Package bookinglist has aliases for its types.
+// Package unclear is plumbing, not for applications: it has the error for a file that Usher will not import by guessing. Use the
+// aliases in package bookinglist.
 package unclear
 
 import "fmt"

@@ -19,8 +19,8 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/transport/apidocs"
-	"github.com/usherhq/usher/transport/internal/files"
-	"github.com/usherhq/usher/transport/internal/mount"
+	"github.com/usherhq/usher/transport/internal/content"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 //go:generate go run -C bundle .
@@ -28,10 +28,10 @@ import (
 //go:embed static/index.html static/altcha/LICENSE.txt dist/*.js dist/*.css dist/client dist/texts types/usher.d.ts
 var tree embed.FS
 
-var pageFiles = sync.OnceValue(func() map[string]*files.File { return load(tree) })
+var pageFiles = sync.OnceValue(func() map[string]*content.File { return load(tree) })
 
 // policy also allows seat view images, which are hosted on the venue's own servers.
-var policy = strings.Replace(files.Policy, "img-src 'self'", "img-src 'self' https:", 1)
+var policy = strings.Replace(content.SecurityPolicy, "img-src 'self'", "img-src 'self' https:", 1)
 
 // stripePolicy also allows what Stripe's elements need
 // (https://docs.stripe.com/security/guide#content-security-policy). Stripe's script adds scripts and frames by URL,
@@ -43,7 +43,7 @@ var stripePolicy = strings.NewReplacer(
 ).Replace(policy)
 
 type page struct {
-	files  map[string]*files.File // by their path
+	files  map[string]*content.File // by their path
 	policy string
 	opener string
 	banner func(*http.Request) template.HTML // nil: none
@@ -53,14 +53,14 @@ type page struct {
 // web components at /elements.js with their languages under /texts/, the page's other files, and the documentation as
 // [apidocs.Handler] does. Unknown paths get a 404, methods other than GET and HEAD a 405. Buyers pay in the sandbox.
 func Handler() http.Handler {
-	return page{files: pageFiles(), policy: policy, opener: files.NoPopups}
+	return page{files: pageFiles(), policy: policy, opener: content.NoPopups}
 }
 
 // HandlerWithBanner is like [Handler], but the page begins with the markup that banner returns for the request, as in usher
 // demo. The markup can have no scripts or styles of its own; the page styles an element of the class "banner", with a <p> and a
 // <nav> in it. banner is called concurrently.
 func HandlerWithBanner(banner func(*http.Request) template.HTML) http.Handler {
-	return page{files: pageFiles(), policy: policy, opener: files.NoPopups, banner: banner}
+	return page{files: pageFiles(), policy: policy, opener: content.NoPopups, banner: banner}
 }
 
 var publishableKey = regexp.MustCompile(`^pk_\w+$`)
@@ -73,9 +73,9 @@ func HandlerWithStripe(key string) (http.Handler, error) {
 	}
 	all := maps.Clone(pageFiles())
 	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(`payment="stripe" stripe-key="`+key+`"`), 1)
-	all["/index.html"] = files.New("index.html", index)
+	all["/index.html"] = content.NewFile("index.html", index)
 	all["/"] = all["/index.html"]
-	return page{files: all, policy: stripePolicy, opener: files.AllowPopups}, nil // wallets such as Google Pay open a window
+	return page{files: all, policy: stripePolicy, opener: content.AllowPopups}, nil // wallets such as Google Pay open a window
 }
 
 // First returns the URLs that the page requests first when it opens an event. They must be spelled exactly as in app.js
@@ -95,16 +95,16 @@ func (p page) ReadingFrom(origin string) http.Handler {
 }
 
 func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	files.Secure(w.Header(), p.policy, p.opener)
+	content.Secure(w.Header(), p.policy, p.opener)
 	f, ok := p.files[r.URL.Path]
 	if !ok {
 		apidocs.Handler().ServeHTTP(w, r)
 		return
 	}
 	isIndex := f == p.files["/"]
-	f = f.Below(mount.Of(r))
+	f = f.Below(proxy.BasePath(r))
 	if p.banner != nil && isIndex {
-		f = files.New("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
+		f = content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
 	}
 	f.ServeHTTP(w, r)
 }
@@ -114,19 +114,19 @@ var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|client/.
 
 // load reads the files. It can fail only if the build is broken. It then panics, because a binary without its page must
 // not start serving.
-func load(tree fs.FS) map[string]*files.File {
-	all := map[string]*files.File{"/icon.svg": files.New("icon.svg", files.Icon)}
+func load(tree fs.FS) map[string]*content.File {
+	all := map[string]*content.File{"/icon.svg": content.NewFile("icon.svg", content.Icon)}
 	for _, root := range []string{"static", "dist", "types"} {
 		err := fs.WalkDir(tree, root, func(name string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() {
 				return err
 			}
-			content, err := fs.ReadFile(tree, name)
+			data, err := fs.ReadFile(tree, name)
 			if err != nil {
 				return err
 			}
 			url := strings.TrimPrefix(name, root)
-			all[url] = files.New(name, content)
+			all[url] = content.NewFile(name, data)
 			all[url].Shared = shared.MatchString(url)
 			return nil
 		})
@@ -134,7 +134,7 @@ func load(tree fs.FS) map[string]*files.File {
 			panic("web: " + err.Error())
 		}
 	}
-	all["/index.html"] = files.New("index.html", files.Versioned(all["/index.html"].Plain, all))
+	all["/index.html"] = content.NewFile("index.html", content.Versioned(all["/index.html"].Plain, all))
 	all["/"] = all["/index.html"]
 	return all
 }

@@ -1,8 +1,7 @@
 // Package api has the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
-// the parts of a route. To follow a claim, start in claims.go.
+// the parts of a route. routes.go lists the resources of the core and those of the box office. To follow a claim, start in claims.go.
 //
-// To add a route, list it in its resource's file. A new resource gets a package below this one, whose routes New lists. A new
-// error gets its status and code in package problem.
+// To add a route, list it in its resource's file. A new error gets its status and code in package problem.
 package api
 
 import (
@@ -12,11 +11,11 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // The types in which routes are written.
@@ -31,10 +30,10 @@ type API struct {
 	Config
 	routes []Route
 
-	bodies *answer.Cache
-	asked  answer.Requests
+	bodies *response.Cache
+	asked  response.Requests
 	heat   heatReports
-	texts  answer.SeatTexts
+	texts  response.SeatTexts
 
 	alternatives *rate.Limiter // limits the searches for free seats to suggest
 }
@@ -44,7 +43,7 @@ type Config struct {
 	Engine  *backend.Backend
 	Log     *slog.Logger
 	Limiter *limits.Limiter
-	People  *people.Checker
+	People  *botcheck.Checker
 	// Stopping is closed when the server stops. That ends the waits for the feed.
 	Stopping <-chan struct{}
 	// Reauthenticate returns an error if the credentials of the caller in the context are no longer valid.

@@ -4,18 +4,17 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // blockRoutes returns the operators' routes for seats that are not on general sale.
 func (a *API) blockRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, parts.OK),
-		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, parts.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
+		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
 	}
 }
 
@@ -53,6 +52,6 @@ func readBlock(c *Request) engine.BlockRequest {
 
 // blockList responds with the seats that are not on general sale, grouped by reason.
 func blockList(list engine.BlockList) Response {
-	list.Items = answer.NeverNull(list.Items)
-	return parts.OK(list)
+	list.Items = response.NeverNull(list.Items)
+	return dispatch.OK(list)
 }

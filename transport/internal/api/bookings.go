@@ -8,12 +8,10 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -23,7 +21,7 @@ func (a *API) bookingRoutes() []Route {
 	correct, refund := backend.Method(e, "CorrectTender", e.Core.CorrectTender), backend.Method(e, "RefundKept", e.Core.RefundKept)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
-		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, parts.AsIs).Costly(),
+		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, revisionReply),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
@@ -33,14 +31,14 @@ func (a *API) bookingRoutes() []Route {
 	}
 }
 
-func bookingReply(b engine.Booking) Response { return parts.OK(answer.Booking(b)) }
+func bookingReply(b engine.Booking) Response { return dispatch.OK(response.Booking(b)) }
 
 // revisionReply is bookingReply with what a conditional change needs.
 func revisionReply(b engine.Booking) Response {
-	return parts.OK(struct {
+	return dispatch.OK(struct {
 		engine.Booking
 		Revision string `json:"revision"`
-	}{answer.Booking(b), b.Revision()})
+	}{response.Booking(b), b.Revision()})
 }
 
 func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
@@ -90,7 +88,7 @@ func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
 	if r.FencingTokens != nil && len(b.Items) == 0 { // see inItems
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
-	return booked{booking: answer.Booking(b)}, nil
+	return booked{booking: response.Booking(b)}, nil
 }
 
 // payingHold returns the hold, with the next step that the payment provider wants from the buyer's page. No other
@@ -100,10 +98,10 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	if err != nil { // the hold's id is enough for the client to ask again
 		return map[string]any{"hold_id": holdID}
 	}
-	shown := answer.Hold(h)
+	shown := response.Hold(h)
 	var pending *engine.PaymentPendingError
 	if errors.As(cause, &pending) {
-		shown.Payment = answer.Payment(h.Payment, pending.Next)
+		shown.Payment = response.Payment(h.Payment, pending.Next)
 	}
 	return shown
 }
@@ -111,7 +109,7 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 // bookReply responds 201 with the booking, or 202 with the hold that is being paid.
 func bookReply(b booked) Response {
 	if b.holdID == "" {
-		return parts.Created("/v1/bookings/"+b.booking.BookingID, b.booking)
+		return dispatch.Created("/v1/bookings/"+b.booking.BookingID, b.booking)
 	}
 	return Response{
 		Status:   http.StatusAccepted,
@@ -149,9 +147,9 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.SeatIDs, r.TicketIDs, r.Override = someOf(body, "seat_ids"), someOf(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
 	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
-		a := bodies.Area(o)
+		a := request.Area(o)
 		if o.Has("ticket_types") {
-			r.Tickets = append(r.Tickets, bodies.AreaByType(o, a)...)
+			r.Tickets = append(r.Tickets, request.AreaByType(o, a)...)
 		} else {
 			r.Areas = append(r.Areas, a)
 		}
@@ -206,5 +204,5 @@ func optionalMoney(body *request.Fields, name string) *engine.Money {
 	if !body.Has(name) {
 		return nil
 	}
-	return new(bodies.Money(body.Object(name)))
+	return new(request.Money(body.Object(name)))
 }

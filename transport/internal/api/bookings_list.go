@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
-	"github.com/usherhq/usher/transport/internal/exports"
+	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -45,13 +45,13 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	if valid && !query.Newest && cmp.Or(query.Search, query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
 		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name, metadata, q and sort: one of them is required")
 	}
-	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeXLSX)
+	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeXLSX)
 	media, entries := format.Media, q.Flag("ledger")
 	if entries && !format.IsSheet() {
 		q.Refuse("ledger", "is only for CSV and XLSX: in JSON each booking has its ledger")
 	}
 	c.Consistency()
-	if media != answer.TypeJSON && query.Limit != 0 {
+	if media != response.TypeJSON && query.Limit != 0 {
 		q.Refuse("limit", "cannot be used with "+media)
 	}
 	return exportRequest[engine.BookingQuery]{query, format, entries}
@@ -67,12 +67,12 @@ const exportPage = 100
 // listBookings responds with a page of bookings as JSON, or with all of them as NDJSON, CSV or XLSX. Bookings that are made during
 // an export may or may not be in it.
 func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQuery]) (Response, error) {
-	if r.Media == answer.TypeJSON {
+	if r.Media == response.TypeJSON {
 		page, err := a.bookingPage(ctx, r.query)
-		return parts.OK(page), err
+		return dispatch.OK(page), err
 	}
 	kind := r.Media
-	if kind == answer.TypeCSV {
+	if kind == response.TypeCSV {
 		kind = csvWithHeader
 	}
 	name, begin := "bookings", exports.Bookings
@@ -113,7 +113,7 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 			page.Incomplete = page.Incomplete || part.Incomplete
 			return part.Items, part.Next, err
 		},
-		Show: answer.Booking,
+		Show: response.Booking,
 	}
 	read := list.Page
 	if q.Scan != nil { // an export shows no cursors, and a look ahead would make its scan start again

@@ -6,17 +6,17 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/accept"
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/content"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // cached makes a public GET route whose response is rendered once for each state of its resource. read is not called for a
 // request that equals an earlier one.
-func (a *API) cached(pattern string, read func(*Request) *answer.Wanted) Route {
+func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route {
 	return dispatch.Public(pattern, access.See, func(c *Request) (Response, error) {
-		key, usual := answer.KeyOf(pattern, &c.URL, c.Header)
-		var asked *answer.Asked
+		key, usual := response.KeyOf(pattern, &c.URL, c.Header)
+		var asked *response.Asked
 		if usual {
 			asked = a.asked.Find(key)
 		}
@@ -26,7 +26,7 @@ func (a *API) cached(pattern string, read func(*Request) *answer.Wanted) Route {
 			if err := c.Decoded(); err != nil {
 				return Response{}, err
 			}
-			asked = &answer.Asked{Want: want, Coding: accept.Encoding(c.Header.Values("Accept-Encoding"), want.Codings...)}
+			asked = &response.Asked{Want: want, Coding: content.AcceptedEncoding(c.Header.Values("Accept-Encoding"), want.Codings...)}
 		}
 		if asked.Want.Costly || asked.Want.Long {
 			ctx = c.WithTurn(ctx)
@@ -44,7 +44,7 @@ func (a *API) cached(pattern string, read func(*Request) *answer.Wanted) Route {
 			a.asked.Keep(key, asked)
 		}
 		if stale > 0 {
-			c.ResponseHeader().Set(answer.StaleHeader, answer.Itoa(answer.WholeSeconds(stale)))
+			c.ResponseHeader().Set(response.StaleHeader, response.Itoa(response.WholeSeconds(stale)))
 		}
 		return Response{Status: form.Status, Header: form.Header, Body: form.Body}, nil
 	}).Tagged(func(c *Request) (string, error) {
@@ -56,22 +56,22 @@ func (a *API) cached(pattern string, read func(*Request) *answer.Wanted) Route {
 }
 
 // asJSON are the codings of JSON bodies.
-var asJSON = []string{answer.Zstd, answer.Gzip}
+var asJSON = []string{response.Zstd, response.Gzip}
 
 // eventState returns the state of an event's seats at a consistency level.
-func (a *API) eventState(ctx context.Context, eventID string, level engine.Consistency) (answer.State, error) {
+func (a *API) eventState(ctx context.Context, eventID string, level engine.Consistency) (response.State, error) {
 	if level != engine.Stale {
 		ctx = engine.WithConsistency(ctx, level)
 	}
 	at, err := a.Engine.SeatVersion(ctx, eventID)
 	if err != nil {
-		return answer.State{}, err
+		return response.State{}, err
 	}
-	return a.withStale(ctx, eventID, answer.State{Name: at.Epoch, Version: at.Version})
+	return a.withStale(ctx, eventID, response.State{Name: at.Epoch, Version: at.Version})
 }
 
 // withStale adds to an event's state whether this node may be behind.
-func (a *API) withStale(ctx context.Context, eventID string, at answer.State) (answer.State, error) {
+func (a *API) withStale(ctx context.Context, eventID string, at response.State) (response.State, error) {
 	var err error
 	at.Stale, err = a.Engine.Stale(ctx, eventID)
 	return at, err

@@ -14,26 +14,24 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
-	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 func (a *API) chartRoutes() []Route {
-	remove := parts.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
+	remove := dispatch.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
 	list := backend.Method(a.Engine, "Charts", a.Engine.Core.Charts)
 	versions := backend.Method(a.Engine, "ChartVersions", a.Engine.Core.ChartVersions)
 	return []Route{
-		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, parts.OK).Costly(),
+		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, dispatch.OK).Costly(),
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
-		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, parts.NoContent).Costly(),
-		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, versions, parts.OK).Costly(),
+		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, dispatch.NoContent).Costly(),
+		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, versions, dispatch.OK).Costly(),
 	}
 }
 
@@ -116,7 +114,7 @@ func readChartUpload(c *Request) chartUpload {
 	if strings.HasPrefix(kind, "multipart/") {
 		c.Reject(&problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"})
 	}
-	if data, o, ok := uploads.File(c); ok {
+	if data, o, ok := readUpload(c); ok {
 		var err error
 		how.ContentType, how.Sheet, how.Columns = kind, o.Sheet, o.Columns
 		r.Reading, r.readAs, err = charts.Inspect(c.Context(), data, how)
@@ -215,7 +213,7 @@ func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, err
 	return moves, err
 }
 
-func firstListed[T any](list []T) []T { return answer.NeverNull(list[:min(len(list), maxListed)]) }
+func firstListed[T any](list []T) []T { return response.NeverNull(list[:min(len(list), maxListed)]) }
 
 // storeChart stores an upload. Earlier releases imported files without drawings, and a request that they served must give the same
 // result. Unless the caller asks for drawings, an imported chart therefore loses them, with a warning, if the id already has exactly
@@ -266,9 +264,9 @@ func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, if
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
 func chartReply(report *chartReport) Response {
-	res := parts.OK(report)
+	res := dispatch.OK(report)
 	if report.created {
-		res = parts.Created("/v1/charts/"+report.ChartID, report)
+		res = dispatch.Created("/v1/charts/"+report.ChartID, report)
 	}
 	if !report.DryRun {
 		res.Header = http.Header{"Etag": {`"` + report.SHA256 + `"`}}
@@ -301,38 +299,38 @@ func chartError(err error, data []byte, contentType string, as charts.ReadAs) er
 // wantChart reads a request for a chart's canonical bytes or, with ?format=compact, for a form that is quicker to send.
 // The ETag is the chart's sha256, whether the response is compressed or not. Compressed and plain bytes may share it
 // because ranges are not served.
-func (a *API) wantChart(c *Request) *answer.Wanted {
+func (a *API) wantChart(c *Request) *response.Wanted {
 	q := c.Query()
 	sum, format := q.Text("sha256"), q.Text("format")
 	if format != "" && format != "usher" && format != "compact" {
 		q.Refuse("format", "must be one of usher, compact")
 	}
 	id, suffix := c.Path("chart_id"), ""
-	want := &answer.Wanted{
-		Type:    answer.TypeJSON,
+	want := &response.Wanted{
+		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
-		Caching: "public, " + answer.Revalidated, // the id may get another chart, so caches must revalidate
+		Caching: "public, " + response.Revalidated, // the id may get another chart, so caches must revalidate
 		Codings: asJSON,
 		Long:    true,
-		Now: func(ctx context.Context) (answer.State, error) {
+		Now: func(ctx context.Context) (response.State, error) {
 			info, err := a.Engine.FindChart(ctx, id, sum)
-			return answer.State{Name: info.SHA256, Private: info.Private}, err
+			return response.State{Name: info.SHA256, Private: info.Private}, err
 		},
-		Read: func(ctx context.Context) ([]byte, answer.State, error) {
+		Read: func(ctx context.Context) ([]byte, response.State, error) {
 			body, info, err := a.Engine.Chart(ctx, id, sum)
 			if err == nil && format == "compact" {
 				body = charts.Compact(body)
 			}
-			return body, answer.State{Name: info.SHA256, Private: info.Private}, err
+			return body, response.State{Name: info.SHA256, Private: info.Private}, err
 		},
 	}
 	if sum != "" {
-		want.Caching = answer.Immutable
+		want.Caching = response.Immutable
 	}
 	if format == "compact" {
 		suffix = ".compact"
 	}
 	want.Name = "chart " + id + " " + sum + suffix
-	want.Head = func(h http.Header, at answer.State) { h.Set("ETag", `"`+at.Name+suffix+`"`) }
+	want.Head = func(h http.Header, at response.State) { h.Set("ETag", `"`+at.Name+suffix+`"`) }
 	return want
 }

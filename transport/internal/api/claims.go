@@ -10,13 +10,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/bodies"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -41,7 +40,7 @@ func (a *API) claimRoutes() []Route {
 func readClaim(c *Request) engine.HoldRequest {
 	body := c.Body()
 	body.Share()
-	r := bodies.Reservation(body, c.Claimant)
+	r := request.Reservation(body, c.Claimant)
 	r.IdempotencyKey = c.IdempotencyKey()
 	r.AdmissionToken = admissionToken(c)
 	auditLongHold(c, r.TTL)
@@ -106,12 +105,12 @@ func (c charged) decided(holdID string, err error) {
 
 // charge applies bot protection, and the limits on holds and guesses.
 func (a *API) charge(ctx context.Context, caller engine.Caller, r *engine.HoldRequest) (c charged, err error) {
-	if a.People.Asks(caller, people.Hold) {
+	if a.People.Asks(caller, botcheck.Hold) {
 		eventID := r.EventID
 		if len(r.Items) > 0 {
 			eventID = r.Items[0].EventID // the challenge of the first event counts for all
 		}
-		if err := a.People.Check(ctx, people.Hold, r.HolderID, eventID); err != nil {
+		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, eventID); err != nil {
 			return c, err
 		}
 	}
@@ -171,13 +170,13 @@ func (a *API) hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, erro
 
 // HoldCreated is the response to a claim that was granted.
 func HoldCreated(h engine.Hold) Response {
-	return dispatch.Rendered(http.StatusCreated, ClaimPath+"/"+h.HoldID, func(to []byte) []byte { return answer.AppendGranted(to, &h) })
+	return dispatch.Rendered(http.StatusCreated, ClaimPath+"/"+h.HoldID, func(to []byte) []byte { return response.AppendGranted(to, &h) })
 }
 
 // IsQuickClaim reports whether a call is a claim that ReadClaim and HoldAsync can take without waiting. Verifying the solution to a
 // challenge may wait for another service, and a long body may wait for memory. Only the route checks If-Match.
 func IsQuickClaim(method, target string, h request.Header, body string) bool {
-	return method == http.MethodPost && target == ClaimPath && h.Values(people.Header) == nil && h.Values("If-Match") == nil && len(body) <= budget.Small
+	return method == http.MethodPost && target == ClaimPath && h.Values(botcheck.Header) == nil && h.Values("If-Match") == nil && len(body) <= limits.SmallBody
 }
 
 // ErrNotAsync means that a call must take its route, as a claim that the audit log records.
@@ -269,7 +268,7 @@ func (a *API) Refusal(ctx context.Context, r engine.HoldRequest, err error, sear
 	}
 	groups := [][]string{} // never null in JSON
 	if !search {
-		if document, ok := answer.AppendTaken(nil, err); ok {
+		if document, ok := response.AppendTaken(nil, err); ok {
 			return &problem.Problem{Kind: problem.SeatsTaken, Detail: problem.Trimmed(err), Cause: err, Document: document}
 		}
 	} else {

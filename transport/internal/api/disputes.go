@@ -4,9 +4,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -17,7 +15,7 @@ func (a *API) disputeRoutes() []Route {
 	record, list := backend.Method(e, "RecordDispute", e.Core.RecordDispute), backend.Method(e, "Disputes", e.Core.Disputes)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, record, bookingReply),
-		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, parts.OK).Costly(),
+		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, dispatch.OK).Costly(),
 	}
 }
 
@@ -29,7 +27,7 @@ func readDispute(c *Request) ledger.DisputeRequest {
 		PaymentID: body.OptionalText("payment_id"), Reason: body.OptionalText("reason"),
 	}
 	if body.Has("amount") {
-		r.Amount = new(bodies.Money(body.Object("amount")))
+		r.Amount = new(request.Money(body.Object("amount")))
 	}
 	return r
 }

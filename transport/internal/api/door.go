@@ -9,12 +9,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/exports"
-	"github.com/usherhq/usher/transport/internal/qrcode"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -45,16 +43,16 @@ func (a *API) doorRoutes() []Route {
 	checkIn := backend.Method(e, "CheckIn", e.Core.CheckIn)
 	undo := backend.Method(e, "UndoCheckin", e.Core.UndoCheckin)
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, tickets, parts.Items).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, parts.ReadID("event_id"), keys, ticketKeys),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, tickets, dispatch.Items).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), keys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
-		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, parts.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, parts.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, list, parts.OK).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, parts.ReadID("event_id"), counts, parts.OK),
+		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, dispatch.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, dispatch.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, list, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), counts, dispatch.OK),
 		dispatch.Define("POST", "/v1/checkins", access.CheckIn, d.ticketInScope, readCheckin, checkIn, checkinCreated),
-		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, parts.ReadID("checkin_id"), d.checkinByID, checkinReply),
-		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, parts.ReadID("checkin_id"), undo, checkinReply),
+		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, dispatch.ReadID("checkin_id"), d.checkinByID, checkinReply),
+		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, dispatch.ReadID("checkin_id"), undo, checkinReply),
 	}
 }
 
@@ -101,13 +99,13 @@ func readCheckin(c *Request) engine.CheckinRequest {
 }
 
 func checkinCreated(c engine.Checkin) Response {
-	return parts.Created("/v1/checkins/"+c.CheckinID, utcCheckin(c))
+	return dispatch.Created("/v1/checkins/"+c.CheckinID, utcCheckin(c))
 }
 
-func checkinReply(c engine.Checkin) Response { return parts.OK(utcCheckin(c)) }
+func checkinReply(c engine.Checkin) Response { return dispatch.OK(utcCheckin(c)) }
 
 func utcCheckin(c engine.Checkin) engine.Checkin {
-	c.CheckedInAt, c.UndoneAt = c.CheckedInAt.UTC(), answer.UTC(c.UndoneAt)
+	c.CheckedInAt, c.UndoneAt = c.CheckedInAt.UTC(), response.UTC(c.UndoneAt)
 	return c
 }
 
@@ -123,7 +121,7 @@ type codeRequest struct {
 
 func readCodeRequest(c *Request) codeRequest {
 	size := cmp.Or(int(c.Query().Integer("size", 1, largestCode)), usualCode)
-	return codeRequest{c.Path("ticket"), c.Format(answer.TypeSVG, answer.TypePNG), size}
+	return codeRequest{c.Path("ticket"), c.Format(response.TypeSVG, response.TypePNG), size}
 }
 
 // drawCode draws the QR code of a ticket.
@@ -132,12 +130,12 @@ func (d door) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 	if err != nil {
 		return Response{}, err
 	}
-	code, err := qrcode.New(t.Signed)
+	code, err := response.NewQRCode(t.Signed)
 	if err != nil {
 		return Response{}, err
 	}
 	var image []byte
-	if r.media == answer.TypePNG {
+	if r.media == response.TypePNG {
 		image = code.PNG(r.size)
 	} else {
 		image = code.SVG()
@@ -160,10 +158,10 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 	if list := q.Text("sections"); list != "" {
 		query.Sections = []string{list} // only the chart tells which commas are within a name
 	}
-	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeHTML, answer.TypeXLSX)
+	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeHTML, response.TypeXLSX)
 	media := format.Media
 	c.Consistency()
-	if media != answer.TypeJSON && (query.Limit != 0 || query.After != "") {
+	if media != response.TypeJSON && (query.Limit != 0 || query.After != "") {
 		q.Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
 	return exportRequest[engine.GuestQuery]{query: query, Format: format}
@@ -173,12 +171,12 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
 	kind, header := r.Media+"; charset=utf-8", attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
-	case answer.TypeJSON:
+	case response.TypeJSON:
 		page, err := d.guests(ctx, r.query)
-		return parts.OK(page), err
-	case answer.TypeNDJSON, answer.TypeXLSX:
+		return dispatch.OK(page), err
+	case response.TypeNDJSON, response.TypeXLSX:
 		kind = r.Media
-	case answer.TypeHTML:
+	case response.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.GuestsPolicy}}
 	}
 	event, err := d.Engine.Event(ctx, r.query.EventID)

@@ -3,11 +3,11 @@ package api
 import (
 	"io"
 	"net/http"
+	"strings"
 
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
-	"github.com/usherhq/usher/transport/internal/codelist"
-	"github.com/usherhq/usher/transport/internal/exports"
+	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.
@@ -23,13 +23,11 @@ type exportRequest[Query any] struct {
 	entries bool // a row for each entry of the bookings' ledgers
 }
 
-var readFormat, attachment = parts.ReadFormat, parts.Attachment
-
 // download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
 // client sees that the file is incomplete. what names the content in the log. The pipeline gives each download a slot.
 func (a *API) download(what, kind string, header http.Header, write func(io.Writer) error) Response {
 	return Response{Type: kind, Stream: func(w http.ResponseWriter, r *http.Request) error {
-		body := answer.NewStream(w, kind, header)
+		body := response.NewStream(w, kind, header)
 		body.Allowed = func() error { return a.Reauthenticate(r.Context()) }
 		err := write(body)
 		switch {
@@ -42,13 +40,47 @@ func (a *API) download(what, kind string, header http.Header, write func(io.Writ
 	}}
 }
 
-const csvWithHeader = parts.CSVWithHeader
+// downloadSheet responds with a CSV or XLSX file of this name.
+func (a *API) downloadSheet(name string, f exports.Format, write func(io.Writer) error) Response {
+	kind := f.Media
+	if kind == response.TypeCSV {
+		kind = csvWithHeader
+	}
+	return a.download(name, kind, attachment(name, f.Media), write)
+}
+
+// readFormat reads which of the offered formats a list is to have.
+func readFormat(c *Request, offers ...string) exports.Format {
+	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom"), Readable: c.Query().Flag("readable")}
+	if f.Readable && !f.IsSheet() {
+		c.Query().Refuse("readable", "is only for CSV and XLSX")
+	}
+	if f.BOM && f.Media != response.TypeCSV {
+		c.Query().Refuse("bom", "is only for CSV")
+	}
+	return f
+}
+
+// attachment returns the header that makes a browser save a CSV, XLSX or NDJSON file under this name.
+func attachment(name, media string) http.Header {
+	extension := ".ndjson"
+	switch media {
+	case response.TypeCSV:
+		extension = ".csv"
+	case response.TypeXLSX:
+		extension = ".xlsx"
+	}
+	return http.Header{"Content-Disposition": {`attachment; filename="` + strings.ReplaceAll(name, ":", "-") + extension + `"`}}
+}
+
+// csvWithHeader is the content type of CSV whose first line names the columns.
+const csvWithHeader = response.TypeCSV + "; charset=utf-8; header=present"
 
 // readPaging reads the page of a list of codes. The list as CSV has no pages.
 func readPaging(c *Request, media string) (after string, limit int) {
 	after, limit = c.Query().Page()
 	c.Consistency()
-	if media == answer.TypeCSV && (limit != 0 || after != "") {
+	if media == response.TypeCSV && (limit != 0 || after != "") {
 		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
 	return after, limit
@@ -58,7 +90,7 @@ func readPaging(c *Request, media string) (after string, limit int) {
 func downloadCodes[T any](a *API, what, eventID string, open func(io.Writer) (codelist.Writer[T], error),
 	page func(after string) (items []T, next string, err error),
 ) Response {
-	return a.download(what, csvWithHeader, attachment(what+"-"+eventID, answer.TypeCSV), func(w io.Writer) error {
+	return a.download(what, csvWithHeader, attachment(what+"-"+eventID, response.TypeCSV), func(w io.Writer) error {
 		return exports.Pages(w, func(w io.Writer) (exports.Writer[T], error) { return open(w) }, page)
 	})
 }

@@ -10,13 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/preview"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -25,22 +23,22 @@ func (a *API) eventRoutes() []Route {
 	change := backend.Method(e, "ChangeEvent", e.Core.ChangeEvent)
 	changeChart, cancel := chartChanger(e), canceller(e)
 	venues := backend.Method(e, "Venues", e.Core.Venues)
-	remove := parts.WithoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
+	remove := dispatch.WithoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
 	return []Route{
-		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, venues, parts.OK).Costly(),
+		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, venues, dispatch.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent).Then(currentForKnownCallers),
 		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated).Costly(),
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
-		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, parts.AsIs).Costly(),
-		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, parts.AsIs),
-		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, parts.NoContent).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, dispatch.AsIs).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, dispatch.AsIs),
+		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, dispatch.NoContent).Costly(),
 	}
 }
 
 // readSpec reads the description of a new event.
 func readSpec(c *Request) engine.EventSpec {
-	spec := bodies.EventSpec(c.BodyOf(request.MaxList))
+	spec := request.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
 		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim, max_per_claim and max_hold_seconds: one of them is required")
 	}
@@ -63,11 +61,11 @@ type warnedEvent struct {
 }
 
 func withWarnings(e engine.Event) warnedEvent {
-	return warnedEvent{answer.Event(e), answer.NeverNull(e.Warnings)}
+	return warnedEvent{response.Event(e), response.NeverNull(e.Warnings)}
 }
 
 func eventCreated(e engine.Event) Response {
-	return parts.Created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
+	return dispatch.Created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
 }
 
 // readChange reads a change of an event's settings: a JSON merge patch (RFC 7396) with if_version beside the settings.
@@ -75,7 +73,7 @@ func readChange(c *Request) engine.EventChange {
 	body := c.BodyOf(request.MaxList)
 	r := engine.EventChange{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
-	patch := bodies.EventPatch(body)
+	patch := request.EventPatch(body)
 	r.Fingerprint, r.Vouchers = string(patch.Text()), patch.VoucherCodes()
 	// The engine calls Change again if the settings change meanwhile, and not at all for a retry that has its result.
 	matches := c.Precondition()
@@ -88,7 +86,7 @@ func readChange(c *Request) engine.EventChange {
 	return r
 }
 
-func eventChanged(e engine.Event) Response { return parts.OK(answer.Event(e)) }
+func eventChanged(e engine.Event) Response { return dispatch.OK(response.Event(e)) }
 
 // dryRunnable is a request that may be only a dry run. That is a field of the body, because earlier releases reject unknown
 // fields, and so never mistake it for the real thing.
@@ -121,8 +119,8 @@ type previewedEvent struct {
 
 func previewed(ctx context.Context, e *backend.Backend, eventID string, p previewedEvent) (Response, error) {
 	event, err := e.Event(ctx, eventID)
-	p.Event, p.DryRun = answer.Event(event), true
-	return parts.OK(p), err
+	p.Event, p.DryRun = response.Event(event), true
+	return dispatch.OK(p), err
 }
 
 // readChartChange reads which chart an event moves to.
@@ -145,7 +143,7 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	}
 	r.Renamed, r.RenamedCategories = renames("renamed"), renames("renamed_categories")
 	if body.Has("prices") {
-		r.Prices = bodies.Prices(body.Object("prices"))
+		r.Prices = request.Prices(body.Object("prices"))
 	}
 	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
@@ -159,7 +157,7 @@ func chartChanger(e *backend.Backend) func(context.Context, dryRunnable[engine.C
 	return func(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
 		if !r.dryRun {
 			event, err := change(ctx, r.request)
-			return parts.OK(withWarnings(event)), err
+			return dispatch.OK(withWarnings(event)), err
 		}
 		if try == nil {
 			return Response{}, errNoDryRun
@@ -168,7 +166,7 @@ func chartChanger(e *backend.Backend) func(context.Context, dryRunnable[engine.C
 		if err != nil {
 			return Response{}, err
 		}
-		return previewed(ctx, e, r.request.EventID, previewedEvent{ChartMove: &move, Warnings: answer.NeverNull(move.Warnings)})
+		return previewed(ctx, e, r.request.EventID, previewedEvent{ChartMove: &move, Warnings: response.NeverNull(move.Warnings)})
 	}
 }
 
@@ -195,7 +193,7 @@ func canceller(e *backend.Backend) func(context.Context, dryRunnable[engine.Even
 		switch {
 		case !r.dryRun:
 			event, err := cancel(ctx, r.request)
-			return Response{Status: http.StatusAccepted, Value: answer.Event(event)}, err
+			return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
 		case try == nil:
 			return Response{}, errNoDryRun
 		case !r.request.KeepBookings:

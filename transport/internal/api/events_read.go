@@ -9,12 +9,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // wantEvents reads a request for a page of events, by date.
-func (a *API) wantEvents(c *Request) *answer.Wanted {
+func (a *API) wantEvents(c *Request) *response.Wanted {
 	q := c.Query()
 	c.Consistency()
 	filter := engine.EventFilter{
@@ -37,25 +37,25 @@ func (a *API) wantEvents(c *Request) *answer.Wanted {
 	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter), level)
 	// The index has no names, statuses or charts.
 	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.ChartID+filter.ChartSHA256 != "" || filter.Limit > cheapEvents
-	want.Now = func(ctx context.Context) (answer.State, error) {
+	want.Now = func(ctx context.Context) (response.State, error) {
 		page, err := a.Engine.Events(engine.WithConsistency(ctx, level), filter)
 		return pageState(&page, filter.Own), err
 	}
-	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
+	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
 		page, err := a.Engine.Events(ctx, filter)
 		if err != nil {
-			return nil, answer.State{}, err
+			return nil, response.State{}, err
 		}
 		at := pageState(&page, filter.Own)
 		items := make([]engine.Event, len(page.Items)) // never null in JSON
 		for i, e := range page.Items {
-			items[i] = answer.Event(e)
+			items[i] = response.Event(e)
 		}
 		page.Items = items
-		body, err := answer.Marshal(page)
+		body, err := response.Marshal(page)
 		return body, at, err
 	}
-	want.Head = func(h http.Header, at answer.State) { h.Set("ETag", `"`+at.Name+`"`) }
+	want.Head = func(h http.Header, at response.State) { h.Set("ETag", `"`+at.Name+`"`) }
 	return want
 }
 
@@ -63,7 +63,7 @@ func (a *API) wantEvents(c *Request) *answer.Wanted {
 const cheapEvents = 100
 
 // pageState returns what a page of events shows. own means that the caller's scope has selected them.
-func pageState(page *engine.EventPage, own bool) (at answer.State) {
+func pageState(page *engine.EventPage, own bool) (at response.State) {
 	at.Private = own
 	d := sha256.New()
 	for i := range page.Items {
@@ -79,8 +79,8 @@ func pageState(page *engine.EventPage, own bool) (at answer.State) {
 }
 
 // stateOf returns what an event's response shows.
-func stateOf(e *engine.Event) answer.State {
-	return answer.State{Name: settledName(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
+func stateOf(e *engine.Event) response.State {
+	return response.State{Name: settledName(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
 
 // settledName returns a name for what an event's response shows besides its seats. Everything else follows from these
@@ -88,7 +88,7 @@ func stateOf(e *engine.Event) answer.State {
 func settledName(e *engine.Event) string {
 	name := e.Epoch
 	if e.SettingsVersion > 1 {
-		name += "." + answer.Itoa(uint64(e.SettingsVersion))
+		name += "." + response.Itoa(uint64(e.SettingsVersion))
 	}
 	if e.Status != engine.EventOpen && e.Status != "" {
 		name += "." + string(e.Status)
@@ -106,14 +106,14 @@ func settledName(e *engine.Event) string {
 }
 
 // eventsWanted returns what requests for events and for lists of them have in common.
-func eventsWanted(name string, level engine.Consistency) *answer.Wanted {
-	caching := answer.Revalidated
+func eventsWanted(name string, level engine.Consistency) *response.Wanted {
+	caching := response.Revalidated
 	if level != engine.Stale { // a CDN may give one response to all requests that arrive while it revalidates
-		caching = answer.Unshared
+		caching = response.Unshared
 	}
-	return &answer.Wanted{
+	return &response.Wanted{
 		Name:    name,
-		Type:    answer.TypeJSON,
+		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: caching,
 		Codings: asJSON,
@@ -121,39 +121,39 @@ func eventsWanted(name string, level engine.Consistency) *answer.Wanted {
 }
 
 // wantEvent reads a request for one event.
-func (a *API) wantEvent(c *Request) *answer.Wanted {
-	eventID := parts.ReadID("event_id")(c)
+func (a *API) wantEvent(c *Request) *response.Wanted {
+	eventID := dispatch.ReadID("event_id")(c)
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprint("event ", level, " ", eventID), level)
-	want.Now = func(ctx context.Context) (answer.State, error) {
+	want.Now = func(ctx context.Context) (response.State, error) {
 		if level != engine.Stale {
 			ctx = engine.WithConsistency(ctx, level)
 		}
 		e, err := a.Engine.Event(ctx, eventID)
 		if err != nil {
-			return answer.State{}, err
+			return response.State{}, err
 		}
 		return a.withStale(ctx, eventID, stateOf(&e))
 	}
-	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
+	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
 		e, err := a.Engine.Event(ctx, eventID)
 		if err != nil {
-			return nil, answer.State{}, err
+			return nil, response.State{}, err
 		}
 		at, err := a.withStale(ctx, eventID, stateOf(&e))
 		if err != nil {
 			return nil, at, err
 		}
 		e.Stale = at.Stale > 0
-		body, err := answer.Marshal(answer.Event(e))
+		body, err := response.Marshal(response.Event(e))
 		return body, at, err
 	}
-	want.Head = func(h http.Header, at answer.State) {
+	want.Head = func(h http.Header, at response.State) {
 		stale := ""
 		if at.Stale > 0 {
 			stale = ".stale"
 		}
-		h.Set("ETag", `"`+at.Name+"."+answer.Itoa(at.Version)+".event"+stale+`"`)
+		h.Set("ETag", `"`+at.Name+"."+response.Itoa(at.Version)+".event"+stale+`"`)
 		if level == engine.Stale && at.Uniform && !at.Private {
 			shareBriefly(h)
 		}
@@ -178,7 +178,7 @@ func currentForKnownCallers(c *Request, res Response) (Response, error) {
 	i := c.Caller.Identity
 	if known := c.Caller.Name != "" || i != nil && i.Role != access.Nobody; known && res.Header[cdnCaching] != nil {
 		res.Header = res.Header.Clone()
-		res.Header.Set("Cache-Control", answer.Revalidated)
+		res.Header.Set("Cache-Control", response.Revalidated)
 		res.Header.Del(cdnCaching)
 	}
 	return res, nil

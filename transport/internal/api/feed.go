@@ -10,18 +10,17 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 const maxFeedWait = 30 // seconds
 
 func (a *API) feedRoutes() []Route {
-	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, parts.AsIs).Costly()}
+	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, dispatch.AsIs).Costly()}
 }
 
 func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
@@ -32,7 +31,7 @@ func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
 	query := engine.FeedQuery{Wait: time.Duration(q.Integer("wait_seconds", 0, maxFeedWait)) * time.Second, News: q.Flag("news"), Scope: c.Caller.Identity}
 	query.After, query.Limit = q.Page()
 	c.ResponseHeader().Add("Vary", "Accept")
-	media := c.Accepted(answer.TypeJSON, answer.TypeNDJSON)
+	media := c.Accepted(response.TypeJSON, response.TypeNDJSON)
 	if query.Wait > 0 {
 		c.WaitsForFeed()
 	}
@@ -47,9 +46,9 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	}
 	shown := make([]engine.FeedItem, 0, len(page.Items)) // never null in JSON
 	for _, it := range page.Items {
-		it.At, it.Booking = it.At.UTC(), answer.Booking(it.Booking)
+		it.At, it.Booking = it.At.UTC(), response.Booking(it.Booking)
 		if e, ok := it.News.(*engine.Event); ok {
-			it.News = new(answer.Event(*e))
+			it.News = new(response.Event(*e))
 		}
 		shown = append(shown, it)
 	}
@@ -62,7 +61,7 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 		next.Set("news", "true")
 	}
 	header := http.Header{problem.NextHeader: {page.Next}, "Link": {"</v1/feed?" + next.Encode() + `>; rel="next"`}}
-	if r.media == answer.TypeJSON {
+	if r.media == response.TypeJSON {
 		return Response{Status: http.StatusOK, Header: header, Value: page}, nil
 	}
 	return Response{Status: http.StatusOK, Header: header, Type: r.media, Value: page, Encode: func() ([]byte, error) {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 const (
@@ -28,7 +28,7 @@ func (a *API) heatRoutes() []Route {
 // wantHeat reads a request for how contested an event's seats are. All callers share one report, which is made at most
 // once a second. Caches may keep the response for a second. It has no ETag, because other nodes have other counts at
 // the same moment.
-func (a *API) wantHeat(c *Request) *answer.Wanted {
+func (a *API) wantHeat(c *Request) *response.Wanted {
 	q := c.Query()
 	given := q.Has("seats")
 	seats := int(q.Integer("seats", 0, engine.MaxHeatSeats))
@@ -36,26 +36,26 @@ func (a *API) wantHeat(c *Request) *answer.Wanted {
 		seats = heatSeats
 	}
 	eventID := c.Path("event_id")
-	return &answer.Wanted{
+	return &response.Wanted{
 		Name:    fmt.Sprint("heat ", seats, " ", eventID),
-		Type:    answer.TypeJSON,
+		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, max-age=1",
 		Codings: asJSON,
-		Now: func(ctx context.Context) (answer.State, error) {
+		Now: func(ctx context.Context) (response.State, error) {
 			_, made, err := a.heat.get(ctx, a.Engine, eventID)
-			return answer.State{Version: uint64(made.UnixNano())}, err
+			return response.State{Version: uint64(made.UnixNano())}, err
 		},
-		Read: func(ctx context.Context) ([]byte, answer.State, error) {
+		Read: func(ctx context.Context) ([]byte, response.State, error) {
 			report, made, err := a.heat.get(ctx, a.Engine, eventID)
 			if err != nil {
-				return nil, answer.State{}, err
+				return nil, response.State{}, err
 			}
-			report.Seats = answer.NeverNull(report.Seats[:min(seats, len(report.Seats))])
-			body, err := answer.Marshal(report)
-			return body, answer.State{Version: uint64(made.UnixNano())}, err
+			report.Seats = response.NeverNull(report.Seats[:min(seats, len(report.Seats))])
+			body, err := response.Marshal(report)
+			return body, response.State{Version: uint64(made.UnixNano())}, err
 		},
-		Head: func(http.Header, answer.State) {},
+		Head: func(http.Header, response.State) {},
 	}
 }
 

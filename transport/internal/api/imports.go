@@ -10,25 +10,22 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/bookinglist"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
-	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
-	"github.com/usherhq/usher/transport/internal/sheet"
-	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
 	importer := importer(backend.Method(a.Engine, "ImportBookings", a.Engine.Core.ImportBookings))
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, parts.Items).If(importer != nil),
-		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, parts.OK).Long().If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, dispatch.Items).If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, dispatch.OK).Long().If(importer != nil),
 	}
 }
 
@@ -48,7 +45,7 @@ func readImportItem(body *request.Fields) engine.ImportItem {
 	if body.Has("seat_ids") || !body.Has("areas") {
 		it.SeatIDs = body.Texts("seat_ids")
 	}
-	it.Areas = request.OptionalObjects(body, "areas", bodies.Area)
+	it.Areas = request.OptionalObjects(body, "areas", request.Area)
 	if at := body.OptionalText("booked_at"); at != "" {
 		t, err := time.Parse(time.RFC3339, at)
 		if err != nil {
@@ -74,7 +71,7 @@ func optionalAmount(body *request.Fields) *engine.Money {
 		return nil
 	}
 	amount := body.Object("amount")
-	m := bodies.Money(amount)
+	m := request.Money(amount)
 	_ = amount.Done()
 	return &m
 }
@@ -135,8 +132,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	q := c.Query()
 	r := bookingFile{dryRun: q.Flag("dry_run")}
 	o := bookinglist.Options{
-		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: uploads.DecimalMark(c), Dates: uploads.DateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
-		Statuses: uploads.Mapping(c, "status"), Products: uploads.Mapping(c, "product"), Performances: uploads.Mapping(c, "performance"),
+		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: readDecimalMark(c), Dates: readDateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
+		Statuses: readMapping(c, "status"), Products: readMapping(c, "product"), Performances: readMapping(c, "performance"),
 	}
 	if name := q.Text("timezone"); name != "" {
 		var err error
@@ -151,7 +148,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	if o.EventID != "" {
 		c.Deny(scope.CheckEvents(c.Caller.Identity, o.EventID))
 	}
-	data, about, ok := uploads.File(c)
+	data, about, ok := readUpload(c)
 	if !ok {
 		return r
 	}
@@ -165,7 +162,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	}
 	var err error
 	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
-	if p := uploads.Unclear(err, readingOf(r.List)); p != nil {
+	if p := unclearFile(err, readingOf(r.List)); p != nil {
 		err = p
 	} else if errors.Is(err, bookinglist.ErrTooLong) {
 		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
@@ -198,9 +195,9 @@ func readingOf(list *bookinglist.List) codelist.Reading {
 	if list == nil {
 		return codelist.Reading{}
 	}
-	columns := make([]sheet.Reading, len(list.Columns))
+	columns := make([]spreadsheet.Reading, len(list.Columns))
 	for i, c := range list.Columns {
-		columns[i] = sheet.Reading{Header: c.Header, Field: c.Field, Example: c.Example, Samples: list.Samples[i]}
+		columns[i] = spreadsheet.Reading{Header: c.Header, Field: c.Field, Example: c.Example, Samples: list.Samples[i]}
 	}
 	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
 }
@@ -216,7 +213,7 @@ type importedLine struct {
 }
 
 func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), answer.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), response.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedLine, 0, len(r.Bookings))}
 	for _, q := range r.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
 	}

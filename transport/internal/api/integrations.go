@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -22,17 +21,17 @@ func (a *API) integrationRoutes() []Route {
 		return nil
 	}
 	return []Route{
-		dispatch.Define("GET", all, access.Make, scope.Venue, parts.ReadID("venue_id"), s.Webhooks, parts.Items).Costly(),
+		dispatch.Define("GET", all, access.Make, scope.Venue, dispatch.ReadID("venue_id"), s.Webhooks, dispatch.Items).Costly(),
 		dispatch.Define("POST", all, access.Make, newWebhookInScope, readNewWebhook, s.CreateWebhook, webhookCreated),
-		dispatch.Define("GET", one, access.Make, scope.Venue, readWebhookRef, s.Webhook, parts.OK).Costly(),
-		dispatch.Define("PATCH", one, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, parts.OK),
-		dispatch.Define("DELETE", one, access.Make, scope.Venue, readWebhookDeletion, parts.WithoutResult(s.DeleteWebhook), parts.NoContent),
+		dispatch.Define("GET", one, access.Make, scope.Venue, readWebhookRef, s.Webhook, dispatch.OK).Costly(),
+		dispatch.Define("PATCH", one, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK),
+		dispatch.Define("DELETE", one, access.Make, scope.Venue, readWebhookDeletion, dispatch.WithoutResult(s.DeleteWebhook), dispatch.NoContent),
 		dispatch.Define("POST", one+"/rotate-secret", access.Make, scope.Venue, readRotation, s.RotateSecret, withSecret),
-		dispatch.Define("GET", one+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, s.DeadLetters, parts.OK).Costly(),
+		dispatch.Define("GET", one+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, s.DeadLetters, dispatch.OK).Costly(),
 		dispatch.Define("POST", one+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, s.RetryDeadLetters, messageCount),
 		dispatch.Define("POST", one+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, s.DropDeadLetters, messageCount),
-		dispatch.Define("GET", origins, access.Make, scope.Venue, parts.ReadID("venue_id"), s.Origins, parts.OK),
-		dispatch.Define("PUT", origins, access.Make, scope.Venue, readOrigins, s.SetOrigins, parts.OK),
+		dispatch.Define("GET", origins, access.Make, scope.Venue, dispatch.ReadID("venue_id"), s.Origins, dispatch.OK),
+		dispatch.Define("PUT", origins, access.Make, scope.Venue, readOrigins, s.SetOrigins, dispatch.OK),
 	}
 }
 
@@ -154,7 +153,7 @@ func readDeadLetterChoice(c *Request) integration.Choice {
 	return which
 }
 
-func messageCount(n int) Response { return parts.OK(map[string]int{"messages": n}) }
+func messageCount(n int) Response { return dispatch.OK(map[string]int{"messages": n}) }
 
 func readOrigins(c *Request) integration.Origins {
 	o := integration.Origins{VenueID: c.Path("venue_id"), Origins: c.Body().Texts("origins")}

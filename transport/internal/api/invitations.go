@@ -7,14 +7,11 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/invitations"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
-	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 // invitationRoutes returns the routes for the invitations to a waiting room.
@@ -28,9 +25,9 @@ func (a *API) invitationRoutes() []Route {
 	}
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{
-		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, v.invite, parts.OK).Long().If(v.add != nil),
-		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, v.list, parts.AsIs).Long().Costly().If(v.page != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, v.withdraw, parts.NoContent).If(v.remove != nil),
+		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, v.invite, dispatch.OK).Long().If(v.add != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, v.list, dispatch.AsIs).Long().Costly().If(v.page != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, v.withdraw, dispatch.NoContent).If(v.remove != nil),
 	}
 }
 
@@ -50,13 +47,13 @@ func readInvitation(c *Request) invitationOf {
 	return invitationOf{c.Path("event_id"), c.Path("code")}
 }
 
-func (v invites) withdraw(ctx context.Context, r invitationOf) (parts.None, error) {
-	return parts.None{}, v.remove(ctx, r.event, r.code)
+func (v invites) withdraw(ctx context.Context, r invitationOf) (dispatch.None, error) {
+	return dispatch.None{}, v.remove(ctx, r.event, r.code)
 }
 
-func readInvitations(c *Request) uploads.CodeList[engine.Invitation] {
+func readInvitations(c *Request) codeListUpload[engine.Invitation] {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
-	r := uploads.ReadCodeList(c, invitations.Kind)
+	r := readCodeList(c, codelist.Invitations)
 	for i := range r.Items {
 		r.Items[i].Seats = cmp.Or(r.Items[i].Seats, seats)
 	}
@@ -71,24 +68,24 @@ type invited struct {
 }
 
 // invite adds invitations, with the list's codes or with generated ones.
-func (v invites) invite(ctx context.Context, r uploads.CodeList[engine.Invitation]) (invited, error) {
+func (v invites) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
 	got, err := v.add(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	return invited{got, r.Reading, r.Warnings}, r.Explain(err)
 }
 
 func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
-	r.query.EventID, r.media = c.Path("event_id"), c.Format(answer.TypeJSON, answer.TypeCSV)
+	r.query.EventID, r.media = c.Path("event_id"), c.Format(response.TypeJSON, response.TypeCSV)
 	r.query.After, r.query.Limit = readPaging(c, r.media)
 	return r
 }
 
 // list responds with a page of invitations as JSON, or with all of them as CSV.
 func (v invites) list(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
-	if r.media == answer.TypeJSON {
+	if r.media == response.TypeJSON {
 		page, err := v.page(ctx, r.query)
-		return parts.OK(page), err
+		return dispatch.OK(page), err
 	}
-	return downloadCodes(v.API, "invitations", r.query.EventID, invitations.NewWriter, func(after string) ([]engine.Invitation, string, error) {
+	return downloadCodes(v.API, "invitations", r.query.EventID, codelist.NewInvitationWriter, func(after string) ([]engine.Invitation, string, error) {
 		r.query.After, r.query.Limit = after, 1000
 		page, err := v.page(ctx, r.query)
 		return page.Items, page.Next, err

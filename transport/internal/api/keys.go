@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -16,10 +15,10 @@ import (
 // KeyRoutes returns the routes for API keys and for the audit log. The operations listener serves them too.
 func (a *API) KeyRoutes() []Route {
 	return []Route{
-		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, parts.ReadNothing, a.listKeys, parts.Items).Costly(),
+		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, dispatch.ReadNothing, a.listKeys, dispatch.Items).Costly(),
 		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.createKey, keyCreated),
-		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, parts.NoContent),
-		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, parts.OK).Costly(),
+		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, dispatch.NoContent),
+		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, dispatch.OK).Costly(),
 	}
 }
 
@@ -31,7 +30,7 @@ func (a *API) keys() (*access.Access, error) {
 	return a.Engine.Keys, nil
 }
 
-func (a *API) listKeys(ctx context.Context, _ parts.None) ([]access.Key, error) {
+func (a *API) listKeys(ctx context.Context, _ dispatch.None) ([]access.Key, error) {
 	keys, err := a.keys()
 	if err != nil {
 		return nil, err
@@ -67,7 +66,7 @@ func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, e
 
 // keyCreated has the secret, so it must not be cached, whatever an application's middleware has set.
 func keyCreated(k access.Created) Response {
-	res := parts.Created("/v1/keys/"+k.KeyID, k)
+	res := dispatch.Created("/v1/keys/"+k.KeyID, k)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}
 	return res
 }
@@ -77,12 +76,12 @@ func readKeyID(c *Request) string {
 	return c.Path("key_id")
 }
 
-func (a *API) revokeKey(ctx context.Context, keyID string) (parts.None, error) {
+func (a *API) revokeKey(ctx context.Context, keyID string) (dispatch.None, error) {
 	keys, err := a.keys()
 	if err == nil {
 		_, err = keys.Revoke(ctx, keyID)
 	}
-	return parts.None{}, err
+	return dispatch.None{}, err
 }
 
 func readAuditQuery(c *Request) access.AuditQuery {
@@ -107,7 +106,7 @@ func (a *API) readAudit(ctx context.Context, q access.AuditQuery) (access.AuditP
 }
 
 func callerRoutes() []Route {
-	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return parts.OK(CallerShown(c.Context())), c.Decoded() })}
+	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return dispatch.OK(CallerShown(c.Context())), c.Decoded() })}
 }
 
 // callerShown is the response to GET /v1/caller.

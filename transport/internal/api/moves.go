@@ -7,12 +7,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -22,17 +20,17 @@ func (a *API) moveRoutes() []Route {
 		b, err := moveBooking(ctx, r)
 		pending, paying := errors.AsType[*engine.PaymentPendingError](err)
 		if !paying {
-			return moved{Booking: answer.Booking(b)}, err
+			return moved{Booking: response.Booking(b)}, err
 		}
 		b, err = a.Engine.BookingByID(ctx, r.BookingID)
-		return moved{answer.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
+		return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
 	reissue := backend.Method(a.Engine, "ReissueTickets", a.Engine.Core.ReissueTickets)
 	previewMove := backend.Method(a.Engine, "PreviewMove", a.Engine.Core.PreviewMove)
 	previewCancel := backend.Method(a.Engine, "PreviewCancel", a.Engine.Core.PreviewCancel)
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), previewMove, parts.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), previewCancel, parts.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), previewMove, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), previewCancel, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, reissue, bookingReply),
 	}
@@ -58,7 +56,7 @@ func readMove(c *Request) engine.MoveRequest {
 		c.Uses(dispatch.Override)
 	}
 	if body.Has("best") || body.Has("best_for") {
-		r.Best, r.BestFor = bodies.Best(body.Object("best")), body.Texts("best_for")
+		r.Best, r.BestFor = request.Best(body.Object("best")), body.Texts("best_for")
 		c.Costly()
 	}
 	if body.Has("payment") {
@@ -101,7 +99,7 @@ type moved struct {
 // movedReply responds 200 with the booking, or 202 while the payment is in progress.
 func movedReply(b moved) Response {
 	if b.Payment == nil {
-		return parts.OK(b)
+		return dispatch.OK(b)
 	}
 	return Response{Status: http.StatusAccepted, Header: http.Header{"Retry-After": {"1"}}, Value: b}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -21,7 +20,7 @@ func (a *API) orderRoutes() []Route {
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, change, bookingReply),
 		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, erase, erasureReply), // the engine limits both to the caller
-		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, parts.ReadID("erasure_id"), erasure, parts.OK),
+		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), erasure, dispatch.OK),
 	}
 }
 

@@ -9,12 +9,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/jsonw"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -31,8 +29,8 @@ func (a *API) queueRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
 		dispatch.Define("GET", PlacePath, QueuePermission, scope.None, readTicket, a.place, placeReply), // checkPlace checks the scope
-		dispatch.Define("DELETE", PlacePath, access.Buy, scope.QueueTicket, readLeave, parts.WithoutResult(a.Engine.LeaveQueue), parts.NoContent),
-		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, parts.OK).Unaudited(),
+		dispatch.Define("DELETE", PlacePath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
+		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, dispatch.OK).Unaudited(),
 	}
 }
 
@@ -43,9 +41,9 @@ type placed struct {
 }
 
 func (p *placed) appendJSON(to []byte) []byte {
-	to = answer.AppendPlace(to, &p.Place)
+	to = response.AppendPlace(to, &p.Place)
 	if p.returnURL != "" && p.State == engine.QueueAdmitted {
-		to = append(jsonw.String(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
+		to = append(response.AppendString(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
 	}
 	return to
 }
@@ -85,11 +83,11 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) error {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
 	}
-	return a.checkJoiner(ctx, people.Join, r.HolderID, r.EventID)
+	return a.checkJoiner(ctx, botcheck.Join, r.HolderID, r.EventID)
 }
 
 // checkJoiner applies the bot check and the rate limit of joins, which also limits the guessing of invitations.
-func (a *API) checkJoiner(ctx context.Context, action people.Action, holderID, eventID string) error {
+func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID, eventID string) error {
 	if err := a.People.Check(ctx, action, holderID, eventID); err != nil {
 		return err
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/botcheck"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -20,7 +20,7 @@ type Respond func(i int, res Response, err error)
 
 // IsQuickJoin reports whether a request is for JoinAll. The reasons are those of IsQuickClaim.
 func IsQuickJoin(c *Request) bool {
-	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= budget.Small
+	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= limits.SmallBody
 }
 
 // IsQuickPlace reports whether a request is for ReadPlaces, which reads all at the default consistency.
@@ -69,8 +69,8 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 
 // readQuickJoin decodes and checks a join for a published event in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
-	solution, challenged := request.First(c.Header.Values(people.Header)), a.People.Asks(c.Caller, people.Join)
-	if challenged && !people.IsQuick(solution) {
+	solution, challenged := request.First(c.Header.Values(botcheck.Header)), a.People.Asks(c.Caller, botcheck.Join)
+	if challenged && !botcheck.IsQuick(solution) {
 		return r, ErrNotAsync
 	}
 	c.SubjectFound = true
@@ -83,7 +83,7 @@ func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	}
 	ctx := forReturnURL(c, r.returnURL)
 	if challenged {
-		ctx = people.With(ctx, solution, c.ResponseHeader())
+		ctx = botcheck.With(ctx, solution, c.ResponseHeader())
 	}
 	return r, a.checkJoin(ctx, &r)
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/quota"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -20,8 +19,8 @@ func (a *API) quotaRoutes() []Route {
 		usage, set = quotas().Usage, quotas().Set
 	}
 	return []Route{
-		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, parts.ReadID("venue_id"), usage, parts.OK).Costly(),
-		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, set, parts.OK),
+		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, dispatch.ReadID("venue_id"), usage, dispatch.OK).Costly(),
+		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, set, dispatch.OK),
 	}
 }
 

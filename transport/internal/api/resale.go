@@ -3,7 +3,6 @@ package api
 import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -17,9 +16,9 @@ func (a *API) resaleRoutes() []Route {
 	takeBack := backend.Method(e, "TakeBack", e.Core.TakeBack)
 	const path = "/v1/bookings/{booking_id}/resale"
 	return []Route{
-		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, giveBack, parts.OK),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, resale, parts.OK),
-		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, takeBack, parts.OK),
+		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, giveBack, dispatch.OK),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, resale, dispatch.OK),
+		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, takeBack, dispatch.OK),
 	}
 }
 

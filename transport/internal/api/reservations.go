@@ -7,13 +7,11 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -23,16 +21,16 @@ func (a *API) reservationRoutes() []Route {
 	quote := backend.Method(a.Engine, "Quote", a.Engine.Core.Quote)
 	change := backend.Method(a.Engine, "ChangeHold", a.Engine.Core.ChangeHold)
 	return []Route{
-		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), parts.OK).If(quote != nil),
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), dispatch.OK).If(quote != nil),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
 		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.guardHoldChange(change), holdReply).If(change != nil),
-		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.guardQuote(quote), parts.OK).Unaudited().If(quote != nil),
-		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, parts.OK).Costly().If(holds != nil),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, parts.ReadID("hold_id"), a.holdByID, holdReply),
+		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.guardQuote(quote), dispatch.OK).Unaudited().If(quote != nil),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, dispatch.OK).Costly().If(holds != nil),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply),
 		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.guardHoldChange(change), holdReply).If(change != nil),
-		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, parts.WithoutResult(a.Engine.Release), parts.NoContent),
+		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
-		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, parts.OK),
+		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
 	}
 }
 
@@ -64,7 +62,7 @@ func (holds holdLister) list(ctx context.Context, q engine.HoldQuery) (page engi
 			page.Incomplete = page.Incomplete || part.Incomplete
 			return part.Items, part.Next, err
 		},
-		Show: answer.Hold,
+		Show: response.Hold,
 	}
 	page.Items, page.Next, err = list.Page(ctx, q.After, q.Limit)
 	return page, err
@@ -87,7 +85,7 @@ type pricedHold struct {
 	Price *engine.Price `json:"price,omitempty"`
 }
 
-func holdReply(h engine.Hold) Response { return parts.OK(pricedHold{answer.Hold(h), h.Price()}) }
+func holdReply(h engine.Hold) Response { return dispatch.OK(pricedHold{response.Hold(h), h.Price()}) }
 
 func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) {
 	h, err := a.Engine.HoldByID(ctx, holdID)
@@ -98,7 +96,7 @@ func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) 
 }
 
 func readQuote(c *Request) engine.QuoteRequest {
-	r := bodies.Quote(c.Body())
+	r := request.Quote(c.Body())
 	if c.Caller.Holder != "" || c.Body().Has("holder_id") {
 		r.HolderID = c.Claimant()
 	}
@@ -147,7 +145,7 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 func (a *API) guardQuote(quote func(context.Context, engine.QuoteRequest) (engine.Quote, error)) func(context.Context, engine.QuoteRequest) (engine.Quote, error) {
 	return func(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
 		if r.NeedsAdmission() {
-			if err := a.People.Check(ctx, people.Hold, r.HolderID, r.EventID); err != nil {
+			if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
 				return q, err
 			}
 		}
@@ -172,7 +170,7 @@ func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call f
 }
 
 func readHoldChange(c *Request) engine.HoldChange {
-	r := bodies.HoldChange(c.Body())
+	r := request.HoldChange(c.Body())
 	r.HoldID, r.IdempotencyKey, r.AdmissionToken = c.Path("hold_id"), c.IdempotencyKey(), admissionToken(c)
 	if r.Best != nil {
 		c.Costly()
@@ -197,7 +195,7 @@ func readHoldChange(c *Request) engine.HoldChange {
 func (a *API) guardHoldChange(change func(context.Context, engine.HoldChange) (engine.Hold, error)) func(context.Context, engine.HoldChange) (engine.Hold, error) {
 	return func(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
 		if h, err = a.Engine.HoldByID(ctx, r.HoldID); err == nil {
-			err = a.People.Check(ctx, people.Hold, h.HolderID, h.EventID)
+			err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 		}
 		if err == nil && h.IsOffer() { // as in guardChange: the shop gets a message
 			err = a.Limiter.Join(engine.CallerFrom(ctx))
@@ -220,7 +218,7 @@ func readExtend(c *Request) engine.ExtendRequest {
 	body := c.Body()
 	r := engine.ExtendRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(true)
-	r.TTL = time.Duration(body.Integer("ttl_seconds", 1, bodies.MaxTTLSeconds)) * time.Second
+	r.TTL = time.Duration(body.Integer("ttl_seconds", 1, request.MaxTTLSeconds)) * time.Second
 	auditLongHold(c, r.TTL)
 	return r
 }

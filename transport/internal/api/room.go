@@ -13,13 +13,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/progress"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -27,22 +25,22 @@ import (
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	routes := []Route{
-		dispatch.Define("GET", path, access.Read, scope.Event, parts.ReadID("event_id"), a.Engine.Room, roomReply),
+		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), a.Engine.Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
-		dispatch.Define("GET", path+"/draw", access.See, scope.None, parts.ReadID("event_id"), a.Engine.DrawOf, drawReply),
-		dispatch.Define("GET", path+"/entrants", access.See, scope.None, parts.ReadEventOnly, a.entrants, parts.AsIs).Long(),
+		dispatch.Define("GET", path+"/draw", access.See, scope.None, dispatch.ReadID("event_id"), a.Engine.DrawOf, drawReply),
+		dispatch.Define("GET", path+"/entrants", access.See, scope.None, dispatch.ReadEventOnly, a.entrants, dispatch.AsIs).Long(),
 	}
 	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
-		routes = append(routes, a.cached(path+"/progress", func(c *Request) *answer.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
+		routes = append(routes, a.cached(path+"/progress", func(c *Request) *response.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
 	}
 	if read := backend.Method(a.Engine, "DrawChunk", a.Engine.Core.DrawChunk); read != nil {
 		routes = append(routes, drawChunkRoute(read))
 	}
 	if read := backend.Method(a.Engine, "OnSale", a.Engine.Core.OnSale); read != nil {
-		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, parts.ReadID("event_id"), a.withStaleness(read), parts.OK))
+		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.withStaleness(read), dispatch.OK))
 	}
 	if read := backend.Method(a.Engine, "SaleSummary", a.Engine.Core.SaleSummary); read != nil {
-		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, read, parts.OK).Costly())
+		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, read, dispatch.OK).Costly())
 	}
 	return routes
 }
@@ -66,14 +64,14 @@ func (a *API) withStaleness(read func(context.Context, string) (engine.OnSale, e
 			return onSale{}, err
 		}
 		if sale.Room != nil {
-			sale.Room = new(answer.Room(*sale.Room))
+			sale.Room = new(response.Room(*sale.Room))
 		}
 		stale, err := a.Engine.Stale(ctx, eventID)
 		return onSale{sale, int(math.Ceil(stale.Seconds()))}, err
 	}
 }
 
-func roomReply(room engine.Room) Response { return parts.OK(answer.Room(room)) }
+func roomReply(room engine.Room) Response { return dispatch.OK(response.Room(room)) }
 
 type roomChange struct {
 	eventID string
@@ -85,9 +83,9 @@ type roomChange struct {
 func readRoomChange(c *Request) roomChange {
 	body := c.Body()
 	change := engine.RoomChange{
-		MaxActive:    body.OptionalCount("max_active", bodies.MaxRoom),
-		NewPerMinute: body.OptionalCount("new_per_minute", bodies.MaxRoom),
-		Pace:         body.OptionalCount("pace", bodies.MaxRoom),
+		MaxActive:    body.OptionalCount("max_active", request.MaxRoom),
+		NewPerMinute: body.OptionalCount("new_per_minute", request.MaxRoom),
+		Pace:         body.OptionalCount("pace", request.MaxRoom),
 		Reason:       body.TextOrEmpty("reason"),
 		RotateKey:    body.Flag("rotate_key", false),
 	}
@@ -130,8 +128,8 @@ const drawFresh = "public, max-age=3600"
 // drawReply responds with what everybody may know about the draw. Before the draw that is the hash of its seed; afterwards,
 // everything needed to reproduce it.
 func drawReply(draw engine.Draw) Response {
-	draw.At = answer.UTC(draw.At)
-	r := parts.OK(draw)
+	draw.At = response.UTC(draw.At)
+	r := dispatch.OK(draw)
 	if draw.Done {
 		r.Header = http.Header{"Cache-Control": {drawFresh}}
 	}
@@ -141,7 +139,7 @@ func drawReply(draw engine.Draw) Response {
 // DrawChunkPath is the pattern of the chunks in which a draw is published.
 const DrawChunkPath = "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}"
 
-var drawChunkHeader = http.Header{"Cache-Control": {answer.Immutable}}
+var drawChunkHeader = http.Header{"Cache-Control": {response.Immutable}}
 
 // drawChunkRoute makes each chunk anew. That takes microseconds, and keeping thousands would evict seat maps and charts.
 func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)) Route {
@@ -166,7 +164,7 @@ func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk
 
 // entrants streams the draw's entrants as CSV.
 func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
-	header := attachment("entrants", answer.TypeCSV)
+	header := attachment("entrants", response.TypeCSV)
 	header.Set("Cache-Control", drawFresh)
 	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Engine.WriteEntrants(ctx, eventID, w) }), nil
 }
@@ -174,35 +172,35 @@ func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 type progressReader = func(ctx context.Context, eventID string) (*progress.Document, error)
 
 // wantProgress asks for the progress document of a waiting room. The engine gives all callers the same one for a second.
-func (a *API) wantProgress(read progressReader, eventID string) *answer.Wanted {
-	latest := func(ctx context.Context) (*progress.Document, answer.State, error) {
+func (a *API) wantProgress(read progressReader, eventID string) *response.Wanted {
+	latest := func(ctx context.Context) (*progress.Document, response.State, error) {
 		d, err := read(ctx, eventID)
 		if err != nil {
-			return nil, answer.State{}, err
+			return nil, response.State{}, err
 		}
 		// Either can advance without the other, and neither decreases.
-		at, err := a.withStale(ctx, eventID, answer.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
+		at, err := a.withStale(ctx, eventID, response.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
 		return d, at, err
 	}
-	return &answer.Wanted{
+	return &response.Wanted{
 		Name:    "progress " + eventID,
-		Type:    answer.TypeJSON,
+		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, max-age=1",
 		Codings: asJSON,
-		Now: func(ctx context.Context) (answer.State, error) {
+		Now: func(ctx context.Context) (response.State, error) {
 			_, at, err := latest(ctx)
 			return at, err
 		},
-		Read: func(ctx context.Context) ([]byte, answer.State, error) {
+		Read: func(ctx context.Context) ([]byte, response.State, error) {
 			d, at, err := latest(ctx)
 			if err != nil {
 				return nil, at, err
 			}
-			body, err := answer.Marshal(d)
+			body, err := response.Marshal(d)
 			return body, at, err
 		},
-		Head: func(h http.Header, at answer.State) {
+		Head: func(h http.Header, at response.State) {
 			stale := ""
 			if at.Stale > 0 { // a 304 would leave the mark on a cache's copy, or off it
 				stale = ".stale"

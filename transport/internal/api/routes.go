@@ -7,29 +7,25 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/counter"
-	"github.com/usherhq/usher/transport/internal/api/drafts"
-	"github.com/usherhq/usher/transport/internal/api/histories"
-	"github.com/usherhq/usher/transport/internal/api/reports"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/ops"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // New returns the API of an engine.
 func New(c Config) *API {
 	a := &API{
 		Config: c,
-		bodies: answer.NewCache(c.CacheBytes),
+		bodies: response.NewCache(c.CacheBytes),
 
 		alternatives: rate.NewLimiter(alternativesPerSecond, alternativesAtOnce),
 	}
 	a.routes = slices.DeleteFunc(slices.Concat(
-		a.chartRoutes(), drafts.Routes(a.Engine), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
-		reports.Routes(a.Engine, a.download),
-		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), histories.Routes(a.Engine), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
+		a.chartRoutes(), a.draftRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
+		a.reportRoutes(),
+		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.historyRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
-		counter.Routes(a.Engine, a.download),
+		a.counterRoutes(),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
 		ops.Routes(c.Engine, c.Log, c.Checkup, c.TrustsCallers),
 	), func(t Route) bool { return !t.Served() })

@@ -7,9 +7,9 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 const packedType = "application/vnd.usher.seats"
@@ -33,33 +33,33 @@ type seatsRequest struct {
 // wantSeats reads the call that browsers make most often. Unless the request asks for a stricter consistency than
 // stale, caches may keep the response for a second. A URL that has both formats is not shared: a CDN that ignores Vary
 // would give JSON to a page, and released pages draw whatever bytes they get.
-func (a *API) wantSeats(c *Request) *answer.Wanted {
+func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
-	want := &answer.Wanted{
-		Type: answer.TypeJSON,
+	want := &response.Wanted{
+		Type: response.TypeJSON,
 		Vary: []string{"Accept", "Accept-Encoding"},
 
 		Caching: "public, max-age=1, stale-while-revalidate=5",
 		Codings: asJSON,
 		Long:    !req.packed,
 		Once:    req.minVersion > 0,
-		Now:     func(ctx context.Context) (answer.State, error) { return a.seatsState(ctx, &req) },
-		Read:    func(ctx context.Context) ([]byte, answer.State, error) { return a.readSeats(ctx, &req) },
+		Now:     func(ctx context.Context) (response.State, error) { return a.seatsState(ctx, &req) },
+		Read:    func(ctx context.Context) ([]byte, response.State, error) { return a.readSeats(ctx, &req) },
 	}
 	if req.packed {
-		want.Type, want.Codings = packedType, []string{answer.Gzip}
+		want.Type, want.Codings = packedType, []string{response.Gzip}
 	}
 	if req.level != engine.Stale || req.negotiated {
-		want.Caching = answer.Unshared
+		want.Caching = response.Unshared
 	}
 	form, section := req.form()
 	want.Name = "seats " + want.Caching + " " + form + " " + req.eventID + section
-	want.Head = func(h http.Header, at answer.State) {
+	want.Head = func(h http.Header, at response.State) {
 		stale := ""
 		if at.Stale > 0 {
 			stale = ".stale" // also for the packed map: a cache keeps the Usher-Stale header with the body
 		}
-		version := answer.Itoa(at.Version)
+		version := response.Itoa(at.Version)
 		h.Set("ETag", `"`+at.Name+"."+version+"."+form+stale+section+`"`)
 		h.Set("Usher-Epoch", at.Name)
 		h.Set("Usher-Version", version)
@@ -81,7 +81,7 @@ func readSeatsRequest(c *Request) seatsRequest {
 	}
 	c.Consistency()
 	req.level = engine.ConsistencyFrom(c.Context())
-	req.packed = c.Accepted(answer.TypeJSON, packedType) == packedType && format == "" || format == "packed"
+	req.packed = c.Accepted(response.TypeJSON, packedType) == packedType && format == "" || format == "packed"
 	req.negotiated = format == "" && req.section == "" && !req.versions
 	if req.packed && req.section != "" {
 		q.Refuse("section", "the packed map always has all seats; request JSON instead")
@@ -107,7 +107,7 @@ func (req *seatsRequest) form() (form, section string) {
 }
 
 // seatsState returns the current state of the seats. It first waits for the version that the request names.
-func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, error) {
+func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State, error) {
 	if req.level == engine.Stale && req.minVersion == 0 {
 		return a.eventState(ctx, req.eventID, req.level)
 	}
@@ -125,27 +125,27 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, 
 	if err != nil {
 		return at, err
 	}
-	return a.withStale(ctx, req.eventID, answer.State{Name: m.Epoch, Version: m.Version})
+	return a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
 }
 
 // readSeats reads this replica's memory, and makes the response's body.
-func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, answer.State, error) {
+func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, response.State, error) {
 	read := a.Engine.SeatMap
 	if req.versions {
 		read = a.Engine.SeatVersions
 	}
 	m, err := read(ctx, req.eventID, 0)
 	if err != nil {
-		return nil, answer.State{}, err
+		return nil, response.State{}, err
 	}
 	from, to := uint32(0), uint32(m.Seats)
 	if req.section != "" {
 		var ok bool
 		if from, to, ok = m.Chart.SectionRange(req.section); !ok {
-			return nil, answer.State{}, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
+			return nil, response.State{}, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
 		}
 	}
-	at, err := a.withStale(ctx, req.eventID, answer.State{Name: m.Epoch, Version: m.Version})
+	at, err := a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
 	if err != nil || req.packed {
 		return m.Packed, at, err
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // guardUnpublished completes a public route about an event, whose response may come from this node's cache and may be kept by
@@ -28,7 +28,7 @@ func private(res Response) Response {
 	if res.Header = res.Header.Clone(); res.Header == nil {
 		res.Header = http.Header{}
 	}
-	res.Header.Set("Cache-Control", answer.Private)
+	res.Header.Set("Cache-Control", response.Private)
 	res.Header.Del(cdnCaching)
 	if stream := res.Stream; stream != nil {
 		res.Stream = func(w http.ResponseWriter, r *http.Request) error { return stream(privateWriter{w}, r) }
@@ -40,7 +40,7 @@ func private(res Response) Response {
 type privateWriter struct{ http.ResponseWriter }
 
 func (w privateWriter) Write(data []byte) (int, error) {
-	w.Header().Set("Cache-Control", answer.Private) // no effect after the first write
+	w.Header().Set("Cache-Control", response.Private) // no effect after the first write
 	return w.ResponseWriter.Write(data)
 }
 

@@ -6,14 +6,11 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
-	"github.com/usherhq/usher/transport/internal/uploads"
-	"github.com/usherhq/usher/transport/internal/vouchers"
 )
 
 func (a *API) voucherRoutes() []Route {
@@ -30,10 +27,10 @@ func (a *API) voucherRoutes() []Route {
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{
 		// A voucher's code is worth money, so it takes more than the permission to read.
-		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, parts.AsIs).Costly().If(v.page != nil),
-		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, v.addAll, parts.OK).Long().If(v.add != nil),
-		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, parts.OK).Long().If(v.remove != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, parts.NoContent).If(v.remove != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, dispatch.AsIs).Costly().If(v.page != nil),
+		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, v.addAll, dispatch.OK).Long().If(v.add != nil),
+		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, dispatch.OK).Long().If(v.remove != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, dispatch.NoContent).If(v.remove != nil),
 	}
 }
 
@@ -51,14 +48,14 @@ func asOnePage(all func(context.Context, string) ([]engine.VoucherUse, error)) f
 	}
 	return func(ctx context.Context, q engine.VoucherQuery) (engine.VoucherPage, error) {
 		list, err := all(ctx, q.EventID)
-		return engine.VoucherPage{Items: answer.NeverNull(list)}, err
+		return engine.VoucherPage{Items: response.NeverNull(list)}, err
 	}
 }
 
 func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
-	r := listRequest[engine.VoucherQuery]{engine.VoucherQuery{EventID: c.Path("event_id"), Code: c.Query().Text("code")}, answer.TypeJSON}
+	r := listRequest[engine.VoucherQuery]{engine.VoucherQuery{EventID: c.Path("event_id"), Code: c.Query().Text("code")}, response.TypeJSON}
 	if c.Query().Has("format") { // the Accept header alone never counted here
-		r.media = c.Format(answer.TypeJSON, answer.TypeCSV)
+		r.media = c.Format(response.TypeJSON, response.TypeCSV)
 	}
 	r.query.After, r.query.Limit = readPaging(c, r.media)
 	return r
@@ -66,18 +63,18 @@ func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 
 // list responds with a page of vouchers as JSON, or with all of them as CSV.
 func (v voucherCalls) list(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
-	if r.media == answer.TypeJSON {
+	if r.media == response.TypeJSON {
 		page, err := v.page(ctx, r.query)
-		return parts.OK(page), err
+		return dispatch.OK(page), err
 	}
-	return downloadCodes(v.API, "vouchers", r.query.EventID, vouchers.NewWriter, func(after string) ([]engine.VoucherUse, string, error) {
+	return downloadCodes(v.API, "vouchers", r.query.EventID, codelist.NewVoucherWriter, func(after string) ([]engine.VoucherUse, string, error) {
 		r.query.After = after
 		page, err := v.page(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil
 }
 
-type voucherList = uploads.CodeList[engine.CodedVoucher]
+type voucherList = codeListUpload[engine.CodedVoucher]
 
 type newVouchers struct {
 	voucherList
@@ -99,13 +96,13 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		c.Reject(err)
 		return event.Currency()
 	}
-	return newVouchers{uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{
-		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: uploads.DecimalMark(c),
-		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Dates: uploads.DateOrder(c),
+	return newVouchers{readCodeList(c, codelist.Vouchers(codelist.VoucherDefaults{
+		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: readDecimalMark(c),
+		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Dates: readDateOrder(c),
 	}, currency)), dryRun}
 }
 
-func readOldVouchers(c *Request) voucherList { return uploads.ReadCodeList(c, vouchers.Codes()) }
+func readOldVouchers(c *Request) voucherList { return readCodeList(c, codelist.VoucherCodes()) }
 
 // addedVouchers is the response to a list of new vouchers.
 type addedVouchers struct {
@@ -122,7 +119,7 @@ const maxPreview = 5
 func (v voucherCalls) addAll(ctx context.Context, r newVouchers) (addedVouchers, error) {
 	if r.dryRun {
 		_, err := v.Engine.Event(ctx, r.EventID)
-		none := engine.AddedVouchers{Made: []engine.CodedVoucher{}, Warnings: answer.NeverNull(r.Warnings)}
+		none := engine.AddedVouchers{Made: []engine.CodedVoucher{}, Warnings: response.NeverNull(r.Warnings)}
 		without := 0
 		for i := range r.Items {
 			if r.Items[i].Amount == nil && r.Items[i].Percent == 0 {
@@ -156,10 +153,10 @@ func readVoucherCode(c *Request) engine.VoucherWithdrawal {
 	return engine.VoucherWithdrawal{EventID: c.Path("event_id"), Codes: []string{c.Path("code")}, IdempotencyKey: c.IdempotencyKey()}
 }
 
-func (v voucherCalls) withdraw(ctx context.Context, r engine.VoucherWithdrawal) (parts.None, error) {
+func (v voucherCalls) withdraw(ctx context.Context, r engine.VoucherWithdrawal) (dispatch.None, error) {
 	n, err := v.remove(ctx, r)
 	if err == nil && n == 0 {
 		err = engine.ErrUnknownVoucher
 	}
-	return parts.None{}, err
+	return dispatch.None{}, err
 }

@@ -6,11 +6,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -26,11 +25,11 @@ func (a *API) waitlistRoutes() []Route {
 	change := backend.Method(e, "ChangeWaitlistEntry", e.Core.ChangeWaitlistEntry)
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.guardWait(join), waitReply),
-		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, parts.OK).Costly(),
-		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, parts.Items).If(own != nil),
-		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, parts.OK),
-		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), parts.OK).If(change != nil),
-		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, parts.WithoutResult(leave), parts.NoContent),
+		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, dispatch.Items).If(own != nil),
+		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, dispatch.OK),
+		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), dispatch.OK).If(change != nil),
+		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, dispatch.WithoutResult(leave), dispatch.NoContent),
 	}
 }
 
@@ -56,7 +55,7 @@ func readWait(c *Request) engine.WaitRequest {
 }
 
 func readOfferTickets(c *Request) engine.OfferTickets {
-	t := bodies.OfferTickets(c.Body())
+	t := request.OfferTickets(c.Body())
 	if i := c.Caller.Identity; i != nil {
 		t.Channels = i.Channels
 	}
@@ -109,9 +108,9 @@ type joinWaitlist = func(context.Context, engine.WaitRequest) (engine.WaitlistEn
 // guardWait puts the checks of the queue before a waiting list. An offer is a hold, so a bot check for holds applies too.
 func (a *API) guardWait(join joinWaitlist) joinWaitlist {
 	return func(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
-		action := people.Join
-		if a.People.Asks(engine.CallerFrom(ctx), people.Hold) {
-			action = people.Hold
+		action := botcheck.Join
+		if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
+			action = botcheck.Hold
 		}
 		if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
 			return engine.WaitlistEntry{}, err
@@ -120,7 +119,9 @@ func (a *API) guardWait(join joinWaitlist) joinWaitlist {
 	}
 }
 
-func waitReply(w engine.WaitlistEntry) Response { return parts.Created("/v1/waitlist/"+w.EntryID, w) }
+func waitReply(w engine.WaitlistEntry) Response {
+	return dispatch.Created("/v1/waitlist/"+w.EntryID, w)
+}
 
 func readWaitlistQuery(c *Request) engine.WaitlistQuery {
 	q := c.Query()

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -18,7 +17,7 @@ import (
 // webhookRoutes returns the route for the webhooks that payment providers send. The provider's signature over the body
 // authenticates the request, so it needs no Content-Type and no key.
 func (a *API) webhookRoutes() []Route {
-	return []Route{dispatch.Define("POST", "/v1/webhooks/{method}", dispatch.Signed, scope.None, readWebhook, a.providerWebhook, parts.OK)}
+	return []Route{dispatch.Define("POST", "/v1/webhooks/{method}", dispatch.Signed, scope.None, readWebhook, a.providerWebhook, dispatch.OK)}
 }
 
 type webhook struct {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // maxSettings bounds Settings.Event, in bytes, because it is sent to every websocket. Only prices by seat make an event longer.
@@ -46,7 +46,7 @@ func (b *Backend) settingsReader(revision func(context.Context, string) (engine.
 			}
 			e = public
 		}
-		e = answer.Event(e)
+		e = response.Event(e)
 		if s.Revision = revisionOf(&e); err != nil || e.Unpublished || !s.Newer(known) {
 			return s, err
 		}

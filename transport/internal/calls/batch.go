@@ -11,13 +11,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
-	"github.com/usherhq/usher/transport/internal/jsonw"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -50,7 +49,7 @@ type batch struct {
 	inherited []string
 	relayed   bool // it has come through a gateway
 	request   *dispatch.Request
-	memory    *budget.Grant // for the calls in flight and the responses; nil if there are only claims
+	memory    *limits.Grant // for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
 	answers   []Frame // in the order of the calls
 	bytes     atomic.Int64
@@ -77,7 +76,7 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	workers := min(len(others), batchAtOnce)
 	if workers > 0 {
 		b.memory = b.request.Memory()
-		if err := b.memory.Grow(workers*CallCost + len(others)*budget.SmallFrame); err != nil {
+		if err := b.memory.Grow(workers*CallCost + len(others)*limits.SmallFrame); err != nil {
 			return nil, err
 		}
 	}
@@ -160,7 +159,7 @@ func batchReply(responses []Frame) dispatch.Response {
 	for _, frame := range responses {
 		size += frame.Len() - len(frame.Body) + 1
 	}
-	res := dispatch.Response{Status: http.StatusOK, Type: answer.TypeJSON}
+	res := dispatch.Response{Status: http.StatusOK, Type: response.TypeJSON}
 	text := append(make([]byte, 0, size), `{"answers":[`...)
 	for _, frame := range responses {
 		if text = append(text, frame.Text...); frame.Body != nil {
@@ -169,6 +168,6 @@ func batchReply(responses []Frame) dispatch.Response {
 		}
 		text = append(text, ',')
 	}
-	res.Body = append(jsonw.CloseList(text), "}\n"...)
+	res.Body = append(response.CloseList(text), "}\n"...)
 	return res
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/transport/internal/alloctest"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // posted is the [dispatch.Conn] of a batch.
@@ -60,7 +60,7 @@ func FuzzBatch(f *testing.F) {
 				list.Calls = nil // none may be read
 			}
 			var got []byte
-			alloctest.AtMost(t, perByte*len(body)+perCall*len(list.Calls), func() { got = post(t.Context(), s, body) })
+			testutil.AllocatesAtMost(t, perByte*len(body)+perCall*len(list.Calls), func() { got = post(t.Context(), s, body) })
 			var res struct {
 				Answers []json.RawMessage
 				Code    string
@@ -69,13 +69,13 @@ func FuzzBatch(f *testing.F) {
 				t.Fatalf("%.200s\nanswered with %.200s", body, got)
 			}
 		}
-		alloctest.AtMost(t, perByte*len(text), func() { s.Do(t.Context(), ReadCall(request.ReadObject(text), nil), nil) })
+		testutil.AllocatesAtMost(t, perByte*len(text), func() { s.Do(t.Context(), ReadCall(request.ReadObject(text), nil), nil) })
 	})
 }
 
 func TestCallsAreCountedBeforeTheyAreListed(t *testing.T) {
 	s, body := batchServer(), `{"calls":[`+strings.Repeat("0,", 1<<20)+`0]}`
-	alloctest.AtMost(t, 0, func() {
+	testutil.AllocatesAtMost(t, 0, func() {
 		if got := post(t.Context(), s, body); !bytes.Contains(got, []byte(`"field":"calls"`)) {
 			t.Errorf("%.200s", got)
 		}

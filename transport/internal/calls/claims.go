@@ -11,11 +11,11 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/timing"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // IsClaim reports whether a call is for Decide. All others are for Do.
@@ -82,12 +82,12 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
-	to, status, call := make([]byte, 0, answer.UsualResponse), http.StatusCreated, c.calls[i]
+	to, status, call := make([]byte, 0, response.UsualSize), http.StatusCreated, c.calls[i]
 	if res.Err == nil {
 		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`...), call.Base...)
 		to = append(append(to, api.ClaimPath+"/"...), res.Hold.HoldID...)
-		to = answer.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
-	} else if taken, ok := answer.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
+		to = response.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
+	} else if taken, ok := response.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
 		to, status = problem.HelpBelow(call.Base, taken), http.StatusConflict
 	} else {
 		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))

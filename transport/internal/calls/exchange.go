@@ -9,18 +9,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/jsonw"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/observe"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // ResponseHeaders are the headers that mean something to the caller. All others are about HTTP.
-var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Next", "Link", "Allow", people.Header, observe.IDHeader}
+var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Next", "Link", "Allow", botcheck.Header, observe.IDHeader}
 
 // exchange is the [dispatch.Conn] of one call.
 type exchange struct {
@@ -61,7 +60,7 @@ func (x *exchange) Send() error {
 	res, h := &x.Response, http.Header{}
 	res.MoveBelow(x.base)
 	x.CopyHeaders(h)
-	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != answer.TypeJSON && media != problem.Type {
+	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != response.TypeJSON && media != problem.Type {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
 	}
 	shown := map[string]string{observe.IDHeader: x.ID}
@@ -75,11 +74,11 @@ func (x *exchange) Send() error {
 		body = nil
 	}
 	copied := body
-	if len(body) > budget.Small && res.Type != problem.Type && !res.Pooled() {
+	if len(body) > limits.SmallBody && res.Type != problem.Type && !res.Pooled() {
 		copied, x.frame.Body = nil, body
 	}
 	to := appendHead(make([]byte, 0, len(copied)+256), x.id, res.Status)
-	to = jsonw.Value(to, `,"headers":`, shown)
+	to = response.AppendValue(to, `,"headers":`, shown)
 	if len(body) > 0 {
 		to = append(append(to, `,"body":`...), copied...)
 	}
@@ -93,7 +92,7 @@ func (x *exchange) Send() error {
 // appendHead begins a response.
 func appendHead(to []byte, id ID, status int) []byte {
 	if id.Given {
-		return jsonw.Int(jsonw.Uint(to, `{"id":`, id.N), `,"status":`, status)
+		return response.AppendInt(response.AppendUint(to, `{"id":`, id.N), `,"status":`, status)
 	}
-	return jsonw.Int(to, `{"status":`, status)
+	return response.AppendInt(to, `{"status":`, status)
 }

@@ -24,7 +24,7 @@ type ID struct {
 type Call struct {
 	ID     ID
 	Method string
-	Base   string // the base path of the request for the websocket or the batch; see package mount
+	Base   string // the base path of the request for the websocket or the batch; see proxy.BasePath
 
 	requestID string
 	target    string // path and query

@@ -1,6 +1,6 @@
 package calls
 
-import "github.com/usherhq/usher/transport/internal/budget"
+import "github.com/usherhq/usher/transport/internal/limits"
 
 // Frame is the response to a call. A long body is not copied into it, because it may be a cached one that many calls share.
 type Frame struct {
@@ -21,7 +21,7 @@ func (f Frame) Len() int {
 
 // Counted returns the bytes that count for the budget, nil for a small response.
 func (f Frame) Counted() []byte {
-	if f.Body == nil && len(f.Text) > budget.SmallFrame {
+	if f.Body == nil && len(f.Text) > limits.SmallFrame {
 		return f.Text
 	}
 	return f.Body

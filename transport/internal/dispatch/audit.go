@@ -63,8 +63,8 @@ func (r *Request) beginAudit() (uint32, error) {
 	return BeginAudit(r.Context(), r.Engine.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: r.reason, Privilege: r.privilege})
 }
 
-// FailAudit records that the action of an entry has failed with err, and with this response status.
-func FailAudit(audit *access.Access, entry uint32, status int, err error) {
+// failAudit records that the action of an entry has failed with err, and with this response status.
+func failAudit(audit *access.Access, entry uint32, status int, err error) {
 	if entry == 0 {
 		return
 	}
@@ -75,7 +75,7 @@ func FailAudit(audit *access.Access, entry uint32, status int, err error) {
 	}
 }
 
-// BeginAudit records what the caller is about to do, and returns the entry's number for [access.Access.End] or [FailAudit]. If e
+// BeginAudit records what the caller is about to do, and returns the entry's number for [access.Access.End] or [failAudit]. If e
 // has no reason, it gets the header's. Nothing is recorded, and the number is 0, if audit is nil.
 func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e access.AuditEntry) (_ uint32, err error) {
 	if audit == nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/timing"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -23,7 +23,7 @@ const (
 	bodyFactor  = 16  // bytes for each byte of a body
 	patchFactor = 100 // the same for a merge patch, which is decoded into maps
 	maxBodyCost = 48 << 20
-	freeCost    = bodyFactor * budget.Small // is not counted
+	freeCost    = bodyFactor * limits.SmallBody // is not counted
 )
 
 // How long a request waits for its share.
@@ -41,24 +41,24 @@ const (
 
 // held is what a request has taken from the budget. Each field may be nil.
 type held struct {
-	memory, slot *budget.Grant
-	unread       *budget.Grant // of a long response, until Send returns
+	memory, slot *limits.Grant
+	unread       *limits.Grant // of a long response, until Send returns
 	turn         *turn         // of a costly call, or of a large body while it is parsed
 }
 
 // Party returns whose shares the request uses.
-func (r *Request) Party() budget.Party {
+func (r *Request) Party() limits.Party {
 	switch {
 	case r.ctx == nil: // it was rejected before it was authenticated
-		return budget.Visitor(r.Caller.Address)
+		return limits.VisitorParty(r.Caller.Address)
 	case r.Resource.FromServers && !r.Nested:
-		return budget.Provider()
+		return limits.ProviderParty()
 	}
-	return budget.Of(r.Caller)
+	return limits.PartyOf(r.Caller)
 }
 
 // Memory returns the request's grant of memory, for a call that collects more. It is released before the response is sent.
-func (r *Request) Memory() *budget.Grant {
+func (r *Request) Memory() *limits.Grant {
 	if r.held.memory == nil {
 		r.held.memory = r.pipeline.Budget.Requests.Open(r.Party())
 	}
@@ -74,7 +74,7 @@ func (r *Request) costOf(n int) int {
 	case r.Method == http.MethodPatch:
 		factor = patchFactor
 	}
-	if n <= min(budget.Small, freeCost/factor) {
+	if n <= min(limits.SmallBody, freeCost/factor) {
 		return 0
 	}
 	return min(n, maxBodyCost/factor) * factor
@@ -104,7 +104,7 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	if r.Text != "" {
 		return []byte(r.Text), r.reserve(r.costOf(len(r.Text)))
 	}
-	size, paid := int(min(declared, budget.Small)), 0 // only a hint: an application's middleware may have decompressed the body
+	size, paid := int(min(declared, limits.SmallBody)), 0 // only a hint: an application's middleware may have decompressed the body
 	if size < 0 {
 		size = usualBody
 	}
@@ -136,7 +136,7 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 			if int(declared) >= len(body) {
 				larger = min(larger, int(declared))
 			}
-			if larger > budget.Small {
+			if larger > limits.SmallBody {
 				if err := r.reserve(larger - paid); err != nil {
 					return nil, err
 				}
@@ -169,7 +169,7 @@ func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bo
 // neither a slot nor a turn. A larger body calls ready first, so that it holds neither while it waits for that.
 func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(context.Context) error) (body []byte, ok bool) {
 	r.upload = true
-	if body, ok = r.RawBody(limit, timeout); !ok || len(body) <= budget.Small {
+	if body, ok = r.RawBody(limit, timeout); !ok || len(body) <= limits.SmallBody {
 		return body, ok
 	}
 	if len(body) <= largeBody {
@@ -205,7 +205,7 @@ func (r *Request) WaitsForFeed() {
 // countStall counts a request that holds n bytes if it still waits for its client after stallTime, until end is called. The
 // limit on connections does not bound such requests if each connection can have a hundred.
 func (r *Request) countStall(n int) (end func()) {
-	pool, party, cut, counted := r.pipeline.Budget.Responses, r.Party(), r.Conn.Breaker(), make(chan *budget.Grant, 1)
+	pool, party, cut, counted := r.pipeline.Budget.Responses, r.Party(), r.Conn.Breaker(), make(chan *limits.Grant, 1)
 	timer := time.AfterFunc(stallTime, func() { counted <- pool.Stalled(party, cut, streamCost+n) })
 	return func() {
 		if !timer.Stop() {
@@ -229,13 +229,13 @@ func (r *Request) send() (err error) {
 		if err == nil && result > freeCost { // the list is written from it
 			defer b.Responses.Stalled(r.Party(), r.Conn.Breaker(), result).Release()
 		}
-	case res.size() > budget.Small && r.Method != http.MethodHead:
+	case res.size() > limits.SmallBody && r.Method != http.MethodHead:
 		defer r.Times.Begin(timing.Send).End()
 		if !r.WritesFirst {
 			r.CountUnread()
 		}
 	case r.Multiplexed:
-		defer r.countStall(min(res.size(), budget.Small))()
+		defer r.countStall(min(res.size(), limits.SmallBody))()
 	}
 	if err != nil {
 		return err
@@ -245,7 +245,7 @@ func (r *Request) send() (err error) {
 
 // CountUnread counts a long response until Send returns.
 func (r *Request) CountUnread() {
-	if res := &r.Response; res.size() > budget.Small {
+	if res := &r.Response; res.size() > limits.SmallBody {
 		r.held.unread = r.pipeline.Budget.Responses.Unread(r.Party(), r.Conn.Breaker(), append(res.Parts, res.Body)...)
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/accept"
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/content"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // A route's read function takes the query first, then the body, then the headers. A query parameter or a body field that it
@@ -124,8 +124,8 @@ func (r *Request) IdempotencyKey() string {
 
 // formats are the values of ?format=, by media type.
 var formats = map[string]string{
-	answer.TypeJSON: "json", answer.TypeNDJSON: "ndjson", answer.TypeCSV: "csv", answer.TypeHTML: "html",
-	answer.TypeSVG: "svg", answer.TypePNG: "png", answer.TypeXLSX: "xlsx",
+	response.TypeJSON: "json", response.TypeNDJSON: "ndjson", response.TypeCSV: "csv", response.TypeHTML: "html",
+	response.TypeSVG: "svg", response.TypePNG: "png", response.TypeXLSX: "xlsx",
 }
 
 // Format returns the media type that ?format= names or, without it, the one that the Accept header prefers.
@@ -147,7 +147,7 @@ func (r *Request) Format(offers ...string) string {
 
 // Accepted returns the media type that the Accept header prefers.
 func (r *Request) Accepted(offers ...string) string {
-	media, ok := accept.Type(r.Header.Values("Accept"), offers...)
+	media, ok := content.AcceptedType(r.Header.Values("Accept"), offers...)
 	if !ok {
 		r.Reject(&problem.Problem{Kind: problem.NotAcceptable, Detail: "the available formats are " + strings.Join(offers, ", ")})
 		return offers[0]

@@ -1,4 +1,4 @@
-// Package dispatch is the pipeline that every API request passes, whether it came over net/http or package front, in a batch or
+// Package dispatch is the pipeline that every API request passes, whether it came over net/http or a listener.Front, in a batch or
 // in a websocket frame:
 //
 //	authenticate, rate-limit, authorize    Pipeline.Admit

@@ -12,10 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/observe"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -26,7 +25,7 @@ type Config struct {
 	Latency  *prometheus.HistogramVec
 	Observer *observe.Observer
 	Limiter  *limits.Limiter // nil for no rate limits
-	Budget   budget.Budget
+	Budget   limits.Budget
 	// Closed reports whether even public routes are refused, because the server waits for its first key.
 	Closed func() bool
 	// Subject rejects a request whose path names something that does not exist for its caller. It precedes the body.
@@ -75,8 +74,8 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 		return Response{}, err
 	}
 	r.observeContext()
-	if solution := r.Header.Values(people.Header); len(solution) > 0 || people.InContext(r.ctx) {
-		r.ctx = people.With(r.ctx, request.First(solution), r.ResponseHeader())
+	if solution := r.Header.Values(botcheck.Header); len(solution) > 0 || botcheck.InContext(r.ctx) {
+		r.ctx = botcheck.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}
 	r.audited, r.costlyWrite = t.audited, t.costly && t.Method != http.MethodGet
 	var err error

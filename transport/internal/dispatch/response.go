@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // Response is what a route returns. It has at most one of Value, Body and Stream.
@@ -28,14 +28,14 @@ type Response struct {
 	buffer *buffer // that Body was appended to
 }
 
-type buffer [answer.UsualResponse]byte
+type buffer [response.UsualSize]byte
 
 var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
 // Rendered returns a response with the JSON that render appends to a pooled buffer.
 func Rendered(status int, location string, render func([]byte) []byte) Response {
 	b := buffers.Get().(*buffer)
-	return Response{Status: status, Type: answer.TypeJSON, Location: location, Body: append(render(b[:0]), '\n'), buffer: b}
+	return Response{Status: status, Type: response.TypeJSON, Location: location, Body: append(render(b[:0]), '\n'), buffer: b}
 }
 
 // Pooled reports whether Body is reused after Send returns.
@@ -53,8 +53,8 @@ func (res *Response) encode() (err error) {
 	if res.Encode != nil {
 		res.Body, err = res.Encode()
 	} else if res.Value != nil {
-		res.Type = answer.TypeJSON
-		res.Body, err = answer.Marshal(res.Value)
+		res.Type = response.TypeJSON
+		res.Body, err = response.Marshal(res.Value)
 		if res.Parts != nil {
 			res.Body[0] = ','
 		}

@@ -4,17 +4,17 @@ import (
 	"context"
 
 	"github.com/usherhq/usher/engine/timing"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // result counts the memory of a costly read's result and of its JSON, before either is built.
 type result struct {
-	budget  *budget.Budget // nil for a write, which counts nothing
+	budget  *limits.Budget // nil for a write, which counts nothing
 	bytes   int            // that were announced
 	counted int            // that memory has
-	memory  *budget.Grant  // nil while the result is small
-	slot    *budget.Grant  // nil unless memory had no room
+	memory  *limits.Grant  // nil while the result is small
+	slot    *limits.Grant  // nil unless memory had no room
 }
 
 // grow counts n more bytes. It never waits for memory, since half-built results would wait for each other. Those that do not fit
@@ -44,7 +44,7 @@ const encodingFactor = 3
 // countEncoding waits until a costly read may encode its response.
 func (r *Request) countEncoding() error {
 	if t := r.held.turn; t != nil && !t.write && r.Response.Value != nil {
-		return t.Use(r.Context(), encodingFactor*answer.Size(r.Response.Value))
+		return t.Use(r.Context(), encodingFactor*response.Size(r.Response.Value))
 	}
 	return nil
 }

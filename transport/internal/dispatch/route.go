@@ -73,7 +73,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		}
 		if err != nil {
 			if entry != 0 {
-				FailAudit(r.Engine.Keys, entry, problem.Of(err).Status, err)
+				failAudit(r.Engine.Keys, entry, problem.Of(err).Status, err)
 			}
 			return Response{}, err
 		}

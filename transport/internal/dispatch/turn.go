@@ -8,7 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/timing"
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 )
 
 // How long a call may keep its turn, since it may be waiting for something, such as a disk. A long scan then takes another one.
@@ -21,12 +21,12 @@ const (
 // replication, and takes it again afterwards. It is apart from its Request, because a context can outlive that.
 type turn struct {
 	write   bool
-	pool    *budget.Pool // nil for a caller who needs no turns
-	party   budget.Party
+	pool    *limits.Pool // nil for a caller who needs no turns
+	party   limits.Party
 	backlog func() <-chan struct{} // see Request.Backlog
 
 	mu      sync.Mutex
-	grant   *budget.Grant // nil unless the call has its turn, or that has expired
+	grant   *limits.Grant // nil unless the call has its turn, or that has expired
 	expires time.Time
 	expiry  *time.Timer // releases grant
 	resumes bool        // the call needs a turn again after a pause
@@ -91,7 +91,7 @@ func (t *turn) take(ctx context.Context, again bool) error {
 }
 
 // await fills a grant. A call that resumes goes before its party's new ones, so under overload it is these that are rejected.
-func (t *turn) await(ctx context.Context, g *budget.Grant, again bool) error {
+func (t *turn) await(ctx context.Context, g *limits.Grant, again bool) error {
 	switch {
 	case t.write && again: // it may have been applied, and so must not fail for lack of a turn
 		return g.WaitFirst(context.WithoutCancel(ctx), 1, math.MaxInt64)

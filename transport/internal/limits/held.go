@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// held remembers what holds have cost. Of the oldest half it forgets all at once: those are not given back.
+// held remembers what holds have cost. When it is full, it forgets the older half, which can then no longer be credited.
 type held struct {
 	mu       sync.Mutex
 	now, old map[uint64]spent // by hold

@@ -24,8 +24,8 @@ const (
 	count
 )
 
-// Values has the value of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
-type Values [count]int
+// Rates has the value of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
+type Rates [count]int
 
 // rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the values.
 var rules = [count]struct {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/live/wire"
 )
 
 // newcomers are the pending subscriptions of one tick, grouped by what they need.
@@ -67,7 +66,7 @@ func (h *hub) advance() error {
 func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
 	newer := changes.Deltas[0].Areas
 	if snapshot != nil {
-		h.areas, newer = wire.AllAreas(snapshot), changes.Deltas[len(changes.Deltas)-1].Areas
+		h.areas, newer = AllAreas(snapshot), changes.Deltas[len(changes.Deltas)-1].Areas
 	}
 	if h.areas == nil {
 		return
@@ -216,9 +215,9 @@ func newDelta(eventID string, d engine.Delta) *broadcast {
 		label:   "delta",
 		shared:  true,
 		nothing: d.From == d.To,
-		text:    func(uint64) []byte { return wire.AppendJSONDelta(nil, eventID, d) },
-		binary:  func(id uint64) []byte { return wire.AppendBinDelta(nil, id, d) },
-		areas:   func() []byte { return wire.AreasFrame(eventID, &d.From, d.To, d.Areas) },
+		text:    func(uint64) []byte { return AppendJSONDelta(nil, eventID, d) },
+		binary:  func(id uint64) []byte { return AppendBinDelta(nil, id, d) },
+		areas:   func() []byte { return AreasFrame(eventID, &d.From, d.To, d.Areas) },
 		frames:  map[form]frame{},
 	}
 }
@@ -227,11 +226,11 @@ func newSnapshot(m *engine.SeatMap) *broadcast {
 	return &broadcast{
 		label: "snapshot",
 		fresh: true,
-		text:  func(id uint64) []byte { return wire.AppendJSONSnapshot(nil, id, m) },
+		text:  func(id uint64) []byte { return AppendJSONSnapshot(nil, id, m) },
 		binary: func(id uint64) []byte {
-			return wire.AppendBinSnapshot(slices.Grow([]byte(nil), len(m.Packed)+64), id, m)
+			return AppendBinSnapshot(slices.Grow([]byte(nil), len(m.Packed)+64), id, m)
 		},
-		areas:  func() []byte { return wire.AreasFrame(m.EventID, nil, m.Version, wire.AllAreas(m)) },
+		areas:  func() []byte { return AreasFrame(m.EventID, nil, m.Version, AllAreas(m)) },
 		frames: map[form]frame{},
 	}
 }
@@ -240,7 +239,7 @@ func newSnapshot(m *engine.SeatMap) *broadcast {
 func newAreas(eventID string, version uint64, areas []engine.AreaFree) *broadcast {
 	return &broadcast{
 		label:  "delta",
-		areas:  func() []byte { return wire.AreasFrame(eventID, nil, version, areas) },
+		areas:  func() []byte { return AreasFrame(eventID, nil, version, areas) },
 		frames: map[form]frame{},
 	}
 }

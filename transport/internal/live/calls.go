@@ -9,9 +9,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
-	"github.com/usherhq/usher/transport/internal/live/socket"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -21,9 +20,9 @@ const (
 	callsAtOnce    = 1024    // calls in flight, including responses that are not sent yet
 	callBytes      = 4 << 20 // of these calls, or of these responses
 	claimsTogether = 256     // claims that the engine gets at once
-	// freeBytes is what its calls may take outside of the budget, like a small HTTP request: one call of budget.Small bytes,
+	// freeBytes is what its calls may take outside of the budget, like a small HTTP request: one call of limits.SmallBody bytes,
 	// or four ordinary ones.
-	freeBytes = 4 * (calls.CallCost + budget.SmallFrame)
+	freeBytes = 4 * (calls.CallCost + limits.SmallFrame)
 )
 
 // connCalls has the calls of one connection. When too many are in flight, the reader waits. If none of them ends within
@@ -50,7 +49,7 @@ type connCalls struct {
 // queued is a response that waits to be sent.
 type queued struct {
 	calls.Frame
-	unread *budget.Grant // nil for a small one
+	unread *limits.Grant // nil for a small one
 }
 
 // callsOf returns the connection's calls. Only the reader calls it.
@@ -89,7 +88,7 @@ func (c *conn) takeCall(body *request.Fields, size int) {
 // startCall starts the goroutine of a call whose frame has size bytes.
 func (c *conn) startCall(ctx context.Context, call *calls.Call, size int) {
 	q, cost := c.calls, calls.CallCost+size
-	if size <= budget.Small && int(q.free.Load())+cost <= freeBytes {
+	if size <= limits.SmallBody && int(q.free.Load())+cost <= freeBytes {
 		q.free.Add(int64(cost))
 		c.server.running.Go(func() {
 			frame := c.server.calls.Do(ctx, call, c.backlog)
@@ -109,7 +108,7 @@ func (c *conn) startCall(ctx context.Context, call *calls.Call, size int) {
 	})
 }
 
-func partyOf(ctx context.Context) budget.Party { return budget.Of(engine.CallerFrom(ctx)) }
+func partyOf(ctx context.Context) limits.Party { return limits.PartyOf(engine.CallerFrom(ctx)) }
 
 // backlog is [dispatch.Request.Backlog]: reads that are in flight wait while the client has too much to read.
 func (c *conn) backlog() <-chan struct{} {
@@ -249,7 +248,7 @@ func (c *conn) queueAnswer(answer queued) {
 
 // writeAnswers writes the responses that are queued, each as a frame of its own. Only the writer calls it. It returns
 // how many there were, and their bytes, for answersSent.
-func (c *conn) writeAnswers(b *socket.Batch) (n, size int) {
+func (c *conn) writeAnswers(b *writeBatch) (n, size int) {
 	c.mu.Lock()
 	var answers []queued
 	if c.calls != nil {
@@ -269,8 +268,8 @@ func (c *conn) writeAnswers(b *socket.Batch) (n, size int) {
 	return len(answers), size
 }
 
-func (c *conn) writeAnswer(b *socket.Batch, f calls.Frame) {
-	if f.Len() > socket.BufferSize {
+func (c *conn) writeAnswer(b *writeBatch, f calls.Frame) {
+	if f.Len() > SocketBufferSize {
 		// A long response gets more time: enough for a client that reads 64 KiB a second.
 		b.SetTimeout(c.server.Timing.Write + time.Duration(f.Len()>>16)*time.Second)
 	}

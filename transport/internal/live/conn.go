@@ -12,8 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/live/socket"
+	"github.com/usherhq/usher/transport/internal/limits"
 )
 
 // These limits allow a client many requests, but not an unlimited number of snapshots a second.
@@ -28,9 +27,9 @@ const (
 type conn struct {
 	server *Server
 	ws     *websocket.Conn
-	socket *socket.Socket // below ws
-	sink   sink           // in place of ws; see newSinkConn
-	slot   *budget.Grant
+	socket *socket // below ws
+	sink   sink    // in place of ws; see newSinkConn
+	slot   *limits.Grant
 	binary bool
 	life   context.Context // ends when the connection does
 	cancel func()          // ends life
@@ -54,7 +53,7 @@ type conn struct {
 	pace      *rate.Limiter
 	readBy    time.Time        // when the client has been silent for too long
 	limited   io.LimitedReader // of readFrame, which so need not allocate one
-	memory    *budget.Grant    // for a long frame, while it is read and handled
+	memory    *limits.Grant    // for a long frame, while it is read and handled
 	inFrame   bool             // the rest of a frame is being read
 	hurried   bool             // that has a deadline of its own
 	begun     bool             // a frame has come
@@ -129,7 +128,7 @@ func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *c
 	c.life, c.cancel = context.WithCancel(ctx)
 	c.ctx = c.life
 	if ws != nil { // tests have connections without a client
-		c.socket = ws.NetConn().(*socket.Socket)
+		c.socket = ws.NetConn().(*socket)
 	}
 	return c
 }

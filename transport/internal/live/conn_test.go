@@ -17,7 +17,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/transport/internal/live/socket"
 )
 
 // listening is a Server on loopback. Only real sockets are parked, so these tests cannot run in a bubble.
@@ -39,7 +38,7 @@ func (k link) parks() bool { return runtime.GOOS == "linux" && !k.hidden }
 
 var links = []link{{"plain", false, false}, {"TLS", true, false}, {"portable", false, true}}
 
-// hidingListener's connections have a type that package socket does not know, so that it uses only their methods.
+// hidingListener's connections have a type that a socket does not know, so that it uses only their methods.
 type hidingListener struct{ *net.TCPListener }
 
 func (l hidingListener) Accept() (net.Conn, error) {
@@ -201,7 +200,7 @@ func TestBlockedWritesDelayNobodyElse(t *testing.T) {
 	noise := make([]byte, 8<<20)
 	must(rand.NewChaCha8([32]byte{}).Read(noise))
 	var frames []frame
-	for _, size := range []int{0, 125, 126, socket.BufferSize - 4, socket.BufferSize - 3, 1<<16 - 1, 1 << 16, len(noise), 1} {
+	for _, size := range []int{0, 125, 126, SocketBufferSize - 4, SocketBufferSize - 3, 1<<16 - 1, 1 << 16, len(noise), 1} {
 		frames = append(frames, binaryFrame("ok", noise[:size]))
 	}
 	overEachLink(t, func(l listening) {

@@ -7,9 +7,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // The websocket's subprotocols. Both have JSON in text frames. ProtocolBin has seats in binary frames.
@@ -61,7 +60,7 @@ func beginFrame(to []byte, id *uint64) []byte {
 	if id == nil {
 		return append(to, '{')
 	}
-	return append(jsonw.Uint(to, `{"id":`, *id), ',')
+	return append(response.AppendUint(to, `{"id":`, *id), ',')
 }
 
 // jsonFrame makes a text frame of v's JSON.
@@ -141,5 +140,5 @@ func errorBody(err error) ErrorBody {
 func authFrame(a AuthBody) frame { return jsonFrame("auth", authMessage{a}) }
 
 func holdFrame(id *uint64, h engine.Hold) frame {
-	return jsonFrame("hold", holdMessage{id, HoldBody{h.HoldID, h.Status, h.ExpiresAt.UTC(), h.ServerTime.UTC(), answer.Payment(h.Payment, nil), h.ReplacedBy}})
+	return jsonFrame("hold", holdMessage{id, HoldBody{h.HoldID, h.Status, h.ExpiresAt.UTC(), h.ServerTime.UTC(), response.Payment(h.Payment, nil), h.ReplacedBy}})
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/live/wire"
 )
 
 // heatEvery is the minimum interval between two frames about an event's heat, and between two about a client's focus.
@@ -98,7 +97,7 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	change, deferred := f.frames.Next(), h.server.Crowded()
 	changed := len(change.Seats)+len(change.Sections) > 0 || viewers != f.viewers
 	if changed {
-		shared := textFrame("heat", wire.AppendHeatChange(nil, h.eventID, change, viewers))
+		shared := textFrame("heat", appendHeatChange(nil, h.eventID, change, viewers))
 		shared.deferred = deferred
 		f.sendChange(everybody, shared)
 	}
@@ -149,7 +148,7 @@ func (f *heatFeed) sendWholeHeat(h *hub, subs []*sub) {
 			continue
 		}
 		if all.message == nil {
-			all = textFrame("heat", wire.AppendHeatClasses(nil, h.eventID, f.frames.Classes(), f.frames.Sections(), f.viewers))
+			all = textFrame("heat", appendHeatClasses(nil, h.eventID, f.frames.Classes(), f.frames.Sections(), f.viewers))
 			all.fresh = true
 		}
 		s.heat.upToDate = s.conn.sendHeat(s, all)

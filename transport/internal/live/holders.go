@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -101,8 +101,8 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 
 // holderFrame has revisions by id. The client reads what has changed, with the calls that check its permissions.
 func holderFrame(id uint64, eventID string, has *engine.Holdings) frame {
-	text := jsonw.String(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
-	text = jsonw.String(text, `,"holder_id":`, has.HolderID)
+	text := response.AppendString(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
+	text = response.AppendString(text, `,"holder_id":`, has.HolderID)
 	text = appendRevisions(text, `,"holds":{`, has.Holds)
 	text = appendRevisions(text, `,"bookings":{`, has.Bookings)
 	text = appendRevisions(text, `,"entries":{`, has.Entries)
@@ -115,7 +115,7 @@ func holderFrame(id uint64, eventID string, has *engine.Holdings) frame {
 func appendRevisions(to []byte, prefix string, items []engine.Holding) []byte {
 	to, comma := append(to, prefix...), ""
 	for _, item := range items {
-		to, comma = jsonw.String(jsonw.String(to, comma, item.ID), ":", item.Revision), ","
+		to, comma = response.AppendString(response.AppendString(to, comma, item.ID), ":", item.Revision), ","
 	}
 	return append(to, '}')
 }

@@ -2,6 +2,9 @@
 //
 //	live       the server, which has all websockets and hubs and closes them
 //	conn       one websocket: a reader, a writer, and a queue of frames to send, bounded in bytes
+//	slots      who may open a websocket when the server is full
+//	socket     the connection below a websocket
+//	wire_*     the encodings of seat maps, deltas and heat
 //	writers    the few goroutines that write for all websockets
 //	opening    several requests in one frame, and one write for the first responses
 //	caller     who the client is: it can send another token at any time
@@ -36,12 +39,10 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
-	"github.com/usherhq/usher/transport/internal/live/slots"
-	"github.com/usherhq/usher/transport/internal/live/socket"
-	"github.com/usherhq/usher/transport/internal/mount"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -60,7 +61,7 @@ type Limits struct {
 	Tick          time.Duration // the minimum interval between two frames about the same event
 	Frames        int           // updates of seat maps a second, for all websockets together
 	Drain         time.Duration // how long Close waits for calls in flight
-	Budget        budget.Budget // for websockets, long frames, calls and their responses
+	Budget        limits.Budget // for websockets, long frames, calls and their responses
 }
 
 const (
@@ -83,9 +84,9 @@ type Server struct {
 	metrics *metrics
 	Timing  timing
 	Tunnels Tunnels // nil on a node
-	slots   *slots.Slots
+	slots   *slots
 	writers writers
-	poller  socket.Poller
+	poller  poller
 	tokens  tokenWatch
 
 	frames   frameBudget
@@ -137,7 +138,7 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 		events:  map[string]*hub{},
 		rooms:   map[backend.Line]*roomHub{},
 	}
-	l.slots = slots.New(limits.Budget.Sockets, l.lookUpTicket)
+	l.slots = newSlots(limits.Budget.Sockets, l.lookUpTicket)
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l, nil
 }
@@ -202,7 +203,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	if protocol != "" {
 		upgrader.Subprotocols = []string{protocol}
 	}
-	ws, err := socket.Upgrade(upgrader, w, r)
+	ws, err := upgradeSocket(upgrader, w, r)
 	if err != nil {
 		uncount()
 		slot.Release()
@@ -213,7 +214,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	}
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context())) // not in life, which would keep it beside the next caller
-	c.opened, c.base = calls.Inherited(r.Header), mount.Of(r)
+	c.opened, c.base = calls.Inherited(r.Header), proxy.BasePath(r)
 	c.recognise, c.uncount, c.slot = l.callers.Opened(r), uncount, slot
 	c.watchToken()
 	l.start(c)
@@ -228,7 +229,7 @@ func handshakeProblem(status int, reason error) error {
 }
 
 // reserveSocket takes a slot for the websocket that r opens.
-func (l *Server) reserveSocket(r *http.Request) (*budget.Grant, error) {
+func (l *Server) reserveSocket(r *http.Request) (*limits.Grant, error) {
 	l.mu.Lock()
 	closed := l.closed
 	l.mu.Unlock()
@@ -238,7 +239,7 @@ func (l *Server) reserveSocket(r *http.Request) (*budget.Grant, error) {
 	return l.slots.Take(r.Context(), websocket.Subprotocols(r))
 }
 
-// lookUpTicket is a [slots.Lookup].
+// lookUpTicket is a [ticketLookup].
 func (l *Server) lookUpTicket(ctx context.Context, ticket string) (p engine.Place, n uint32, err error) {
 	if !l.RunGuarded(func() { p, n, err = l.peekTicket(ctx, ticket) }) {
 		err = engine.ErrUnknownTicket

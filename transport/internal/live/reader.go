@@ -11,7 +11,7 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -175,7 +175,7 @@ const frameFactor = 4
 // readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. Without
 // memory the connection ends, because the id of a frame that was not read is not known.
 func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
-	for step := budget.Small; ; step = frame.Len() {
+	for step := limits.SmallBody; ; step = frame.Len() {
 		c.limited = io.LimitedReader{R: r, N: int64(step)}
 		if _, err := frame.ReadFrom(&c.limited); err != nil || c.limited.N > 0 {
 			return err

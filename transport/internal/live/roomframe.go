@@ -4,8 +4,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/jsonw"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 type (
@@ -52,9 +51,9 @@ type (
 const ReasonUnknown = "unknown"
 
 func queueFrame(id *uint64, p engine.Place, milestone string) frame {
-	text := answer.AppendPlace(append(beginFrame(make([]byte, 0, 768), id), `"queue":`...), &p)
+	text := response.AppendPlace(append(beginFrame(make([]byte, 0, 768), id), `"queue":`...), &p)
 	if milestone != "" {
-		text = append(jsonw.String(text[:len(text)-1], `,"milestone":`, milestone), '}')
+		text = append(response.AppendString(text[:len(text)-1], `,"milestone":`, milestone), '}')
 	}
 	f := textFrame("queue", append(text, '}'))
 	f.urgent = p.State == engine.QueueAdmitted
@@ -62,7 +61,7 @@ func queueFrame(id *uint64, p engine.Place, milestone string) frame {
 }
 
 func lobbyFrame(p engine.Place) frame {
-	p = answer.Place(p)
+	p = response.Place(p)
 	return jsonFrame("queue", lobbyMessage{lobbyBody{p.EventID, p.State, p.Phase, p.OpensAt, p.InLobby, p.RatePerMinute,
 		p.Paused, p.PausedReason, p.Message, p.ServerTime}})
 }

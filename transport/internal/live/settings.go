@@ -9,8 +9,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -94,7 +94,7 @@ func broadcastSettings(subs map[*sub]struct{}, eventID string, now *backend.Sett
 	if len(subs) == 0 {
 		return
 	}
-	whole := textFrame("settings", append(jsonw.Value(appendRevision(nil, nil, eventID, now.Revision), `,"event":`, json.RawMessage(now.Event)), "}}"...))
+	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, now.Revision), `,"event":`, json.RawMessage(now.Event)), "}}"...))
 	var readers []*sub
 	for s := range subs {
 		if i := scope.Of(s.caller); now.Event == nil || now.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
@@ -115,13 +115,13 @@ func broadcastSettings(subs map[*sub]struct{}, eventID string, now *backend.Sett
 func revisionFrame(id *uint64, eventID string, r engine.EventRevision, readers int) frame {
 	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
 	text := appendRevision(make([]byte, 0, 256), id, eventID, r)
-	return textFrame("settings", append(jsonw.Int(text, `,"spread_seconds":`, spread), "}}"...))
+	return textFrame("settings", append(response.AppendInt(text, `,"spread_seconds":`, spread), "}}"...))
 }
 
 // appendRevision leaves two objects open.
 func appendRevision(to []byte, id *uint64, eventID string, r engine.EventRevision) []byte {
-	to = jsonw.String(beginFrame(to, id), `"settings":{"event_id":`, eventID)
-	to = jsonw.Uint(jsonw.String(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)
+	to = response.AppendString(beginFrame(to, id), `"settings":{"event_id":`, eventID)
+	to = response.AppendUint(response.AppendString(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)
 	if r.Cancelled {
 		to = append(to, `,"cancelled":true`...)
 	}

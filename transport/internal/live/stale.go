@@ -3,7 +3,7 @@ package live
 import (
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 type (
@@ -63,7 +63,7 @@ func (f *staleFeed) look(h *hub) error {
 }
 
 func (f *staleFeed) frame(eventID string) frame {
-	return jsonFrame("stale", staleMessage{StaleBody{eventID, answer.WholeSeconds(time.Since(f.since))}})
+	return jsonFrame("stale", staleMessage{StaleBody{eventID, response.WholeSeconds(time.Since(f.since))}})
 }
 
 func (f *staleFeed) sendAll(h *hub, said frame) {

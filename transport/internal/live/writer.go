@@ -10,8 +10,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/conns"
-	"github.com/usherhq/usher/transport/internal/live/socket"
+	"github.com/usherhq/usher/transport/internal/listener"
 )
 
 // writerState says who writes for a connection.
@@ -124,7 +123,7 @@ func (c *conn) endWriter() {
 
 // cutOff closes the connection without a close frame, even during a write.
 func (c *conn) cutOff() {
-	_ = conns.Below(c.socket.Conn).Close()
+	_ = listener.Below(c.socket.Conn).Close()
 	c.server.poller.Wake(c.socket)
 }
 
@@ -160,7 +159,7 @@ func (c *conn) flush() bool {
 const framesPerFlush = 64
 
 // writeFrames writes queued frames, and returns their size.
-func (c *conn) writeFrames(b *socket.Batch) (size int) {
+func (c *conn) writeFrames(b *writeBatch) (size int) {
 	for n, more := 0, true; more && n < framesPerFlush; n++ {
 		var m *message
 		if m, more = c.next(); m != nil {

@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 const backupType = "application/octet-stream"
@@ -13,7 +13,7 @@ const backupType = "application/octet-stream"
 // backup streams a backup. If it fails before the first byte, it responds with 503. If it fails later, it drops the
 // connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
-	body := answer.NewStream(w, backupType, nil)
+	body := response.NewStream(w, backupType, nil)
 	body.Allowed = func() error { return o.engine.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }
 	entry, err := o.beginAudit(r, "")
 	if err == nil {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // clusterWait is how long a request may wait for a node's groups to move. It ends earlier if the caller hangs up.
@@ -73,6 +73,6 @@ func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err er
 	}
 	return action{do: func(ctx context.Context) (any, error) {
 		moved, err := o.engine.TransferLead(ctx, group, q.Get("from"), q.Get("to"))
-		return map[string][]int{"groups": answer.NeverNull(moved)}, err
+		return map[string][]int{"groups": response.NeverNull(moved)}, err
 	}}, nil
 }

@@ -8,10 +8,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // OperatorHeader is described at transport.OperatorHeader.
@@ -33,7 +33,7 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 		result, err := do(ctx, r)
 		done := err == nil
 		if done {
-			err = answer.JSON(w, http.StatusOK, result)
+			err = response.JSON(w, http.StatusOK, result)
 		}
 		if err != nil {
 			fail(w, r, done, err)
@@ -103,7 +103,7 @@ func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err erro
 // jsonBody returns the JSON object of a request without a query. Its Done returns any error.
 func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	_, badKey := request.IdempotencyKey(r.Header)
-	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, answer.TypeJSON)); err != nil {
+	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, response.TypeJSON)); err != nil {
 		return request.Unreadable(err)
 	}
 	text, err := request.ReadBody(w, r, request.MaxBody, request.BodyTimeout)

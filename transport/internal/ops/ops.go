@@ -14,8 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // Ops serves the operators of one node.
@@ -104,7 +104,7 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 			state.Warnings, state.Nodes = o.warnings(), o.seen()
 		}
 	}
-	_ = answer.JSON(w, status, state) // strings and numbers cannot fail
+	_ = response.JSON(w, status, state) // strings and numbers cannot fail
 }
 
 // Starting serves operators while there is no engine yet. The node is alive but not ready. rest handles all other
@@ -113,7 +113,7 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { writeAlive(w) })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		_ = answer.JSON(w, http.StatusServiceUnavailable, readiness{Status: why()}) // strings cannot fail
+		_ = response.JSON(w, http.StatusServiceUnavailable, readiness{Status: why()}) // strings cannot fail
 	})
 	mux.Handle("/", rest)
 	return mux
@@ -124,6 +124,6 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
 	return action{do: func(ctx context.Context) (any, error) {
 		keys, err := o.engine.RoomKeys(ctx, r.PathValue("event_id"))
-		return answer.NeverNull(keys), err
+		return response.NeverNull(keys), err
 	}}, nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -21,21 +20,21 @@ func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 	o := &Ops{engine: e, log: log}
 	backupStatus := backend.Method(e, "BackupStatus", e.Core.BackupStatus)
 	return []dispatch.Route{
-		forAdmins("GET", "/doctor", parts.ReadNothing, func(ctx context.Context, _ parts.None) (any, error) {
+		forAdmins("GET", "/doctor", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (any, error) {
 			if checkup == nil {
 				return nil, &problem.Problem{Kind: problem.NotFound, Detail: "the application that embeds this server has no go-live checks"}
 			}
 			return checkup(ctx), nil
 		}),
-		forAdmins("GET", "/cluster", parts.ReadNothing, func(ctx context.Context, _ parts.None) (*engine.ClusterView, error) {
+		forAdmins("GET", "/cluster", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (*engine.ClusterView, error) {
 			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 			defer cancel()
 			return e.ClusterStatus(ctx)
 		}),
-		forAdmins("GET", "/backup/status", parts.ReadNothing, func(context.Context, parts.None) (engine.BackupStatus, error) {
+		forAdmins("GET", "/backup/status", dispatch.ReadNothing, func(context.Context, dispatch.None) (engine.BackupStatus, error) {
 			return backupStatus(), nil
 		}).If(backupStatus != nil),
-		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), parts.ReadNothing, o.streamBackup, parts.AsIs).Long(),
+		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), dispatch.ReadNothing, o.streamBackup, dispatch.AsIs).Long(),
 		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], e.OpenPayments).Costly(),
 		forAdmins("POST", "/payments/end", readEndPayment, e.EndPayment),
 		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], backend.Method(e, "FailedMessages", e.Core.FailedMessages)).Costly(),
@@ -48,7 +47,7 @@ func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 const statusTimeout = 10 * time.Second
 
 func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In, call func(context.Context, In) (Out, error)) dispatch.Route {
-	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, parts.OK)
+	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, dispatch.OK)
 }
 
 // notForBuyers rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for an admin.
@@ -61,8 +60,8 @@ func notForBuyers[In any](r *dispatch.Request, _ In) error {
 
 // guardBackup demands a credential, because a backup has the keys that sign tickets and tokens. Where callers are trusted, anybody can
 // create one, so none is enough.
-func guardBackup(trustsCallers bool) func(*dispatch.Request, parts.None) error {
-	return func(r *dispatch.Request, _ parts.None) error {
+func guardBackup(trustsCallers bool) func(*dispatch.Request, dispatch.None) error {
+	return func(r *dispatch.Request, _ dispatch.None) error {
 		switch {
 		case trustsCallers:
 			return &problem.Problem{Kind: problem.Forbidden, Detail: "this server trusts callers without a key, so it serves backups only on the operations listener"}
@@ -73,7 +72,7 @@ func guardBackup(trustsCallers bool) func(*dispatch.Request, parts.None) error {
 	}
 }
 
-func (o *Ops) streamBackup(context.Context, parts.None) (dispatch.Response, error) {
+func (o *Ops) streamBackup(context.Context, dispatch.None) (dispatch.Response, error) {
 	return dispatch.Response{Type: backupType, Stream: func(w http.ResponseWriter, r *http.Request) error {
 		if r.Method == http.MethodHead {
 			w.Header().Set("Content-Type", backupType)

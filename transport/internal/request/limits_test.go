@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/transport/internal/alloctest"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 func nested(depth int) string { return strings.Repeat("[", depth) + strings.Repeat("]", depth) }
@@ -43,7 +43,7 @@ func TestLimitsComeBeforeTheWork(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			text := `{"a":` + c.value + `}`
 			var body *Fields
-			alloctest.AtMost(t, 2*len(text), func() { body = ReadObject(text); c.read(body) })
+			testutil.AllocatesAtMost(t, 2*len(text), func() { body = ReadObject(text); c.read(body) })
 			if p := problem.Of(body.Done()); p.Extra["field"] != c.field || !strings.Contains(p.Detail, c.limit) {
 				t.Errorf("%v, want an error in %s that names the limit %s", p, c.field, c.limit)
 			}
@@ -56,7 +56,7 @@ func TestBodiesAtTheLimits(t *testing.T) {
 	body.Value("deep")
 	calls := body.Elements("calls", 1000)
 	var items []int64
-	alloctest.AtMost(t, 6*8*50_000, func() {
+	testutil.AllocatesAtMost(t, 6*8*50_000, func() {
 		items = Objects(body, "items", func(item *Fields) int64 { return item.Object("in").Integer("n", 0, 9) })
 	})
 	if err := body.Done(); err != nil || len(calls) != 1000 || len(items) != 50_000 || items[49_999] != 7 {

@@ -1,5 +1,8 @@
 // Package request reads what clients send, strictly. A field or parameter that is unknown, given twice or of the wrong
 // type is an error, and the error names it. [Fields] reads a JSON object, [Query] a query string.
+//
+// The body_*.go files decode the large bodies, those of reservations and of events, into the engine's types. They check the form,
+// and the engine checks what depends on the event.
 package request
 
 import (

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/usherhq/usher/transport/apidocs/internal/anchor"
+	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
 // channels is the part of the AsyncAPI description that its page shows.
@@ -83,7 +83,7 @@ func (d *channels) list(out *strings.Builder) {
 		}
 		for _, ref := range op.Value.Messages {
 			m, _ := d.Components.Messages.Get(nameOf(ref.Ref))
-			fmt.Fprintf(out, "| %s %s | [%s](#%s) |\n", way, m.member(), m.Title, anchor.Of(m.Title))
+			fmt.Fprintf(out, "| %s %s | [%s](#%s) |\n", way, m.member(), m.Title, site.Anchor(m.Title))
 		}
 	}
 }
@@ -124,7 +124,7 @@ func (l liveLinker) link(name string) string {
 		if len(s.Properties) == 0 {
 			return s.words(l)
 		}
-		return fmt.Sprintf("[%s](#%s)", name, anchor.Of(name))
+		return fmt.Sprintf("[%s](#%s)", name, site.Anchor(name))
 	}
 	return l.book.link(name)
 }

@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/apidocs/internal/anchor"
+	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
 // generatedHeader is the first line of every page.
@@ -99,7 +99,7 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 			return fmt.Errorf("%s.yaml needs one tag", page.name)
 		}
 		for _, s := range own[i].Components.Schemas {
-			b.places[s.Name] = "/docs/api/" + page.name + "#" + anchor.Of(s.Name)
+			b.places[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
 		}
 	}
 	var index strings.Builder
@@ -112,7 +112,7 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 		}
 		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| request | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
 		b.eachCall(&own[i], func(method, address string, op *operation) {
-			fmt.Fprintf(&index, "| `%s %s` | [%s](/docs/api/%s#%s) |\n", method, address, op.Summary, page.name, anchor.Of(op.Summary))
+			fmt.Fprintf(&index, "| `%s %s` | [%s](/docs/api/%s#%s) |\n", method, address, op.Summary, page.name, site.Anchor(op.Summary))
 		})
 	}
 	index.WriteString("\n## " + conventions)
@@ -166,7 +166,7 @@ func (b *book) page(d *document) string {
 	words, sections, _ := strings.Cut("\n"+strings.TrimSpace(d.Tags[0].Description)+"\n", "\n## ")
 	fmt.Fprintf(&out, "# %s\n%s\n| request | |\n|---|---|\n", d.Tags[0].Name, words)
 	b.eachCall(d, func(method, address string, op *operation) {
-		fmt.Fprintf(&out, "| `%s %s` | [%s](#%s) |\n", method, address, op.Summary, anchor.Of(op.Summary))
+		fmt.Fprintf(&out, "| `%s %s` | [%s](#%s) |\n", method, address, op.Summary, site.Anchor(op.Summary))
 	})
 	if sections != "" {
 		out.WriteString("\n## " + sections)

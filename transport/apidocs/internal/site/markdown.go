@@ -17,8 +17,6 @@ import (
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
-
-	"github.com/usherhq/usher/transport/apidocs/internal/anchor"
 )
 
 const repository = "https://github.com/usherhq/usher/blob/main/"
@@ -145,7 +143,7 @@ func (r reader) headings(doc ast.Node) {
 			return
 		}
 		words := r.text(h)
-		id := anchor.Of(words)
+		id := Anchor(words)
 		if r.ids[id]++; r.ids[id] > 1 {
 			id = fmt.Sprintf("%s-%d", id, r.ids[id]-1)
 		}

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/files"
-	"github.com/usherhq/usher/transport/internal/mount"
+	"github.com/usherhq/usher/transport/internal/content"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 //go:embed static
@@ -28,8 +28,8 @@ var layout = template.Must(template.ParseFS(layouts, "*.html"))
 
 // Site serves the pages.
 type Site struct {
-	files   map[string]*files.File // by path
-	missing []byte                 // the 404 page
+	files   map[string]*content.File // by path
+	missing []byte                   // the 404 page
 	moves   moves
 }
 
@@ -69,11 +69,11 @@ type group struct {
 // New renders each Markdown file. described maps paths to the API descriptions, which are readable from other origins.
 // New panics on an error, since all its input is embedded at build time.
 func New(markdown fs.FS, described map[string][]byte) *Site {
-	s := &Site{files: map[string]*files.File{"/docs/icon.svg": files.New("icon.svg", files.Icon)}, moves: parseMoves(movedText)}
+	s := &Site{files: map[string]*content.File{"/docs/icon.svg": content.NewFile("icon.svg", content.Icon)}, moves: parseMoves(movedText)}
 	s.add(must(fs.Sub(static, "static")), nil)
 	pages := map[string]*page{}
-	s.add(markdown, func(name string, content []byte) {
-		p := must(read(markdown, name, content))
+	s.add(markdown, func(name string, data []byte) {
+		p := must(read(markdown, name, data))
 		pages[p.URL] = p
 	})
 	groups := navigation(pages)
@@ -81,8 +81,8 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	for _, g := range groups {
 		order = append(order, g.Pages...)
 	}
-	s.files["/docs/index.json"] = files.New("index.json", searchIndex(pages["/docs/"], order))
-	made := map[string]*files.File{}
+	s.files["/docs/index.json"] = content.NewFile("index.json", searchIndex(pages["/docs/"], order))
+	made := map[string]*content.File{}
 	for _, p := range pages {
 		v := view{Page: p, Groups: groups, Aliases: s.moves.aliases[p.URL]}
 		if i := slices.Index(order, p); i > 0 {
@@ -91,7 +91,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 		if i := slices.Index(order, p); i < len(order)-1 {
 			v.After = order[i+1]
 		}
-		f := files.New(".html", s.html(v))
+		f := content.NewFile(".html", s.html(v))
 		made[p.URL] = f
 		if short, ok := strings.CutSuffix(p.URL, "/"); ok {
 			made[short] = f
@@ -100,24 +100,24 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	s.missing = s.html(view{Groups: groups, Page: &page{Title: "Page not found", Body: "<h1>Page not found</h1><p>Use the search, or browse the list of pages.</p>"}})
 	maps.Copy(s.files, made)
 	// These come last, so that links to them have no version: people copy these URLs into their tools.
-	for name, content := range described {
-		s.files[name] = files.New(name, content)
+	for name, data := range described {
+		s.files[name] = content.NewFile(name, data)
 		s.files[name].Shared = true
 	}
 	return s
 }
 
 // add adds all files. Markdown files are passed to read instead.
-func (s *Site) add(from fs.FS, read func(name string, content []byte)) {
+func (s *Site) add(from fs.FS, read func(name string, data []byte)) {
 	err := fs.WalkDir(from, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		content, err := fs.ReadFile(from, name)
+		data, err := fs.ReadFile(from, name)
 		if path.Ext(name) == ".md" {
-			read(name, content)
+			read(name, data)
 		} else {
-			s.files["/docs/"+name] = files.New(name, content)
+			s.files["/docs/"+name] = content.NewFile(name, data)
 		}
 		return err
 	})
@@ -153,13 +153,13 @@ func (s *Site) html(v view) []byte {
 	if err := layout.ExecuteTemplate(&out, "page.html", v); err != nil {
 		panic("site: " + err.Error())
 	}
-	return files.Versioned(out.Bytes(), s.files)
+	return content.Versioned(out.Bytes(), s.files)
 }
 
 // ServeHTTP serves a page or a file, redirects an old address, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	files.Secure(w.Header(), files.Policy, files.NoPopups)
-	base := mount.Of(r)
+	content.Secure(w.Header(), content.SecurityPolicy, content.NoPopups)
+	base := proxy.BasePath(r)
 	if f, ok := s.files[r.URL.Path]; ok {
 		f.Below(base).ServeHTTP(w, r)
 		return
@@ -170,7 +170,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(http.StatusNotFound)
-	_, _ = w.Write(files.LinksBelow(base, s.missing)) // an error here means that the client has gone
+	_, _ = w.Write(content.LinksBelow(base, s.missing)) // an error here means that the client has gone
 }
 
 // navigation returns all pages in the order of docs/README.md. A directory's README is followed by the pages that it

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"net/netip"
 
-	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -113,7 +113,7 @@ func (c *Call) Append(to []byte) []byte {
 // browser. Unknown ones travel, because each payment provider has its own for signatures.
 func Travels(name string) bool {
 	switch name {
-	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, mount.RelayHeader,
+	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, proxy.BasePathHeader,
 		"Connection", "Keep-Alive", "Content-Length", "Transfer-Encoding", "Te", "Trailer", "Upgrade", "Expect", "Proxy-Authorization",
 		"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via",
 		"User-Agent", "Referer", "Priority", "Sec-Fetch-Mode", "Sec-Fetch-Dest", "Sec-Ch-Ua", "Sec-Ch-Ua-Mobile", "Sec-Ch-Ua-Platform":

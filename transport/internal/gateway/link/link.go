@@ -18,7 +18,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/listener"
 )
 
 // Where a link is opened, and its subprotocol.
@@ -117,7 +117,7 @@ func (c *Conn) Close() {
 	c.mu.Lock()
 	c.closed, c.out = true, nil
 	c.mu.Unlock()
-	_ = conns.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
+	_ = listener.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
 }
 
 // Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. linger is

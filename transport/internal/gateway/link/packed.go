@@ -5,7 +5,6 @@ import (
 	"net/netip"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/gateway/pack"
 )
 
 // The records that only peers with [Policy.Packed] exchange.
@@ -16,27 +15,27 @@ const (
 
 // AppendCaller appends a caller without its Name, which a gateway replaces.
 func AppendCaller(to []byte, caller engine.Caller) []byte {
-	c := pack.Codec{Data: to}
+	c := Packer{Data: to}
 	callerFields(&c, &caller)
 	return c.Data
 }
 
 // DecodeCaller reads the result of AppendCaller.
 func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
-	c := pack.Reader(payload)
+	c := Unpacker(payload)
 	callerFields(c, &caller)
 	return caller, c.Err
 }
 
-func callerFields(c *pack.Codec, caller *engine.Caller) {
+func callerFields(c *Packer, caller *engine.Caller) {
 	trusted, address := caller.Identity == nil, caller.Address.AsSlice()
 	c.Flags(&trusted, &caller.MayRepeatKeyless)
 	c.Text(&caller.Holder)
 	c.Bytes(&address)
 	caller.Address, _ = netip.AddrFromSlice(address)
-	if !pack.Present(c, &caller.Identity) {
+	if !PackPresent(c, &caller.Identity) {
 		if !trusted { // a payload that was cut short must not mean full access
-			c.Err = pack.ErrMalformed
+			c.Err = errMalformedPack
 		}
 		return
 	}
@@ -67,15 +66,15 @@ type TunnelFrame struct {
 func IsPacked(payload []byte) bool { return len(payload) > 0 && payload[0] != '{' }
 
 // TunnelRecord is a *TunnelRequest or a *TunnelFrame.
-type TunnelRecord interface{ fields(*pack.Codec) }
+type TunnelRecord interface{ fields(*Packer) }
 
-func (r *TunnelRequest) fields(c *pack.Codec) {
+func (r *TunnelRequest) fields(c *Packer) {
 	c.Flags(&r.Binary)
 	c.Bytes(&r.Client)
 	c.Bytes(&r.Frame)
 }
 
-func (f *TunnelFrame) fields(c *pack.Codec) {
+func (f *TunnelFrame) fields(c *Packer) {
 	c.Flags(&f.Binary)
 	c.Text(&f.Label)
 	c.Bytes(&f.Payload)
@@ -87,7 +86,7 @@ func EncodeTunnel(r TunnelRecord, packed bool) []byte {
 		payload, _ := json.Marshal(r) // strings and bytes cannot fail
 		return payload
 	}
-	var c pack.Codec
+	var c Packer
 	r.fields(&c)
 	return c.Data
 }
@@ -97,7 +96,7 @@ func DecodeTunnel(payload []byte, r TunnelRecord) error {
 	if !IsPacked(payload) {
 		return json.Unmarshal(payload, r)
 	}
-	c := pack.Reader(payload)
+	c := Unpacker(payload)
 	r.fields(c)
 	return c.Err
 }

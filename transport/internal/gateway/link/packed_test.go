@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/gateway/pack/packtest"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 func TestPackedCallersHaveEveryField(t *testing.T) {
-	for _, want := range []engine.Caller{packtest.Full[engine.Caller](), engine.BuyerCaller("ann"), engine.BuyerCaller(""), {}} {
+	for _, want := range []engine.Caller{testutil.Filled[engine.Caller](), engine.BuyerCaller("ann"), engine.BuyerCaller(""), {}} {
 		want.Name = ""
 		payload := AppendCaller(nil, want)
 		if got, err := DecodeCaller(append(payload, "a later release's field"...)); err != nil || !reflect.DeepEqual(got, want) {

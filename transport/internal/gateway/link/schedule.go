@@ -2,8 +2,6 @@ package link
 
 import (
 	"time"
-
-	"github.com/usherhq/usher/transport/internal/gateway/pace"
 )
 
 // gatherResults is how long the first result of a batch waits for the others, which are computed in a row.
@@ -12,7 +10,7 @@ const gatherResults = time.Millisecond
 // schedule wakes a link's writer. The records that each websocket causes wait a little for one another, unless a record of another
 // kind takes them along.
 type schedule struct {
-	pace         pace.Pace
+	pace         Pace
 	timer        *time.Timer
 	woken, timed bool // for the current message
 }

@@ -55,7 +55,7 @@ type layouts struct {
 }
 
 // get returns an event's chart. Events share a fetch, but not its error, which may be about the other event.
-func (ls *layouts) get(ctx context.Context, src Source, eventID, sum string) (*layout, error) {
+func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
 	ls.mu.Lock()
 	for ls.fetching[sum] != nil {
 		done := ls.fetching[sum]
@@ -86,7 +86,7 @@ func (ls *layouts) get(ctx context.Context, src Source, eventID, sum string) (*l
 }
 
 // fetchLayout returns engine.ErrEpochChanged if the event has another chart by now.
-func fetchLayout(ctx context.Context, src Source, eventID, sum string) (*layout, error) {
+func fetchLayout(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
 	res, err := src.Chart(ctx, ChartRequest{EventID: eventID})
 	if err != nil {
 		return nil, err

@@ -12,14 +12,14 @@ import (
 
 // event is what an event's readers share with its follower.
 type event struct {
-	m     *Mirror
+	m     *Seats
 	id    string
 	ctx   context.Context // ends when the event is dropped
 	stop  context.CancelFunc
 	state atomic.Pointer[state]
 	read  atomic.Bool // since readAt
 
-	// Guarded by Mirror.mu.
+	// Guarded by Seats.mu.
 	readAt  time.Time
 	pins    int
 	dropped bool
@@ -33,7 +33,7 @@ type event struct {
 	heat eventHeat
 }
 
-func newEvent(m *Mirror, id string) *event {
+func newEvent(m *Seats, id string) *event {
 	ev := &event{m: m, id: id, readAt: time.Now(), watchers: map[*watcher]struct{}{}, next: newRefresh(), interrupt: func() {}}
 	ev.ctx, ev.stop = context.WithCancel(m.ctx)
 	ev.state.Store(&state{})

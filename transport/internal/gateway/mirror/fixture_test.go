@@ -125,9 +125,9 @@ func (s nodeStreams) HeatFrames(ctx context.Context, id string) (backend.HeatFra
 
 // gateway is a mirror with its link. A call of any backend method that the mirror lacks panics.
 type gateway struct {
-	*Mirror
+	*Seats
 	missing
-	link   link
+	link   eventLink
 	writes writeCount
 	b      *backend.Backend
 }
@@ -140,7 +140,7 @@ type missing struct {
 func newGateway(t testing.TB, upstream *backend.Backend) *gateway {
 	g := new(gateway)
 	g.link.connect(upstream)
-	g.Mirror = New(&g.link, &g.writes, slog.New(slog.DiscardHandler))
+	g.Seats = NewSeats(&g.link, &g.writes, slog.New(slog.DiscardHandler))
 	g.b = &backend.Backend{Engine: g, Streams: g, Published: g.Published}
 	t.Cleanup(func() {
 		g.Close()
@@ -160,8 +160,8 @@ type writeCount struct{ atomic.Uint64 }
 func (w *writeCount) Count() uint64             { return w.Load() }
 func (w *writeCount) Of(context.Context) uint64 { return w.Load() }
 
-// link carries a Source's calls as JSON.
-type link struct {
+// eventLink carries a SeatSource's calls as JSON.
+type eventLink struct {
 	seats, charts, heats atomic.Int64 // calls
 	latency              atomic.Int64 // of responses, as a time.Duration
 
@@ -170,18 +170,18 @@ type link struct {
 }
 
 // connect moves the link to another upstream; nil begins an outage.
-func (l *link) connect(b *backend.Backend) {
+func (l *eventLink) connect(b *backend.Backend) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.src != nil {
 		l.src.Close()
 	}
 	if l.src = nil; b != nil {
-		l.src = NewSource(b, tick)
+		l.src = NewSeatSource(b, tick)
 	}
 }
 
-func (l *link) source() *BackendSource {
+func (l *eventLink) source() *BackendSource {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.src
@@ -192,7 +192,7 @@ func viaJSON[T any](v T) T {
 	return *must(out, json.Unmarshal(must(json.Marshal(v)), out))
 }
 
-func carry[Req, Res any](ctx context.Context, l *link, req Req, method func(*BackendSource, context.Context, Req) (Res, error)) (none Res, _ error) {
+func carry[Req, Res any](ctx context.Context, l *eventLink, req Req, method func(*BackendSource, context.Context, Req) (Res, error)) (none Res, _ error) {
 	src := l.source()
 	if src == nil {
 		return none, engine.ErrNoQuorum
@@ -207,17 +207,17 @@ func carry[Req, Res any](ctx context.Context, l *link, req Req, method func(*Bac
 	return viaJSON(res), err
 }
 
-func (l *link) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
+func (l *eventLink) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	l.seats.Add(1)
 	return carry(ctx, l, req, (*BackendSource).Seats)
 }
 
-func (l *link) Chart(ctx context.Context, req ChartRequest) (ChartResponse, error) {
+func (l *eventLink) Chart(ctx context.Context, req ChartRequest) (ChartResponse, error) {
 	l.charts.Add(1)
 	return carry(ctx, l, req, (*BackendSource).Chart)
 }
 
-func (l *link) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
+func (l *eventLink) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
 	l.heats.Add(1)
 	return carry(ctx, l, req, (*BackendSource).Heat)
 }

@@ -24,7 +24,7 @@ type reading struct {
 }
 
 // HeatFrames begins with the latest heat. It does not wait for the upstream: until there is any, it returns backend.ErrHeatPending.
-func (m *Mirror) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
+func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
 	ev, st, err := m.find(ctx, eventID)
 	if err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ type crowd struct {
 	people int
 }
 
-// Heat implements [Source].
+// Heat implements [SeatSource].
 func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
 	ctx = asVisitor(ctx, engine.Local)
 	// On a gateway, the watcher ensures that no read under mu waits for the network.

@@ -9,7 +9,7 @@ import (
 )
 
 // HeatViewer returns a viewer with no focus. Its focus counts in the upstream's heat from the next report on.
-func (m *Mirror) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
+func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
 	ev, _, err := m.find(ctx, eventID)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ type limits struct{ events, loading, bytes int }
 var errFull = fmt.Errorf("%w: the gateway follows too many events", engine.ErrOverloaded)
 
 // open returns the event with this id, and notes that it is being read. It starts to load an event that is not in memory.
-func (m *Mirror) open(id string) (*event, error) {
+func (m *Seats) open(id string) (*event, error) {
 	if v, ok := m.events.Load(id); ok {
 		ev := v.(*event)
 		if !ev.read.Load() { // without a write, cores share the cache line
@@ -51,7 +51,7 @@ func (m *Mirror) open(id string) (*event, error) {
 }
 
 // reserve makes room for an event's table. It evicts the least recently read events that are not pinned.
-func (m *Mirror) reserve(ev *event, l *layout) error {
+func (m *Seats) reserve(ev *event, l *layout) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if ev.dropped {
@@ -78,7 +78,7 @@ func (m *Mirror) reserve(ev *event, l *layout) error {
 }
 
 // fits reports whether the limits hold if ev gets this chart. The caller holds mu.
-func (m *Mirror) fits(ev *event, l *layout) bool {
+func (m *Seats) fits(ev *event, l *layout) bool {
 	events, bytes, charts := 1, l.index.Len()*tableSeatBytes, map[*layout]struct{}{l: {}}
 	for other, its := range m.loaded {
 		if other != ev {
@@ -91,7 +91,7 @@ func (m *Mirror) fits(ev *event, l *layout) bool {
 	return events <= m.limits.events && bytes <= m.limits.bytes
 }
 
-// noteRead updates readAt, which spares readers the clock. The caller holds Mirror.mu.
+// noteRead updates readAt, which spares readers the clock. The caller holds Seats.mu.
 func (ev *event) noteRead(now time.Time) {
 	if ev.read.Swap(false) {
 		ev.readAt = now
@@ -99,7 +99,7 @@ func (ev *event) noteRead(now time.Time) {
 }
 
 // dropIfIdle drops an event that is not pinned, and has not been read for this long.
-func (m *Mirror) dropIfIdle(ev *event, idle time.Duration) {
+func (m *Seats) dropIfIdle(ev *event, idle time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
@@ -109,7 +109,7 @@ func (m *Mirror) dropIfIdle(ev *event, idle time.Duration) {
 }
 
 // drop removes an event, and stops its goroutines. The caller holds mu.
-func (m *Mirror) drop(ev *event) {
+func (m *Seats) drop(ev *event) {
 	if ev.dropped {
 		return
 	}
@@ -122,21 +122,21 @@ func (m *Mirror) drop(ev *event) {
 }
 
 // pin keeps an event in memory until unpin. It returns false if the event has been dropped.
-func (m *Mirror) pin(ev *event) bool {
+func (m *Seats) pin(ev *event) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	ev.pins++
 	return !ev.dropped
 }
 
-func (m *Mirror) unpin(ev *event) {
+func (m *Seats) unpin(ev *event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	ev.pins--
 }
 
 // goPinned runs work on a goroutine, and keeps the event in memory meanwhile. It does nothing if the event has been dropped.
-func (m *Mirror) goPinned(ev *event, work func()) {
+func (m *Seats) goPinned(ev *event, work func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if ev.ctx.Err() == nil {

@@ -8,9 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Source is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
+// SeatSource is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
 // event that a visitor cannot see, they return engine.ErrUnknownEvent.
-type Source interface {
+type SeatSource interface {
 	Seats(context.Context, SeatsRequest) (SeatsResponse, error)
 	Chart(context.Context, ChartRequest) (ChartResponse, error)
 	Heat(context.Context, HeatRequest) (HeatResponse, error)

@@ -33,10 +33,10 @@ type BackendSource struct {
 	sights    int                  // in all audiences
 }
 
-var _ Source = (*BackendSource)(nil)
+var _ SeatSource = (*BackendSource)(nil)
 
-// NewSource returns the upstream side of one link. Its mirror polls each event at most once in a tick.
-func NewSource(b *backend.Backend, tick time.Duration) *BackendSource {
+// NewSeatSource returns the upstream side of one link. Its mirror polls each event at most once in a tick.
+func NewSeatSource(b *backend.Backend, tick time.Duration) *BackendSource {
 	return &BackendSource{b: b, tick: tick, closed: make(chan struct{}), audiences: map[string]*audience{}}
 }
 
@@ -62,7 +62,7 @@ func asVisitor(ctx context.Context, level engine.Consistency) context.Context {
 	return engine.WithConsistency(engine.WithCaller(ctx, c), level)
 }
 
-// Seats implements [Source].
+// Seats implements [SeatSource].
 func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	local := asVisitor(ctx, engine.Local)
 	var at engine.Cursor
@@ -217,7 +217,7 @@ func (s *BackendSource) changes(ctx context.Context, req SeatsRequest) (engine.D
 	return c.Deltas[0], nil
 }
 
-// Chart implements [Source].
+// Chart implements [SeatSource].
 func (s *BackendSource) Chart(ctx context.Context, req ChartRequest) (ChartResponse, error) {
 	m, err := s.b.SeatMap(asVisitor(ctx, engine.Local), req.EventID, 0)
 	if err != nil {

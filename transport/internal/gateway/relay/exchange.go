@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -103,7 +103,7 @@ func (*exchange) CanStream() error { return errStream }
 func (x *exchange) Send() error {
 	res, conn := &x.Response, x.session.conn
 	out := link.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
-	long := len(res.Body) > maxRead || len(res.Body) > budget.SmallFrame && conn.Backlog() > congested
+	long := len(res.Body) > maxRead || len(res.Body) > limits.SmallFrame && conn.Backlog() > congested
 	if x.Sent = res.Status; x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
 		out, x.Sent = link.Response{Status: link.UseHTTP}, http.StatusContinue // the repeated call is the one to measure
 	}

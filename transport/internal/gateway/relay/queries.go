@@ -17,7 +17,7 @@ import (
 type query func(context.Context, []byte) ([]byte, error)
 
 // queries returns all that a gateway may ask with its own key, by name.
-func (s *Server) queries(seats mirror.Source) map[string]query {
+func (s *Server) queries(seats mirror.SeatSource) map[string]query {
 	all := map[string]query{}
 	define(all, link.GetPolicy, func(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
 		p, err := s.Callers.Policy(ctx, r)
@@ -30,11 +30,11 @@ func (s *Server) queries(seats mirror.Source) map[string]query {
 		return caller, err
 	})
 	define(all, link.CatchUp, func(ctx context.Context, none struct{}) (struct{}, error) { return none, s.CatchUp(ctx) })
-	define(all, link.Seats, seats.Seats)
-	define(all, link.Chart, seats.Chart)
-	define(all, link.Heat, seats.Heat)
-	define(all, link.Places, s.Lines.Places)
-	define(all, link.Progress, s.Lines.Progress)
+	define(all, mirror.SeatsQuery, seats.Seats)
+	define(all, mirror.ChartQuery, seats.Chart)
+	define(all, mirror.HeatQuery, seats.Heat)
+	define(all, mirror.PlacesQuery, s.Lines.Places)
+	define(all, mirror.ProgressQuery, s.Lines.Progress)
 	return all
 }
 

@@ -25,8 +25,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/gateway/lines"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -51,7 +51,7 @@ type Config struct {
 	Batches *api.API
 	Engine  *backend.Backend
 	// Lines and CatchUp are nil on a node, whose Engine has both.
-	Lines   lines.Source
+	Lines   mirror.RoomSource
 	CatchUp func(context.Context) error
 	Tick    time.Duration // the minimum interval between two updates of a mirror
 	Drain   time.Duration // how long Close waits for calls in flight
@@ -75,7 +75,7 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
 	if s.Lines == nil {
-		s.Lines, s.CatchUp = lines.NewSource(c.Engine), s.catchUp
+		s.Lines, s.CatchUp = mirror.NewRoomSource(c.Engine), s.catchUp
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	return s

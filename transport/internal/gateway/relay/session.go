@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/workers"
 )
 
 // These bound the goroutines and the tunnels of one link. A gateway's own limits are lower.
@@ -28,7 +28,7 @@ type session struct {
 	conn    *link.Conn
 	ctx     context.Context // ends with the link
 	queries map[string]query
-	working workers.Group
+	working dispatch.Workers
 	leaving atomic.Bool  // KindGoAway has been sent
 	batched atomic.Int32 // calls in batches that have no response yet
 
@@ -40,7 +40,7 @@ type session struct {
 // serve returns why the link has ended.
 func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
-	seats := mirror.NewSource(s.Engine, s.Tick)
+	seats := mirror.NewSeatSource(s.Engine, s.Tick)
 	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()

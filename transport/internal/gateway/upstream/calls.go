@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
@@ -53,13 +53,13 @@ type inFlight struct {
 }
 
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
-	if network := sender.Network(from); network.IsValid() {
+	if network := proxy.Network(from); network.IsValid() {
 		own = f.byNetwork[maphash.Comparable(seed, network.Addr().As16())%uint64(len(f.byNetwork))].Add(n)
 	}
 	return f.all.Add(n), own
 }
 
-// enter counts a call in. Unless it returns an error, the caller must call leave. As in package budget, a network may have only as
+// enter counts a call in. Unless it returns an error, the caller must call leave. As in a limits.Budget, a network may have only as
 // many slots as stay free, so that slow calls from a few addresses keep nobody else out.
 func (u *Upstream) enter(class Class, from netip.Addr) error {
 	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {

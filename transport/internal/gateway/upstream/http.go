@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
-	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
+	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 func newTransport(c *Config) *http.Transport {
@@ -76,7 +76,7 @@ func (u *Upstream) headerOf(c *link.Call) http.Header {
 		h.Add(name, value)
 	}
 	if c.Base != "" {
-		h.Set(mount.RelayHeader, c.Base)
+		h.Set(proxy.BasePathHeader, c.Base)
 	}
 	if c.Counted {
 		h.Set(link.CountedHeader, "1")

@@ -1,4 +1,15 @@
-// Package upstream is a gateway's connection to the cluster.
+// Package upstream is a gateway's end of its link to the cluster. Package relay is the other end.
+//
+// A [Forwarder] has the gateway's routes. They have a node's paths, and respond from memory or pass the call upstream:
+//
+//	forward           decides where each call is served; start here
+//	forward_stream    uploads and downloads
+//	forward_throttle  repeats the nodes' rate-limit rejections, so that floods end here
+//	mirrors           connects the mirrors to the upstream
+//	mirrors_draw      the chunks of published draws
+//	cache             public responses that all callers share
+//
+// An [Upstream] is the connection:
 //
 //	upstream  keeps a link to one healthy upstream, and fails over
 //	session   one link, and the requests in flight on it

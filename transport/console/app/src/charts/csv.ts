@@ -8,7 +8,7 @@ type Line = Partial<Record<(typeof COLUMNS)[number], Cell>>;
 const COLUMNS = ['seat_id', 'floor', 'section', 'row', 'number', 'category', 'capacity', 'x', 'y', 'accessible', 'companion', 'restricted_view', 'whole', 'view', 'section_display_name', 'category_display_name'] as const;
 const REQUIRED = new Set(['section', 'row', 'number']);
 
-/** Where a formula could begin: as in transport/internal/formula, at the start, and after what a spreadsheet may take for the end of a cell. */
+/** Where a formula could begin: as in transport/internal/boxoffice/spreadsheet, at the start, and after what a spreadsheet may take for the end of a cell. */
 const FORMULA = /(^|[;\t\r\n])( *)(?=[=+\-@＝＋－＠])/g;
 /** Labels that a spreadsheet would turn into a number or a date: 007, 1E3, 1-2. */
 const CONVERTED = /^(0\d+|\d+[-/.e]\d+([-/.]\d+)?)$/i;

@@ -1,0 +1,91 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/botcheck"
+)
+
+// CheckHeader is the header in which a client sends the solution to a challenge.
+const CheckHeader = botcheck.Header // "Usher-Check"
+
+// PeopleCheck configures bot protection for joining a queue and holding seats. The buyer's browser either does a proof
+// of work, or passes a verification service chosen by the operator. Callers with a shop's key are exempt, and with
+// Config.Callers so are those with full access. It needs the engine of [View].
+type PeopleCheck struct {
+	// Join and Hold select the operations that require a challenge.
+	Join, Hold bool
+	// Verifier is the verification service. Without one, browsers do a proof of work.
+	Verifier Verifier
+}
+
+// Verifier is a service such as Turnstile, hCaptcha or reCAPTCHA. While it is unreachable or rejects the keys, browsers
+// do a proof of work instead.
+type Verifier struct {
+	// URL is the service's verification endpoint. It receives a form with secret, response and remoteip, and returns
+	// {"success":true}.
+	URL string
+	// Name and SiteKey are sent to the buyer's page, which shows the service's widget.
+	Name, SiteKey string
+	// Secret returns the shop's secret for the service. It is called for each verification.
+	Secret func() string
+
+	// The remaining fields are compared with the response, if the service sends such a field.
+
+	// MinScore is the lowest score that passes, from 0 for a bot to 1 for a person. 0 means 0.5, and a negative value
+	// lets every score pass. hCaptcha reports a risk instead, so 1 minus its score counts if Name or URL contains "hcaptcha".
+	MinScore float64
+	// Action is the action that the widget must have been given; "" allows any. It is sent to the buyer's page.
+	Action string
+	// Hostnames are those of the pages that may show the widget; empty allows any.
+	Hostnames []string
+}
+
+func (p PeopleCheck) validate(hasKeys bool) error {
+	v := p.Verifier
+	if v.URL != "" {
+		u, err := url.Parse(v.URL)
+		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+			return fmt.Errorf("transport: Config.People.Verifier.URL is not an address such as https://verifier.example/siteverify: %q", v.URL)
+		}
+		if !(v.MinScore <= 1) {
+			return fmt.Errorf("transport: Config.People.Verifier.MinScore is %g, but scores end at 1", v.MinScore)
+		}
+		if v.Secret == nil {
+			return errors.New("transport: Config.People.Verifier.Secret is missing")
+		}
+	}
+	if !hasKeys && (p.Join || p.Hold) {
+		return errors.New("transport: Config.People needs an engine created by View")
+	}
+	return nil
+}
+
+// newPeople returns the bot protection checker. Its metric exists even if it is disabled.
+func newPeople(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
+	p := cfg.People
+	asks := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(a botcheck.Action) bool {
+		return a == botcheck.Join && !p.Join || a == botcheck.Hold && !p.Hold
+	})
+	var v *botcheck.Verifier
+	if p.Verifier.URL != "" {
+		v = &botcheck.Verifier{
+			Name: p.Verifier.Name, URL: p.Verifier.URL, SiteKey: p.Verifier.SiteKey, Secret: p.Verifier.Secret, Log: log,
+			MinScore: p.Verifier.MinScore, Action: p.Verifier.Action, Hostnames: p.Verifier.Hostnames,
+		}
+	}
+	secrets := func(ctx context.Context, eventID, purpose string) ([32]byte, bool, error) {
+		if _, err := b.Published(ctx, eventID); errors.Is(err, engine.ErrUnknownEvent) {
+			return [32]byte{}, false, nil // a challenge would tell that an unpublished event exists
+		}
+		return b.Keys.EventSecret(ctx, eventID, purpose)
+	}
+	return botcheck.New(asks, cfg.Callers != nil, secrets, v, cfg.Registerer)
+}

@@ -1,0 +1,185 @@
+package charts
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/chart/jsonread"
+)
+
+// An pretixShape is a drawing in a pretix plan, as src/pretix/static/seating/seating-plan.schema.json in pretix/pretix describes it. Its
+// position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a polygon's points and of
+// its text. It rotates about that position.
+type pretixShape struct {
+	drawingSource
+	shape, fill, stroke string
+	position            chart.Point
+	rotation            float64
+	width, height       float64 // of a rectangle
+	radius              float64 // of a circle
+	radii               chart.Point
+	points              []chart.Point
+	text, textColour    string
+	textAt              chart.Point
+	textSize            float64
+}
+
+// nestedField returns a field whose value is an object with further fields of the same shape.
+func nestedField(name string, fields ...jsonread.Field[pretixShape]) jsonread.Field[pretixShape] {
+	return jsonread.May(name, func(r *jsonread.Reader, a *pretixShape) { jsonread.Object(r, fields, a) })
+}
+
+var pretixShapeFields = []jsonread.Field[pretixShape]{
+	textField("shape", func(a *pretixShape) *string { return &a.shape }),
+	textField("color", func(a *pretixShape) *string { return &a.fill }),
+	textField("border_color", func(a *pretixShape) *string { return &a.stroke }),
+	pointField("position", func(a *pretixShape) *chart.Point { return &a.position }),
+	numberField("rotation", func(a *pretixShape) *float64 { return &a.rotation }),
+	nestedField("rectangle", numberField("width", func(a *pretixShape) *float64 { return &a.width }), numberField("height", func(a *pretixShape) *float64 { return &a.height })),
+	nestedField("circle", numberField("radius", func(a *pretixShape) *float64 { return &a.radius })),
+	nestedField("ellipse", pointField("radius", func(a *pretixShape) *chart.Point { return &a.radii })),
+	nestedField("polygon", jsonread.May("points", func(r *jsonread.Reader, a *pretixShape) { a.points = readPoints(r) })),
+	nestedField("text",
+		textField("text", func(a *pretixShape) *string { return &a.text }),
+		textField("color", func(a *pretixShape) *string { return &a.textColour }),
+		numberField("size", func(a *pretixShape) *float64 { return &a.textSize }),
+		pointField("position", func(a *pretixShape) *chart.Point { return &a.textAt }),
+	),
+}
+
+// pretixShapes is the list of a pretix zone's areas.
+type pretixShapes struct{ drawnList[*pretixShape] }
+
+// readPretixShapes reads the next value as a zone's areas.
+func readPretixShapes(r *jsonread.Reader) pretixShapes {
+	return pretixShapes{readDrawnList(r, func(r *jsonread.Reader) *pretixShape {
+		a := new(pretixShape)
+		a.drawingSource = readAside(r, pretixShapeFields, a)
+		return a
+	})}
+}
+
+// Labelled returns the positions of the texts that match, also those of areas that cannot be drawn. It ignores rotation: these
+// become focal points, which must stay as they are for a chart without drawings to keep its hash.
+func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
+	for _, a := range l.items {
+		p := f.place(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
+		if a.text != "" && match(a.text) && math.Abs(p.X) <= chart.MaxCoordinate && math.Abs(p.Y) <= chart.MaxCoordinate {
+			points = append(points, chart.Point{X: chart.Round(p.X), Y: chart.Round(p.Y)})
+		}
+	}
+	return points
+}
+
+// Areas adds the areas of a zone. isStage recognizes the text of a stage. A shape with one of the rows around it is a table.
+func (c *canvas) Areas(l pretixShapes, f drawingFrame, isStage func(text string) bool, rows *drawnRows) {
+	drawEach(c, l.drawnList, func(a *pretixShape) { c.area(a, f, isStage, rows) })
+}
+
+func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool, rows *drawnRows) {
+	const defaultSize = 16 // by the schema
+	pivot := f.place(a.position)
+	label := caption(a.text, turned(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
+	label.TextColor = c.paint(a.path, a.textColour).hex
+	it := canvasItem{layer: sceneryLayer, path: a.path}
+	switch a.shape {
+	case "rectangle":
+		centre := turned(pivot, chart.Point{X: a.width / 2, Y: a.height / 2}, a.rotation)
+		it.Drawing = boxed(chart.DrawRect, centre, math.Abs(a.width), math.Abs(a.height), a.rotation)
+	case "circle":
+		it.Drawing = boxed(chart.DrawEllipse, pivot, 2*a.radius, 2*a.radius, a.rotation)
+	case "ellipse":
+		it.Drawing = boxed(chart.DrawEllipse, pivot, 2*a.radii.X, 2*a.radii.Y, a.rotation)
+	case "polygon":
+		it.Kind = chart.DrawPolygon
+		for _, p := range a.points {
+			it.Points = append(it.Points, turned(pivot, p, a.rotation))
+		}
+		if len(it.Points) == 2 { // the way to draw a line
+			a.fill = "none"
+		}
+	case "text", "":
+		c.shape(it, paint{}, paint{}, label)
+		return
+	default:
+		c.lose("type", a.path, "is not drawn: Usher does not know the shape %.40q", a.shape)
+		return
+	}
+	if isStage(a.text) {
+		it.Role = chart.RoleStage
+	} else if owner, row := rows.around(&it.Drawing); row != nil {
+		it.Role, it.owner, row.Kind = chart.RoleTable, owner, chart.RowTable
+		if a.text == row.Name { // the seat map writes it
+			label.Text = ""
+		}
+	}
+	c.shape(it, c.paint(a.path, a.fill), c.paint(a.path, a.stroke), label)
+}
+
+// drawnRows finds the rows of a chart that stand around a shape. pretix has no tables: people draw a shape, and the chairs as a row.
+type drawnRows struct {
+	chart *chart.Chart
+	at    map[[2]int]drawingOwner // by the cell of a grid that the middle of the row is in
+}
+
+const (
+	maxChairs  = 60
+	chairReach = 30 // from the edge of a table to the middle of a chair. pretix draws seats with a radius of 10
+)
+
+func gridCell(p chart.Point) [2]int {
+	return [2]int{int(math.Floor(p.X / chairReach)), int(math.Floor(p.Y / chairReach))}
+}
+
+// newDrawnRows indexes a chart that has all its seats.
+func newDrawnRows(c *chart.Chart) *drawnRows {
+	rows := &drawnRows{c, map[[2]int]drawingOwner{}}
+	for i := range c.Sections {
+		for j, row := range c.Sections[i].Rows {
+			if n := len(row.Seats); n >= 2 && n <= maxChairs && row.Seats[0].X != nil {
+				rows.at[gridCell(boundsOf(positions(row.Seats)).centre())] = drawingOwner{Section: i, Row: j}
+			}
+		}
+	}
+	return rows
+}
+
+// around returns the row whose seats stand around a rect or an ellipse, or nil.
+func (r *drawnRows) around(d *chart.Drawing) (drawingOwner, *chart.Row) {
+	if d.X == nil {
+		return drawingOwner{}, nil
+	}
+	middle := gridCell(chart.Point{X: *d.X, Y: *d.Y})
+	for k := range 9 {
+		if o, found := r.at[[2]int{middle[0] + k%3 - 1, middle[1] + k/3 - 1}]; found {
+			if row := &r.chart.Sections[o.Section].Rows[o.Row]; surround(positions(row.Seats), d) {
+				return o, row
+			}
+		}
+	}
+	return drawingOwner{}, nil
+}
+
+// surround reports whether all seats are at the edge of a shape, and some face each other across it.
+func surround(seats []chart.Point, d *chart.Drawing) bool {
+	const overlap = 5 // a seat that is further inside stands on the shape
+	var left, right, above, below bool
+	for _, seat := range seats {
+		p := turned(chart.Point{}, minus(seat, chart.Point{X: *d.X, Y: *d.Y}), -d.Rotation)
+		x, y := p.X/(d.Width/2), p.Y/(d.Height/2) // ±1 at the edges
+		gap := max(math.Abs(p.X)-d.Width/2, math.Abs(p.Y)-d.Height/2)
+		if d.Kind == chart.DrawEllipse {
+			gap = length(p) * (1 - 1/math.Hypot(x, y))
+		}
+		if !(-overlap <= gap && gap <= chairReach) { // also if it is NaN
+			return false
+		}
+		if math.Abs(x) > math.Abs(y) {
+			left, right = left || x < 0, right || x > 0
+		} else {
+			above, below = above || y < 0, below || y > 0
+		}
+	}
+	return left && right || above && below
+}

@@ -1,0 +1,293 @@
+package charts
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/chart/jsonread"
+)
+
+// An seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
+// admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
+type seatsioShape struct {
+	drawingSource
+	kind                     string // "rectangle", "circle", "polygon"; of a table "round", "rectangular"
+	centre                   chart.Point
+	width, height            float64
+	radiusX, radiusY         float64
+	rotation, corner         float64
+	points                   []chart.Point
+	blunt                    float64 // corners of at least this many degrees are drawn as curves; 0: none
+	fill, stroke             string
+	strokeWidth, opacity     float64
+	foreground, hidden       bool
+	label, labelColour, icon string
+	size                     float64 // of the label or icon
+	labelOffset              chart.Point
+	zone                     string
+	url                      string
+	origin                   chart.Point // of a background picture: its top left corner before it is scaled about its centre
+	scale                    float64     // of a picture, in percent
+}
+
+var seatsioShapeFields = []jsonread.Field[seatsioShape]{
+	textField("type", func(o *seatsioShape) *string { return &o.kind }),
+	pointField("center", func(o *seatsioShape) *chart.Point { return &o.centre }),
+	numberField("width", func(o *seatsioShape) *float64 { return &o.width }),
+	numberField("height", func(o *seatsioShape) *float64 { return &o.height }),
+	numberField("radius", func(o *seatsioShape) *float64 { return &o.radiusX }),
+	numberField("radius1", func(o *seatsioShape) *float64 { return &o.radiusX }),
+	numberField("radius2", func(o *seatsioShape) *float64 { return &o.radiusY }),
+	numberField("rotationAngle", func(o *seatsioShape) *float64 { return &o.rotation }),
+	numberField("cornerRadius", func(o *seatsioShape) *float64 { return &o.corner }),
+	jsonread.May("points", func(r *jsonread.Reader, o *seatsioShape) { o.points = readPoints(r) }),
+	numberField("cutoffAngle", func(o *seatsioShape) *float64 { return &o.blunt }),
+	textField("fillColor", func(o *seatsioShape) *string { return &o.fill }),
+	textField("strokeColor", func(o *seatsioShape) *string { return &o.stroke }),
+	numberField("strokeWidth", func(o *seatsioShape) *float64 { return &o.strokeWidth }),
+	numberField("opacity", func(o *seatsioShape) *float64 { return &o.opacity }),
+	jsonread.May("foreground", func(r *jsonread.Reader, o *seatsioShape) { o.foreground = r.Bool() }),
+	textField("label", func(o *seatsioShape) *string { return &o.label }),
+	numberField("labelSize", func(o *seatsioShape) *float64 { return &o.size }),
+	numberField("labelHorizontalOffset", func(o *seatsioShape) *float64 { return &o.labelOffset.X }),
+	numberField("labelVerticalOffset", func(o *seatsioShape) *float64 { return &o.labelOffset.Y }),
+	textField("icon", func(o *seatsioShape) *string { return &o.icon }),
+	textField("zone", func(o *seatsioShape) *string { return &o.zone }),
+	// Of an icon:
+	textField("content", func(o *seatsioShape) *string { return &o.icon }),
+	numberField("size", func(o *seatsioShape) *float64 { return &o.size }),
+	// Of an image object:
+	numberField("scale", func(o *seatsioShape) *float64 { return &o.scale }),
+}
+
+var textFields = []jsonread.Field[seatsioShape]{
+	textField("text", func(o *seatsioShape) *string { return &o.label }),
+	numberField("centerX", func(o *seatsioShape) *float64 { return &o.centre.X }),
+	numberField("centerY", func(o *seatsioShape) *float64 { return &o.centre.Y }),
+	numberField("rotationAngle", func(o *seatsioShape) *float64 { return &o.rotation }),
+	numberField("fontSize", func(o *seatsioShape) *float64 { return &o.size }),
+	textField("textColor", func(o *seatsioShape) *string { return &o.labelColour }),
+}
+
+var backgroundFields = []jsonread.Field[seatsioShape]{
+	jsonread.May("backgroundImageUrl", func(r *jsonread.Reader, o *seatsioShape) { o.url = r.Text() }),
+	numberField("backgroundImageWidth", func(o *seatsioShape) *float64 { return &o.width }),
+	numberField("backgroundImageHeight", func(o *seatsioShape) *float64 { return &o.height }),
+	numberField("backgroundImageZoom", func(o *seatsioShape) *float64 { return &o.scale }),
+	numberField("opacity", func(o *seatsioShape) *float64 { return &o.opacity }),
+	pointField("origin", func(o *seatsioShape) *chart.Point { return &o.origin }),
+	jsonread.May("showOnRenderedCharts", func(r *jsonread.Reader, o *seatsioShape) { o.hidden = !r.Bool() }),
+}
+
+// readSeatsioShape returns the appearance of the table, booth, section or area that comes next. It does not move the reader.
+func readSeatsioShape(r *jsonread.Reader) *seatsioShape { return shapeReader(seatsioShapeFields)(r) }
+
+func shapeReader(fields []jsonread.Field[seatsioShape]) func(*jsonread.Reader) *seatsioShape {
+	return func(r *jsonread.Reader) *seatsioShape {
+		o := new(seatsioShape)
+		o.drawingSource = readAside(r, fields, o)
+		return o
+	}
+}
+
+// sceneryObjects is what a seats.io floor or section has that is only drawn.
+type sceneryObjects struct {
+	shapes, texts, icons, images drawnList[*seatsioShape]
+	background                   *seatsioShape
+}
+
+// sceneryFields returns the fields of a sub-chart that make up the scenery which of points to.
+func sceneryFields[T any](of func(*T) *sceneryObjects) []jsonread.Field[T] {
+	return []jsonread.Field[T]{
+		jsonread.May("shapes", func(r *jsonread.Reader, t *T) { of(t).shapes = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("texts", func(r *jsonread.Reader, t *T) { of(t).texts = readDrawnList(r, shapeReader(textFields)) }),
+		jsonread.May("icons", func(r *jsonread.Reader, t *T) { of(t).icons = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("imageObjects", func(r *jsonread.Reader, t *T) { of(t).images = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("backgroundImage", func(r *jsonread.Reader, t *T) {
+			of(t).background = shapeReader(backgroundFields)(r)
+			r.Skip()
+		}),
+	}
+}
+
+// Scenery adds the shapes, texts, icons and pictures of a floor or section.
+func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
+	if o := s.background; o != nil && !o.hidden && c.readable(o.drawingSource) {
+		o.centre = chart.Point{X: o.origin.X + o.width/2, Y: o.origin.Y + o.height/2}
+		c.picture(o, f)
+	}
+	drawEach(c, s.images, func(o *seatsioShape) { c.picture(o, f) })
+	drawEach(c, s.shapes, func(o *seatsioShape) { c.labelledShape(o, f) })
+	drawEach(c, s.icons, func(o *seatsioShape) {
+		c.icon(o, boxed(chart.DrawIcon, f.place(o.centre), o.size, o.size, o.rotation), f, o.fill)
+	})
+	drawEach(c, s.texts, func(o *seatsioShape) {
+		if d := caption(o.label, f.place(o.centre), o.size, o.rotation); d.Text != "" {
+			d.Floor, d.TextColor = f.Floor, c.paint(o.path, o.labelColour).hex
+			c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
+		}
+	})
+}
+
+// picture adds a picture whose URL is in the file. Most have only a key by which seats.io's servers know them. The warning then
+// has the drawing that the venue needs to add.
+func (c *canvas) picture(o *seatsioShape, f drawingFrame) {
+	scale := cmp.Or(o.scale, 100) / 100
+	d := boxed(chart.DrawImage, f.place(o.centre), o.width*scale, o.height*scale, o.rotation)
+	d.Floor, d.Opacity, d.URL = f.Floor, o.alpha(), o.url
+	if o.url != "" {
+		c.add(canvasItem{Drawing: d, layer: backdropLayer, path: o.path})
+		return
+	}
+	d.URL = "https://…"
+	example, _ := d.MarshalJSON() // it never fails
+	c.lose("picture", o.path, "is not drawn: the picture is on seats.io's servers, not in the file. To show your copy, add this to the drawings of the chart in Usher's own JSON: %s", example)
+}
+
+// alpha returns the object's opacity, which seats.io writes as a fraction or in percent. It is nil if the object is opaque.
+func (o *seatsioShape) alpha() *float64 {
+	a := o.opacity
+	if a > 1 {
+		a /= 100
+	}
+	if a <= 0 || a >= 1 {
+		return nil
+	}
+	return new(max(a, 0.01))
+}
+
+// form returns the object's shape, or false if the file does not give one.
+func (c *canvas) form(o *seatsioShape, f drawingFrame) (d chart.Drawing, ok bool) {
+	if !c.readable(o.drawingSource) {
+		return d, false
+	}
+	switch {
+	case o.kind == "circle" || o.kind == "round":
+		d = boxed(chart.DrawEllipse, f.place(o.centre), 2*o.radiusX, 2*cmp.Or(o.radiusY, o.radiusX), o.rotation)
+	case o.kind == "rectangle" || o.kind == "rectangular" || o.kind == "" && o.width != 0:
+		d = boxed(chart.DrawRect, f.place(o.centre), o.width, o.height, o.rotation)
+		d.CornerRadius = min(o.corner, o.width/2, o.height/2)
+	case o.kind == "polygon" || o.kind == "" && len(o.points) > 0:
+		d.Kind = chart.DrawPolygon
+		for _, p := range rounded(o.points, cmp.Or(o.blunt, 180)) {
+			d.Points = append(d.Points, f.place(p))
+		}
+	case o.kind == "":
+		return d, false
+	default:
+		c.lose("type", o.path, "is not drawn: Usher does not know the type %.40q", o.kind)
+		return d, false
+	}
+	d.Floor = f.Floor
+	return d, true
+}
+
+// labelledShape adds a shape with its label and its icon, which stands above the label.
+func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
+	o.kind = cmp.Or(o.kind, "rectangle")
+	d, ok := c.form(o, f)
+	if !ok {
+		return
+	}
+	it := canvasItem{Drawing: d, layer: sceneryLayer, path: o.path}
+	if o.foreground {
+		it.layer = signsLayer
+	}
+	size, stroke := cmp.Or(o.size, 16), paint{}
+	if o.strokeWidth > 0 {
+		stroke, it.StrokeWidth = c.paint(o.path, o.stroke), o.strokeWidth
+	}
+	middle := boundsOf(outline(&d)).centre()
+	labelAt := chart.Point{X: middle.X + o.labelOffset.X, Y: middle.Y + o.labelOffset.Y}
+	iconAt, hasIcon := labelAt, o.icon != "" && o.icon != "stage"
+	if o.icon == "stage" {
+		it.Role = chart.RoleStage
+	} else if hasIcon && o.label != "" {
+		iconAt, labelAt = turned(iconAt, chart.Point{Y: -0.6 * size}, d.Rotation), turned(labelAt, chart.Point{Y: 0.9 * size}, d.Rotation)
+	}
+	c.shape(it, c.paint(o.path, o.fill), stroke, caption(o.label, labelAt, size, d.Rotation))
+	if hasIcon {
+		c.icon(o, boxed(chart.DrawIcon, iconAt, 1.5*size, 1.5*size, d.Rotation), f, "")
+	}
+}
+
+// icons has Usher's names for those of seats.io's icons that are called differently.
+var icons = map[string]string{
+	"emergencyExit": "exit", "restrooms-unisex": "restrooms", "foodCourt": "food", "bar-cocktail": "bar", "bar-beer": "bar",
+}
+
+func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour string) {
+	if d.Icon = cmp.Or(icons[o.icon], o.icon); !slices.Contains(chart.Icons, d.Icon) {
+		c.lose("icon", o.path, "has the icon %.40q, which Usher does not have: it is not drawn", o.icon)
+		return
+	}
+	d.Floor, d.Fill, d.Opacity = f.Floor, c.paint(o.path, colour).hex, o.alpha()
+	c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
+}
+
+// Owned adds the shape of a table, a booth or a standing area. o may be nil.
+func (c *canvas) Owned(o *seatsioShape, f drawingFrame, role chart.Role, owner drawingOwner) {
+	if o == nil {
+		return
+	}
+	if d, ok := c.form(o, f); ok {
+		d.Role = role
+		c.add(canvasItem{Drawing: d, layer: furnitureLayer, owner: owner, path: o.path})
+	}
+}
+
+// Section adds the outline of section i of a chart, or does not if it would mislead. That is so if the seats lie elsewhere, as
+// they may in a chart whose sections' contents have another scale.
+func (c *canvas) Section(o *seatsioShape, f drawingFrame, in *chart.Chart, i int) {
+	d, ok := c.form(o, f)
+	if !ok {
+		return
+	}
+	within, inside, outside := boundsOf(outline(&d)), 0, 0
+	for j := range in.Sections[i].Rows {
+		for _, p := range positions(in.Sections[i].Rows[j].Seats) {
+			if within.has(p) {
+				inside++
+			} else {
+				outside++
+			}
+		}
+	}
+	if outside > inside {
+		c.lose("outline", o.path, "has an outline that is not drawn, because most of the section's seats lie outside it")
+		return
+	}
+	d.Role = chart.RoleSection
+	c.add(canvasItem{Drawing: d, layer: outlinesLayer, owner: drawingOwner{Section: i}, path: o.path})
+}
+
+// SeatlessSection adds the outline of a section that has no seats of its own, and so is not one of the chart's. label may be empty.
+func (c *canvas) SeatlessSection(o *seatsioShape, f drawingFrame, label string) {
+	if d, ok := c.form(o, f); ok {
+		c.shape(canvasItem{Drawing: d, layer: sceneryLayer, path: o.path}, paint{alpha: 1}, paint{}, caption(label, boundsOf(outline(&d)).centre(), o.size, 0))
+	}
+}
+
+// Zones writes the name of each zone above the sections that are in it. names has them by key.
+func (c *canvas) Zones(names map[string]string, sections []*seatsioShape, f drawingFrame) {
+	var keys []string
+	var all []chart.Point
+	corners := map[string][]chart.Point{}
+	for _, o := range sections {
+		if o.flaw == nil && names[o.zone] != "" && len(o.points) > 0 {
+			if corners[o.zone] == nil {
+				keys = append(keys, o.zone)
+			}
+			corners[o.zone], all = append(corners[o.zone], o.points...), append(all, o.points...)
+		}
+	}
+	whole := boundsOf(all)
+	size := max(whole.right-whole.left, whole.bottom-whole.top) / 32 // legible when a phone shows the whole chart
+	for _, key := range keys {
+		b := boundsOf(corners[key])
+		d := caption(names[key], f.place(chart.Point{X: b.centre().X, Y: b.top - 1.75*size}), size, 0) // leaves room for the sections' names
+		d.Floor = f.Floor
+		c.add(canvasItem{Drawing: d, layer: signsLayer, path: "zones"})
+	}
+}

@@ -1,0 +1,137 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/history"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// A booking's history joins two sources: the engine knows what has happened, and the audit log who has done it and why.
+
+// maxActions is how many audit entries about one booking are read, from the newest.
+const maxActions = 1000
+
+// historyRoutes returns the route. It needs the permission Read, because buyers are not told the names of staff.
+func (a *API) historyRoutes() []Route {
+	e := a.Engine
+	facts := backend.Method(e, "BookingHistory", e.Core.BookingHistory)
+	read := func(ctx context.Context, bookingID string) (history.History, error) {
+		h, err := facts(ctx, bookingID)
+		if err != nil || e.Keys == nil || len(h.Items) == 0 {
+			return h, err
+		}
+		log, err := e.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
+		slices.Reverse(log.Items)
+		h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
+		return h, err
+	}
+	return []Route{
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, read, dispatch.OK).Costly().If(facts != nil),
+	}
+}
+
+// readHistoryID rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for staff.
+func readHistoryID(c *Request) string {
+	if c.ActFor("") && c.Caller.Holder != "" {
+		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "a history is for staff, but " + dispatch.HolderHeader + " names a buyer"})
+	}
+	return dispatch.ReadID("booking_id")(c)
+}
+
+// auditedCall says what a route does to a booking.
+type auditedCall struct {
+	causes []history.Type // the items that it can lead to
+	// alone is its item if the engine has none, because no money has moved or a later change has replaced it. It is empty if such
+	// a call has changed nothing.
+	alone history.Type
+}
+
+var cancellations = []history.Type{history.Cancelled, history.TicketsCancelled}
+
+// auditedCalls has the routes by their method and what follows the booking's id.
+var auditedCalls = map[string]auditedCall{
+	"PATCH ":         {alone: history.Changed},
+	"DELETE ":        {causes: cancellations},
+	"POST /cancel":   {cancellations, history.TicketsCancelled},
+	"POST /move":     {[]history.Type{history.Moved}, history.Moved},
+	"POST /reissue":  {[]history.Type{history.Reissued}, history.Reissued},
+	"POST /payout":   {causes: []history.Type{history.PaidOut}},
+	"POST /refund":   {causes: []history.Type{history.KeptRefunded}},
+	"POST /tender":   {causes: []history.Type{history.TenderCorrected}},
+	"POST /resale":   {causes: []history.Type{history.Listed}},
+	"DELETE /resale": {causes: []history.Type{history.Withdrawn}},
+	"POST /disputes": {causes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},
+}
+
+// auditedAction is an audit entry of one of the calls.
+type auditedAction struct {
+	access.AuditEntry
+	auditedCall
+}
+
+// actionsOn returns the entries that may have changed a booking.
+func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedAction) {
+	for _, e := range entries {
+		method, target, _ := strings.Cut(e.Action, " ")
+		path, _, _ := strings.Cut(target, "?")
+		rest, isOfBooking := strings.CutPrefix(path, "/v1/bookings/"+bookingID)
+		if c, known := auditedCalls[method+" "+rest]; isOfBooking && known && (e.Status < http.StatusBadRequest || e.Status >= http.StatusInternalServerError) {
+			all = append(all, auditedAction{e, c})
+		}
+	}
+	return all
+}
+
+const (
+	// An audit entry is written just before its change, but by the leader of another group.
+	clockSkew = 2 * time.Second
+	// longestCall is how long after its entry a change can be made.
+	longestCall = time.Minute
+)
+
+// attribute gives each item the name and the reason of the closest action that can have caused it. Successful actions without an item
+// get one. Both lists are oldest first.
+func attribute(items []history.Item, actions []auditedAction) []history.Item {
+	for i := range items {
+		it, closest := &items[i], -1
+		distance := func(j int) time.Duration {
+			if d := it.At.Sub(actions[j].At); d >= 0 {
+				return d
+			}
+			return longestCall + actions[j].At.Sub(it.At) // only clocks that differ put an entry after its change
+		}
+		for j, a := range actions {
+			if d := it.At.Sub(a.At); slices.Contains(a.causes, it.Type) && d >= -clockSkew && d <= longestCall && (closest < 0 || distance(j) < distance(closest)) {
+				closest = j
+			}
+		}
+		if closest < 0 {
+			continue
+		}
+		if it.By == "" {
+			it.By = actions[closest].Name
+		}
+		if it.Reason == "" {
+			it.Reason = actions[closest].Reason
+		}
+		actions = slices.Delete(actions, closest, closest+1)
+	}
+	end := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
+	for _, a := range actions {
+		// A cancelled booking can be cancelled again, to no effect.
+		if a.alone != "" && a.Status == http.StatusOK && (end < 0 || a.alone != history.TicketsCancelled || a.At.Before(items[end].At)) {
+			items = append(items, history.Item{Type: a.alone, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
+		}
+	}
+	slices.SortStableFunc(items, func(a, b history.Item) int { return a.At.Compare(b.At) })
+	return items
+}

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// This file has the routes with which an editor saves its unfinished work on a chart.
+
+const (
+	maxDraft     = draft.MaxDesignBytes + draft.MaxPicturesBytes + 1<<20 // bytes of a body
+	draftTimeout = 2 * time.Minute                                       // for it to arrive
+)
+
+// draftRoutes returns the routes. Even reads need the permission Make, because a draft is not published.
+func (a *API) draftRoutes() []Route {
+	e := a.Engine
+	service := backend.Method(e, "Drafts", e.Core.Drafts)
+	if service == nil {
+		return nil
+	}
+	const path = "/v1/charts/{chart_id}/draft"
+	s := service()
+	read := func(c *Request) draft.Save { return readDraftSave(c, s) }
+	return []Route{
+		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, s.List, dispatch.OK).Costly(),
+		dispatch.Define("PUT", path, access.Make, scope.Chart, read, s.Save, dispatch.OK).Long(),
+		dispatch.Define("GET", path, access.Make, scope.Chart, readDraftID, s.Get, wholeDraft).Long().Costly(),
+		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDraftDeletion, dispatch.WithoutResult(s.Delete), dispatch.NoContent),
+	}
+}
+
+// wholeDraft sends a design as it is stored. The encoder would copy it twice, and write six bytes for each < in it.
+func wholeDraft(d draft.WithDesign) Response {
+	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
+	res := dispatch.OK(map[string]any{"pictures": d.Pictures})
+	res.Parts = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
+	return res
+}
+
+func readDraftFilter(c *Request) draft.Filter {
+	f := draft.Filter{Query: c.Query().TextOrEmpty("q")}
+	f.After, f.Limit = c.Query().Page()
+	return f
+}
+
+func readDraftID(c *Request) string { return c.Path("chart_id") }
+
+func readDraftDeletion(c *Request) draft.Deletion {
+	return draft.Deletion{ChartID: c.Path("chart_id"), IfRevision: c.Query().Text("if_revision"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+func readDraftSave(c *Request, s *draft.Service) draft.Save {
+	r := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
+	c.Deny(scope.Chart(c, r))
+	c.Reject(request.CheckContentType(c.Header, "application/json"))
+	text, ok := c.UploadJSON(maxDraft, draftTimeout, func(ctx context.Context) error { return s.AwaitWritable(ctx, r.ChartID) })
+	if !ok {
+		return r
+	}
+	body := request.ReadObject(text)
+	for _, name := range []string{"name", "edited"} { // required, though "" and false are valid
+		if !body.Has(name) {
+			body.Refuse(name, "is missing")
+		}
+	}
+	r.IfRevision, r.BaseSHA256, r.Name = body.OptionalText("if_revision"), body.OptionalText("base_sha256"), body.TextOrEmpty("name")
+	r.Seats, r.Edited, r.Design = int(body.Integer("seats", 0, draft.MaxSeats)), body.Flag("edited", false), body.Raw("design")
+	if body.Has("pictures") {
+		pictures := body.Object("pictures")
+		r.Pictures = make(map[string]string)
+		for _, name := range pictures.Names() {
+			r.Pictures[name] = pictures.Text(name)
+		}
+	}
+	c.Reject(body.Done())
+	if r.IfRevision != "" {
+		c.SkipAudit() // an editor saves every few seconds, which would push the organizer's other entries out of the log
+	}
+	return r
+}

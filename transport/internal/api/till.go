@@ -1,0 +1,125 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/till"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+const defaultTillLimit, maxLimit = 100, 1000
+
+type tills struct {
+	*till.Service
+	api *API
+}
+
+// tillRoutes returns no routes for an engine without reports or an audit log. They need no scope of their own, because the service
+// reads only the caller's events.
+func (a *API) tillRoutes() []Route {
+	e := a.Engine
+	reports := backend.Method(e, "Reports", e.Core.Reports)
+	if reports == nil || backend.Method(e, "Access", e.Core.Access) == nil {
+		return nil
+	}
+	t := tills{till.New(reports(), e.Keys), a}
+	return []Route{
+		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readTillReport, t.report, dispatch.AsIs).Costly(),
+		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readTillClosings, t.closings, dispatch.AsIs).Costly(),
+		// A closing is itself an entry of the audit log.
+		dispatch.Define("POST", "/v1/till/closings", access.Run, scope.None, readTillClose, t.Close, tillClosed).Costly().Unaudited(),
+	}
+}
+
+// tillQuery asks for a report or for closings.
+type tillQuery struct {
+	till.Span
+	exports.Format
+	limit   int
+	entries bool // a sheet has a row for each entry
+}
+
+func readTillQuery(c *Request) tillQuery {
+	q := tillQuery{Format: readFormat(c, response.TypeJSON, response.TypeCSV, response.TypeXLSX), limit: int(c.Query().Integer("limit", 1, maxLimit))}
+	if q.Seller = c.Query().Text("seller"); q.limit == 0 && !q.IsSheet() {
+		q.limit = defaultTillLimit
+	}
+	return q
+}
+
+func readTillReport(c *Request) tillQuery {
+	q, in := readTillQuery(c), c.Query()
+	q.From, q.To, q.entries = parseTime(in.Refuse, "from", in.Text("from")), parseTime(in.Refuse, "to", in.Text("to")), in.Flag("entries")
+	return q
+}
+
+func readTillClosings(c *Request) tillQuery {
+	q := readTillQuery(c)
+	q.To = parseTime(c.Query().Refuse, "until", c.Query().Text("until"))
+	return q
+}
+
+func readTillClose(c *Request) till.CloseRequest {
+	body := c.Body()
+	r := till.CloseRequest{Reason: c.Reason()}
+	r.Seller, r.From, r.To = body.OptionalText("seller"), parseTime(body.Refuse, "from", body.OptionalText("from")), parseTime(body.Refuse, "to", body.Text("to"))
+	if !body.TakeEmptyList("counts") {
+		r.Counts = request.Objects(body, "counts", func(o *request.Fields) till.Count {
+			return till.Count{
+				Method: o.Text("method"), Currency: o.Text("currency"),
+				Float: o.OptionalInteger("float", 0, request.MaxExact), Counted: o.Integer("counted", -request.MaxExact, request.MaxExact),
+			}
+		})
+	}
+	c.IdempotencyKey() // checked, but not used: the end of the span identifies a closing
+	return r
+}
+
+func parseTime(refuse func(field, problem string), field, text string) time.Time {
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil && text != "" {
+		refuse(field, "must be a time such as 2030-05-01T10:00:00Z")
+	}
+	return at
+}
+
+func tillClosed(c till.Closing) Response { return dispatch.Created("", c) }
+
+// newestClosings returns the first items of a list that has the newest first. A limit of 0 means all.
+func newestClosings[T any](list []T, limit int) []T {
+	if limit > 0 && len(list) > limit {
+		return list[:limit]
+	}
+	return list
+}
+
+func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
+	limit := cmp.Or(q.limit, math.MaxInt)
+	if q.IsSheet() && !q.entries {
+		limit = 0
+	}
+	r, err := t.ReportUpTo(ctx, q.Span, limit)
+	if err != nil || !q.IsSheet() {
+		return dispatch.OK(r), err
+	}
+	return t.reportSheet(ctx, q, &r)
+}
+
+func (t tills) closings(ctx context.Context, q tillQuery) (Response, error) {
+	all, err := t.Closings(ctx, q.Seller)
+	all = newestClosings(slices.DeleteFunc(all, func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }), q.limit)
+	if err != nil || !q.IsSheet() {
+		return dispatch.Items(all), err
+	}
+	return t.closingsSheet(ctx, q, all)
+}

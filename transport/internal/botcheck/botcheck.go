@@ -1,0 +1,188 @@
+// Package botcheck implements bot protection: whoever joins a queue or holds seats must pass a verification service, or
+// at least do a proof of work.
+//
+//	botcheck  decides who is challenged, and checks the solutions
+//	work      a proof of work, which the buyer's browser solves automatically
+//	verifier  a service that the operator names, such as Turnstile
+//	verdict   what that service's response means
+//
+// A solution is valid for one holder and one event, on all nodes, because it is signed with an event secret that they
+// share. Nothing has to be stored about it.
+package botcheck
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Header carries the solution to a challenge. The response has it too if the client must send a different value from
+// then on.
+const Header = "Usher-Check"
+
+// maxAnswer is the maximum length of a solution, in characters. Turnstile's tokens have up to 2,048.
+const maxAnswer = 4096
+
+// goodFor is how long a solution is valid.
+const goodFor = 10 * time.Minute
+
+// Action is an operation that can require a challenge.
+type Action string
+
+// The actions.
+const (
+	Join Action = "join"
+	Hold Action = "hold"
+)
+
+// Actions lists all actions.
+var Actions = []Action{Join, Hold}
+
+// Secrets returns the secret of an event that is for this purpose alone. known is false if there is no such event.
+type Secrets func(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error)
+
+// Checker issues challenges. A nil Checker challenges nobody. Its methods are safe for concurrent use.
+type Checker struct {
+	asks     []Action
+	trusted  bool // callers without an identity are not asked
+	secrets  Secrets
+	verifier *Verifier // nil if there is none
+	outcomes *prometheus.CounterVec
+}
+
+// New returns a Checker for these actions. trusted means that callers without an identity are not asked. verifier may be nil. The
+// only errors are the Registerer's, which may be nil.
+func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r prometheus.Registerer) (*Checker, error) {
+	c := &Checker{asks: asks, trusted: trusted, secrets: secrets, verifier: verifier, outcomes: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "usher_checks_total", Help: "Holds and joins that required a bot check, by result.",
+	}, []string{"outcome"})}
+	for _, outcome := range []string{passed, asked, refused} {
+		c.outcomes.WithLabelValues(outcome)
+	}
+	if r == nil {
+		return c, nil
+	}
+	return c, r.Register(c.outcomes)
+}
+
+// The results of a check: a valid solution, none, or an invalid one.
+const (
+	passed  = "passed"
+	asked   = "asked"
+	refused = "refused"
+)
+
+// exchange holds a request's solution and its response's headers.
+type exchange struct {
+	answer string
+	header http.Header // of the response
+}
+
+type exchangeKey struct{}
+
+// With returns a context with the solution that a request has sent, and the headers of its response.
+func With(ctx context.Context, solution string, response http.Header) context.Context {
+	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
+}
+
+// InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
+func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
+
+// Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
+func (c *Checker) Asks(caller engine.Caller, to Action) bool {
+	if c == nil || !slices.Contains(c.asks, to) {
+		return false
+	}
+	i := caller.Identity
+	return i == nil && !c.trusted || i != nil && (i.Role == access.Buyer || i.Role == access.Nobody)
+}
+
+// IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
+func IsQuick(solution string) bool { return isPass(solution) || isWork(solution) }
+
+// Check returns nil if the caller may do this for the holder. Its error contains the challenge to solve.
+func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
+	caller := engine.CallerFrom(ctx)
+	if !c.Asks(caller, to) {
+		return nil
+	}
+	if id, err := engine.CanonicalHolderID(holderID); err == nil {
+		holderID = id
+	}
+	secret, known, err := c.secrets(ctx, eventID, "check\x00"+holderID)
+	if err != nil || !known {
+		return err // the engine refuses an unknown event
+	}
+	with, _ := ctx.Value(exchangeKey{}).(*exchange)
+	why := errNone
+	if with != nil && with.answer != "" {
+		if why = c.judge(ctx, secret, caller, with); why == nil {
+			c.outcomes.WithLabelValues(passed).Inc()
+			return nil
+		}
+		c.outcomes.WithLabelValues(refused).Inc()
+	} else {
+		c.outcomes.WithLabelValues(asked).Inc()
+	}
+	return c.ask(secret, why)
+}
+
+var (
+	errNone    = errors.New("the request must pass a bot check: solve the challenge, and retry with the solution in the header " + Header)
+	errForeign = errors.New("the solution in " + Header + " is not for this holder and event, or was modified: solve the new challenge")
+	errLate    = errors.New("the solution in " + Header + " has expired: solve the new challenge")
+	errWrong   = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
+)
+
+// judge returns nil if the solution is valid, and otherwise the reason.
+func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, with *exchange) error {
+	switch {
+	case len(with.answer) > maxAnswer:
+		return errWrong
+	case isPass(with.answer):
+		return judgePass(secret, with.answer, time.Now())
+	case isWork(with.answer):
+		return judgeWork(secret, with.answer)
+	case c.verifier == nil:
+		return errWrong
+	}
+	if err := c.verifier.verify(ctx, with.answer, caller.Address); err != nil {
+		return err
+	}
+	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
+	with.header.Set(Header, newPass(secret, time.Now().Add(goodFor)))
+	return nil
+}
+
+// check is the challenge that the client must solve.
+type check struct {
+	Kind      string          `json:"kind"`                // work or verifier
+	Challenge json.RawMessage `json:"challenge,omitempty"` // for work: of ALTCHA
+	Verifier  string          `json:"verifier,omitempty"`  // the service's name, as the operator gave it
+	SiteKey   string          `json:"site_key,omitempty"`  // what the service's widget needs
+	Action    string          `json:"action,omitempty"`    // what the widget must be given as its action
+}
+
+func (c *Checker) ask(secret [32]byte, why error) error {
+	var how check
+	if c.verifier != nil && !c.verifier.silent() {
+		how = check{Kind: "verifier", Verifier: c.verifier.Name, SiteKey: c.verifier.SiteKey, Action: c.verifier.Action}
+	} else {
+		challenge, err := newWork(secret, time.Now().Add(goodFor))
+		if err != nil {
+			return fmt.Errorf("usher: a check: %w", err)
+		}
+		how = check{Kind: "work", Challenge: challenge}
+	}
+	return &problem.Problem{Kind: problem.CheckRequired, Detail: why.Error(), Extra: map[string]any{"check": how}}
+}

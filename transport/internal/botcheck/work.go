@@ -1,0 +1,100 @@
+package botcheck
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	altcha "github.com/altcha-org/altcha-lib-go/v2"
+)
+
+// The work is to find the number for which a slow hash has the wanted beginning. Finding it takes as many hashes as the number
+// says, and checking it takes none. docs/operations/rate-limits.md says how long that takes on a phone.
+const (
+	algorithm = "PBKDF2/SHA-256"
+	rounds    = 1000 // of one slow hash
+	least     = 1500 // hashes
+	most      = 3000
+)
+
+var derive = altcha.DeriveKeyPBKDF2()
+
+// newWork returns a challenge of ALTCHA, as JSON.
+func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
+	number := least + rand.IntN(most-least)
+	challenge, err := altcha.CreateChallenge(altcha.CreateChallengeOptions{
+		Algorithm: algorithm, Cost: rounds, Counter: &number, DeriveKey: derive, ExpiresAt: &expires,
+		HMACSignatureSecret: textOf(secret, "challenge"), HMACKeySignatureSecret: textOf(secret, "answer"),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(challenge)
+}
+
+// isWork reports whether a solution is for a proof-of-work challenge: JSON in base64.
+func isWork(answer string) bool { return strings.HasPrefix(answer, "eyJ") }
+
+func judgeWork(secret [32]byte, answer string) error {
+	text, err := base64.StdEncoding.DecodeString(answer)
+	var p altcha.Payload
+	if err != nil || json.Unmarshal(text, &p) != nil {
+		return errWrong
+	}
+	if p.Challenge.Parameters.ExpiresAt == 0 {
+		return errForeign
+	}
+	r, err := altcha.VerifySolution(altcha.VerifySolutionOptions{
+		Challenge: p.Challenge, Solution: p.Solution, DeriveKey: derive,
+		HMACSignatureSecret: textOf(secret, "challenge"), HMACKeySignatureSecret: textOf(secret, "answer"),
+	})
+	switch {
+	case err != nil:
+		return errWrong
+	case r.Expired:
+		return errLate
+	case r.InvalidSignature != nil && *r.InvalidSignature:
+		return errForeign
+	case !r.Verified:
+		return errWrong
+	}
+	return nil
+}
+
+// textOf returns a key for one use of the secret.
+func textOf(secret [32]byte, use string) string {
+	return hex.EncodeToString(signature(secret, []byte(use)))
+}
+
+func signature(secret [32]byte, text []byte) []byte {
+	h := hmac.New(sha256.New, secret[:])
+	_, _ = h.Write(text) // a hash never returns an error
+	return h.Sum(nil)
+}
+
+// A pass exempts its holder from further challenges until it expires.
+const passPrefix = "pass."
+
+func isPass(answer string) bool { return strings.HasPrefix(answer, passPrefix) }
+
+func newPass(secret [32]byte, expires time.Time) string {
+	text := binary.BigEndian.AppendUint64(nil, uint64(expires.Unix()))
+	return passPrefix + base64.RawURLEncoding.EncodeToString(append(text, signature(secret, text)...))
+}
+
+func judgePass(secret [32]byte, pass string, now time.Time) error {
+	text, err := base64.RawURLEncoding.DecodeString(pass[len(passPrefix):])
+	switch {
+	case err != nil || len(text) != 8+sha256.Size || !hmac.Equal(text[8:], signature(secret, text[:8])):
+		return errForeign
+	case int64(binary.BigEndian.Uint64(text)) < now.Unix():
+		return errLate
+	}
+	return nil
+}

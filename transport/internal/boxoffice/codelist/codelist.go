@@ -1,0 +1,162 @@
+// Package codelist reads and writes lists in which each line has a code: [Invitations] to a waiting room, and [Vouchers]. A list
+// is a spreadsheet or JSON. Start at [Kind.Read].
+package codelist
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// codeField is the field of codes. It must be the first of a Kind's layout.
+const codeField = 0
+
+// hasCode is the IsHeader of such a layout.
+func hasCode(has []bool, _ int) bool { return has[codeField] }
+
+// commonRisks are the extra columns that concern any code. Usher has no field for them, so lines that they exclude must be deleted.
+var commonRisks = []spreadsheet.Risk{
+	{
+		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
+		Matters: func(cell, _ string) bool {
+			return !spreadsheet.IsBlank(cell) || spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
+		},
+		Could: "say whether or when a code is valid",
+	},
+	{
+		Header:  regexp.MustCompile(`^(event|show|performance|date)\b|^(veranstaltung|vorstellung|termin)`),
+		Matters: spreadsheet.Varies, Could: "say which event a code is for",
+	},
+}
+
+// A Kind is one kind of list, with items of type T.
+type Kind[T any] struct {
+	Layout  *spreadsheet.Layout
+	Max     int
+	TooMany error // for a list with more than Max items
+	JSON    func(text []byte) ([]T, error)
+	// Lines returns the function that reads the lines of a sheet. finish, unless it is nil, is called after the last.
+	Lines func(*spreadsheet.Sheet) (read Line[T], finish func() spreadsheet.Guessed)
+}
+
+// A Line function reads one line.
+type Line[T any] func(code string, row spreadsheet.Row) (T, error)
+
+// Reading says how a spreadsheet was read. It is zero for JSON.
+type Reading struct {
+	Columns []spreadsheet.Reading `json:"columns,omitempty"`
+	Guessed spreadsheet.Guessed   `json:"guessed,omitzero"`
+	Sheet   string                `json:"-"`
+	Sheets  []string              `json:"-"`
+}
+
+func readingOf(s *spreadsheet.Sheet) Reading {
+	return Reading{Columns: s.Readings(), Sheet: s.Sheet, Sheets: s.Sheets}
+}
+
+// List is a list that was read.
+type List[T any] struct {
+	Reading
+	Items    []T
+	Warnings []chart.Problem
+	place    func(i int) string // where item i is, for messages; nil: its index says that
+}
+
+// Read reads a list, whose format shows in its bytes. Reading ends with ctx.
+func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], err error) {
+	text := bytes.TrimLeft(bytes.TrimPrefix(data, []byte("\ufeff")), " \t\r\n")
+	if !bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("[")) {
+		return k.readSheet(ctx, data, o)
+	}
+	if o.Sheet != "" || len(o.Columns) > 0 {
+		return l, problem.BadField("body", "is JSON, but column and sheet in the query are only for spreadsheets")
+	}
+	l.Items, err = k.JSON(text)
+	return l, err
+}
+
+func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], _ error) {
+	s, err := spreadsheet.Open(ctx, data, k.Layout, o)
+	if err != nil {
+		return l, spreadsheet.Explain(err)
+	}
+	if !s.Has(codeField) {
+		s.Ask(max(1, s.Header.Number), "column", "", `the list has no column "code". A line above the codes must name the columns. If that column has another name, choose %s for it`,
+			spreadsheet.Choice("code"))
+		l.Reading = readingOf(s.Likely(o.Columns))
+		return l, s.Err()
+	}
+	for _, other := range s.Others {
+		s.AskWhichSheet(other)
+	}
+	read, finish := k.Lines(s)
+	var lines []int
+	for row := range s.Lines() {
+		if len(lines) == k.Max {
+			return List[T]{}, k.TooMany
+		}
+		item, err := readLine(s, row, read)
+		if err != nil {
+			s.Refuse(row.Number, err)
+		}
+		l.Items, lines = append(l.Items, item), append(lines, row.Number)
+	}
+	if len(lines) == 0 {
+		s.Ask(s.Header.Number, "", "", "the list has no codes")
+	}
+	if err := ctx.Err(); err != nil {
+		return List[T]{}, err
+	}
+	if l.Reading = readingOf(s); finish != nil {
+		l.Guessed = finish()
+	}
+	s.Finish()
+	s.Discard()
+	l.Warnings, l.place = s.Warnings, func(i int) string { return s.Place(lines[i]) }
+	return l, s.Err()
+}
+
+func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (item T, _ error) {
+	switch code := s.Text(row, codeField); {
+	case row.Flaw != "":
+		return item, errors.New(row.Flaw)
+	case code == "":
+		return item, errors.New("the code is missing")
+	case spreadsheet.IsShortened(code):
+		return item, fmt.Errorf("a spreadsheet has truncated the code to %s: format the column as text, and save it again", code)
+	default:
+		return read(code, row)
+	}
+}
+
+// parseCount reads a cell that is empty, or has a number from 1 to most.
+func parseCount(name, cell string, most int) (int, error) {
+	n, ok := spreadsheet.Count(cell, most)
+	if !ok && cell != "" {
+		return 0, fmt.Errorf("%s is %s, and must be a number from 1 to %d, or empty for no limit", name, spreadsheet.Quote(cell), most)
+	}
+	return n, nil
+}
+
+// Explain adds the line to the engine's error about an item, whose field is named like items[3].code.
+func (l *List[T]) Explain(err error) error {
+	wrong, ok := errors.AsType[*engine.InvalidError](err)
+	if !ok || l.place == nil {
+		return err
+	}
+	i := 0
+	_, rest, _ := strings.Cut(wrong.Field, "[")
+	if n, _ := fmt.Sscanf(rest, "%d]", &i); n == 0 || i >= len(l.Items) {
+		return err
+	}
+	_, field, _ := strings.Cut(rest, ".")
+	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.place(i), field, wrong.Problem))
+}

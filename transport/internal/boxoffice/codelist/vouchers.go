@@ -1,0 +1,91 @@
+package codelist
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+var errTooManyVouchers = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyVouchers, engine.MaxVouchers)
+
+// VoucherDefaults has what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and amounts.
+type VoucherDefaults struct {
+	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse string
+	Dates                                                               string // "day" or "month": which comes first in 03/04/2029
+	Decimal                                                             string // "point" or "comma"
+}
+
+// Vouchers returns how lists of vouchers are read. The engine checks that each voucher has a discount. currency returns the event's, and
+// is called only for a spreadsheet with amounts.
+func Vouchers(d VoucherDefaults, currency func() string) Kind[engine.CodedVoucher] {
+	k := VoucherCodes()
+	k.JSON = d.readJSON
+	k.Lines = func(s *spreadsheet.Sheet) (Line[engine.CodedVoucher], func() spreadsheet.Guessed) {
+		r := newVoucherReader(s, d, currency)
+		return r.line, r.finish
+	}
+	return k
+}
+
+// VoucherCodes returns how lists are read of which only the codes count.
+func VoucherCodes() Kind[engine.CodedVoucher] {
+	lines := func(*spreadsheet.Sheet) (Line[engine.CodedVoucher], func() spreadsheet.Guessed) {
+		return func(code string, _ spreadsheet.Row) (engine.CodedVoucher, error) {
+			return engine.CodedVoucher{Code: code}, nil
+		}, nil
+	}
+	return Kind[engine.CodedVoucher]{Layout: voucherLayout, Max: engine.MaxVouchers, TooMany: errTooManyVouchers, JSON: VoucherDefaults{}.readJSON, Lines: lines}
+}
+
+// readJSON reads {"items":[{"code":"…","percent":10}, …]}, or {"count":100,"percent":10} for codes that Usher generates.
+func (d VoucherDefaults) readJSON(text []byte) (list []engine.CodedVoucher, _ error) {
+	if d != (VoucherDefaults{}) {
+		return nil, problem.BadField("body", "is JSON, but defaults in the query are only for spreadsheets")
+	}
+	body := request.ReadObject(text)
+	switch {
+	case body.Has("count"):
+		n := int(body.Integer("count", 1, engine.MaxVouchers))
+		list = slices.Repeat([]engine.CodedVoucher{{Voucher: request.Voucher(body)}}, n)
+	case body.Len("items") > engine.MaxVouchers:
+		return nil, errTooManyVouchers
+	default:
+		list = request.Objects(body, "items", func(one *request.Fields) engine.CodedVoucher {
+			v := engine.CodedVoucher{Code: one.OptionalText("code")}
+			if one.Has("amount") || one.Has("percent") || one.Has("uses") {
+				v.Voucher = request.Voucher(one)
+			}
+			return v
+		})
+	}
+	return list, body.Done()
+}
+
+// voucherHeader is that of the lists that Usher writes. Add new columns at the end, because some applications read columns by position.
+var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "used", "valid_until", "tickets", "tickets_per_use", "tickets_used"}
+
+// NewVoucherWriter returns a writer of CSV that has written the header.
+func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
+	return newWriter(w, voucherHeader, func(v *engine.VoucherUse) []string {
+		percent, amount, currency := "", "", ""
+		switch {
+		case v.Amount != nil:
+			amount, currency, _ = strings.Cut(v.Amount.String(), " ")
+		case v.Percent <= 1_00:
+			percent = v.Percent.String() + "%"
+		default:
+			percent = v.Percent.String()
+		}
+		return []string{
+			v.Code, percent, amount, currency, limitCell(v.Uses), strconv.Itoa(v.Used),
+			v.ValidUntil, limitCell(v.Tickets), limitCell(v.TicketsPerUse), limitCell(v.TicketsUsed),
+		}
+	})
+}

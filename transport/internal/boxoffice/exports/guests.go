@@ -1,0 +1,77 @@
+package exports
+
+import (
+	"html/template"
+	"io"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/response"
+)
+
+// Guests writes the head of an event's list for the door, and returns a writer for its tickets.
+func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
+	switch f.Media {
+	case response.TypeCSV, response.TypeXLSX:
+		return newRows(f, to, columns, func(g *engine.Guest) ([][]any, error) { return guestRows(g, event), nil })
+	case response.TypeHTML:
+		return page{to}, top.Execute(to, event)
+	}
+	return NDJSON[engine.Guest](to), nil
+}
+
+// columns of the CSV. New ones come at the end, because some applications read columns by position.
+var columns = []string{
+	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
+	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
+}
+
+func guestRows(g *engine.Guest, event *engine.Event) [][]any {
+	at, local := "", ""
+	if g.CheckedInAt != nil {
+		at, local = g.CheckedInAt.UTC().Format(time.RFC3339), engine.FormatTime(event.Local(*g.CheckedInAt))
+	}
+	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
+}
+
+// page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
+type page struct{ to io.Writer }
+
+// GuestsPolicy allows the page its own style, and nothing else.
+const GuestsPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
+<html lang="en"><meta charset="utf-8"><title>{{template "title" .}}</title>
+<style>
+body { font: 10pt sans-serif; margin: 1cm }
+table { border-collapse: collapse; width: 100% }
+td, th { border-bottom: 1px solid #999; padding: 3pt 6pt; text-align: left }
+tr { break-inside: avoid }
+.in { text-decoration: line-through }
+@page { margin: 1cm }
+</style>
+<h1>{{template "title" .}}</h1>
+<p>Event id {{.EventID}}{{if .CancelledAt}}. The event is cancelled.{{end}}</p>
+<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Code<th>Ticket</thead>
+`))
+
+var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.BookingCode}}<td>…{{.Tail}}
+{{end}}`))
+
+type row struct{ *engine.Guest }
+
+// Tail returns the end of the ticket's id, which is enough to tell the tickets of a seat apart. The whole id admits people.
+func (r row) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
+
+func (p page) Write(guests []engine.Guest) error {
+	list := make([]row, len(guests))
+	for i := range guests {
+		list[i] = row{&guests[i]}
+	}
+	return rows.Execute(p.to, list)
+}
+
+func (p page) Close() error {
+	_, err := io.WriteString(p.to, "</table>\n</html>\n")
+	return err
+}

@@ -1,0 +1,157 @@
+package spreadsheet
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// How the countries of currencies write amounts. That settles numbers such as 1.200 if the file does not.
+const (
+	// inThousands have decimals in ISO 4217, but prices do not use them.
+	inThousands = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
+	withComma   = "AOA AZN BAM BOB BRL BYN CVE CZK DKK DZD GEL KGS MAD MDL MKD MZN NOK PLN RON RUB SEK SRD STN TJS TMT TRY UAH UYU VED VES"
+)
+
+var markNames = map[byte]string{'.': "point", ',': "comma"}
+
+// Amounts reads the amounts of a file.
+type Amounts struct {
+	Decimal string // the decimal mark as the user has chosen it: "point", "comma" or empty
+
+	styles           map[string]style // by currency, since a file of several events may have several
+	currencies       []string         // those that were assumed
+	marks            []string         // those that were detected
+	guessed, rounded Repeated
+}
+
+// style is how a file writes the amounts of one currency.
+type style struct {
+	mark   byte // the decimal mark; 0 if all amounts are ambiguous
+	mixed  bool // they have both
+	padded bool // one is like 7500.000, as from a database
+}
+
+// Learn looks at a cell for how the file writes amounts. A workbook's numbers say nothing about its texts.
+func (a *Amounts) Learn(row Row, at int, c Currencies) {
+	if !strings.ContainsAny(row.Cell(at), ".,") || row.Type(at).Number {
+		return
+	}
+	w, _ := splitAmount(row.Cell(at))
+	mark := decimalMark(w.number)
+	code, _, err := c.resolve(w)
+	if mark == 0 || w.exact || err != nil {
+		return
+	}
+	if a.styles == nil {
+		a.styles = map[string]style{}
+	}
+	s := a.styles[code]
+	a.styles[code] = style{mark, s.mixed || s.mark == otherMark(mark), s.padded || strings.HasSuffix(w.number, string(rune(mark))+"000")}
+}
+
+// markFor returns the decimal mark of a number such as 1.200 that has this separator, 0 if the user must choose it.
+func (s style) markFor(separator byte, currency string) byte {
+	switch decimals := payment.Decimals(currency); {
+	case !s.padded && (decimals == 0 || strings.Contains(inThousands, currency)):
+		return otherMark(separator)
+	case s.mark != 0 && !s.mixed:
+		return s.mark
+	case decimals == 3 && (separator == '.' || currency == "TND"):
+		return separator
+	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && strings.Contains(withComma, currency) == (separator == '.'):
+		return otherMark(separator)
+	}
+	return 0
+}
+
+// Read reads the amount in a cell.
+func (a *Amounts) Read(row Row, at int, c Currencies) (payment.Money, error) {
+	t := row.Type(at)
+	return a.read(row.Number, strings.TrimSpace(row.Cell(at)+" "+t.Unit), t.Number, c)
+}
+
+// ParseAmount reads an amount that has no other amounts beside it. It never rounds.
+func ParseAmount(text string, c Currencies) (payment.Money, error) {
+	var a Amounts
+	m, err := a.read(0, text, false, c)
+	if a.rounded.Count > 0 {
+		return payment.Money{}, tooPrecise(text, m.Currency)
+	}
+	return m, err
+}
+
+func notAmount(text string) error {
+	return fmt.Errorf("%s is not an amount, such as 42.50", Quote(text))
+}
+
+func tooPrecise(text, currency string) error {
+	return fmt.Errorf("the amount %s would have to be rounded, since %s has %d decimals", Quote(text), currency, payment.Decimals(currency))
+}
+
+// read parses an amount such as "1.234,50 €". It rounds only what a formula may have computed: a workbook's number, or a text with
+// more than three decimals. Other excess decimals suggest another currency, or a thousands separator.
+func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (payment.Money, error) {
+	w, ok := splitAmount(text)
+	if !ok {
+		return payment.Money{}, notAmount(text)
+	}
+	w.exact = w.exact || isNumber
+	code, open, err := c.resolve(w)
+	if err != nil {
+		return payment.Money{}, err
+	}
+	if open && !slices.Contains(a.currencies, code) {
+		a.currencies = append(a.currencies, code)
+	}
+	mark, guessed, err := a.markOf(w, code)
+	if err != nil {
+		return payment.Money{}, err
+	}
+	n, excess, ok := minorUnits(w.number, mark, payment.Decimals(code))
+	m := payment.Money{Amount: n, Currency: code}
+	switch {
+	case !ok:
+		return payment.Money{}, notAmount(text)
+	case excess > 0 && !isNumber && payment.Decimals(code)+excess <= 3:
+		return payment.Money{}, tooPrecise(text, code)
+	case excess > 0:
+		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
+	case guessed || open && code != c.Event:
+		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
+	}
+	return m, nil
+}
+
+// markOf returns the decimal mark of an amount, and whether it could also be the other one.
+func (a *Amounts) markOf(w written, currency string) (mark byte, guessed bool, _ error) {
+	at := strings.IndexAny(w.number, ".,")
+	switch mark = decimalMark(w.number); {
+	case w.exact || at < 0:
+		return '.', false, nil
+	case a.Decimal != "" && mark != 0 && markNames[mark] != a.Decimal:
+		return 0, false, Needs("decimal", "the amount %s is not written with a decimal %s", Quote(w.text), a.Decimal)
+	case a.Decimal == "comma":
+		return ',', false, nil
+	case a.Decimal == "point":
+		return '.', false, nil
+	case mark == 0:
+		if mark, guessed = a.styles[currency].markFor(w.number[at], currency), true; mark == 0 {
+			return 0, false, Needs("decimal", "the amount %s is ambiguous: choose the decimal mark, or write it without a thousands separator", Quote(w.text))
+		}
+	}
+	if !slices.Contains(a.marks, markNames[mark]) {
+		a.marks = append(a.marks, markNames[mark])
+	}
+	return mark, guessed, nil
+}
+
+// Notes returns the warnings about the amounts that were read.
+func (a *Amounts) Notes() []Repeated { return []Repeated{a.guessed, a.rounded} }
+
+// Guesses returns what was assumed in reading amounts and dates.
+func Guesses(a *Amounts, d *Dates) Guessed {
+	return Guessed{Currency: strings.Join(a.currencies, ", "), Decimal: strings.Join(a.marks, ", "), Dates: d.learned}
+}

@@ -1,0 +1,283 @@
+package spreadsheet
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A Column is one column of a sheet.
+type Column struct {
+	Meaning
+	Header string // "column F" if it has none
+	First  string // its first cell with text; empty if there is none
+	Extra  bool   // it has text that no field takes, or takes only where a better column is empty
+}
+
+// Mapped reports whether the user or a preset has said what the column is.
+func (c *Column) Mapped() bool { return c.rank < 0 }
+
+var inBrackets = regexp.MustCompile(`[(\[]([^()\[\]]*)[)\]]$`)
+
+// Unit returns the text in brackets at the end of the header: EUR for "Price (EUR)".
+func (c *Column) Unit() string {
+	if found := inBrackets.FindStringSubmatch(c.Header); found != nil {
+		return found[1]
+	}
+	return ""
+}
+
+// Use returns what becomes of a column, as a value of a mapping.
+func (s *Sheet) Use(at int) string {
+	switch c := &s.Columns[at]; {
+	case c.Field >= 0 && slices.Contains(s.at[c.Field], at):
+		return s.layout.Fields[c.Field].Name
+	case c.Extra && s.layout.Metadata:
+		return Metadata
+	}
+	return Ignore
+}
+
+func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
+	s := &Sheet{Table: t, layout: l, at: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
+	if t.Header.Number == 0 {
+		return s
+	}
+	firsts, hasLines := s.firstCells()
+	headers := make([]string, len(firsts))
+	for i := range headers {
+		if headers[i] = t.Header.Cell(i); headers[i] == "" {
+			headers[i] = "column " + ColumnLetters(i)
+		}
+	}
+	for i, m := range l.meanings(headers, mapped) {
+		if m.Field >= 0 && m.rank >= 0 && firsts[i] != "" {
+			if fits := l.Fields[m.Field].Fits; fits != nil && !fits(firsts[i]) {
+				m = Meaning{Field: unknown}
+			}
+		}
+		s.Columns = append(s.Columns, Column{Meaning: m, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && m.Field != ignored})
+	}
+	for f := range l.Fields {
+		s.assign(f, hasLines)
+	}
+	return s
+}
+
+// firstCells returns the first text of each column. In a workbook, that includes columns to the right of the header.
+func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
+	firsts = make([]string, len(s.Header.Cells))
+	left := len(firsts)
+	for row := range s.Below() {
+		if isRule(row) {
+			continue
+		}
+		if s.Sheet != "" && len(row.Cells) > len(firsts) {
+			firsts = append(firsts, make([]string, len(row.Cells)-len(firsts))...)
+		}
+		for i, cell := range row.Cells[:min(len(row.Cells), len(firsts))] {
+			if cell != "" && firsts[i] == "" {
+				firsts[i], hasLines = strings.Clone(cell), true
+				left--
+			}
+		}
+		if left == 0 && s.Sheet == "" {
+			break
+		}
+	}
+	return firsts, hasLines
+}
+
+// assign finds the columns of a field. Empty columns must not hide others, unless the sheet has no lines: then problems
+// are about its header.
+func (s *Sheet) assign(f int, hasLines bool) {
+	field := &s.layout.Fields[f]
+	var strong, weak, empty []int
+	for i, c := range s.Columns {
+		switch {
+		case c.Field != f:
+		case c.First == "" && hasLines && c.rank != byUser:
+			empty = append(empty, i)
+		case c.Weak:
+			weak = append(weak, i)
+		default:
+			strong = append(strong, i)
+		}
+	}
+	switch {
+	case len(strong) > 0:
+		s.at[f] = s.settle(field, strong)
+	case len(weak) > 0:
+		s.at[f] = weak[:1]
+	case len(empty) > 0 && field.EvenEmpty:
+		s.at[f] = empty[:1]
+	}
+	for i, at := range s.at[f] {
+		s.Columns[at].Extra = s.Columns[at].Extra && i > 0 && field.Twice == Prefer
+	}
+}
+
+// settle returns those of the columns with a field that count.
+func (s *Sheet) settle(field *Field, all []int) []int {
+	if field.Twice == Join || len(all) == 1 {
+		return all
+	}
+	line := s.Header.Number
+	slices.SortStableFunc(all, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
+	best := &s.Columns[all[0]]
+	if field.Twice == Add {
+		return s.settleSum(field, all)
+	}
+	if best.Mapped() {
+		all = slices.DeleteFunc(all, func(at int) bool { return s.Columns[at].rank > best.rank })
+	}
+	if field.Twice == Prefer {
+		return all
+	}
+	if field.Twice == Agree {
+		s.checkAgreement(field, all)
+		return all[:1]
+	}
+	if own := slices.IndexFunc(all, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
+		all[0], all[own] = all[own], all[0]
+	} else {
+		slices.Sort(all)
+	}
+	best = &s.Columns[all[0]]
+	for _, at := range all[1:] {
+		c := &s.Columns[at]
+		switch c.Extra = false; {
+		case Word(c.Header) == Word(best.Header) && c.Unit() == best.Unit():
+			s.Ask(line, "", "", "column %s appears twice", Quote(c.Header))
+		case best.Header == field.Name && Word(c.Header) != Word(best.Header):
+			s.Warn(line, "column %s was ignored: it duplicates %s", Quote(c.Header), Quote(best.Header))
+		default:
+			s.askWhichColumn(line, field, best, c)
+		}
+	}
+	return all[:1]
+}
+
+// settleSum is settle for Add. "Tickets (adult)" and "Tickets (child)" count different things, even if their cells agree.
+func (s *Sheet) settleSum(field *Field, all []int) []int {
+	if !slices.ContainsFunc(all, func(at int) bool { return !s.Columns[at].Mapped() }) {
+		return all
+	}
+	best := &s.Columns[all[0]]
+	for _, at := range all[1:] {
+		if c := &s.Columns[at]; !c.Mapped() && (best.Mapped() || c.Unit() != best.Unit()) {
+			s.askWhichColumn(s.Header.Number, field, best, c)
+		}
+	}
+	s.checkAgreement(field, all)
+	return all[:1]
+}
+
+func (s *Sheet) checkAgreement(field *Field, all []int) {
+	others := slices.Clone(all[1:])
+	for row := range s.Below() {
+		if others = slices.DeleteFunc(others, func(at int) bool {
+			differs := row.Cell(at) != "" && row.Cell(at) != row.Cell(all[0]) && row.Cell(at) != s.Header.Cell(at)
+			if differs {
+				s.askWhichColumn(row.Number, field, &s.Columns[all[0]], &s.Columns[at])
+			}
+			return differs
+		}); len(others) == 0 {
+			return
+		}
+	}
+}
+
+func (s *Sheet) askWhichColumn(row int, field *Field, a, b *Column) {
+	if field.Twice == Add {
+		s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose %s for both to add them up, or %s for one", Quote(a.Header), Quote(b.Header), field.Name,
+			Choice(field.Name), Choice(Ignore))
+		return
+	}
+	s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose %s for the one that counts, or %s for the other", Quote(a.Header), Quote(b.Header),
+		strings.ReplaceAll(field.Name, "_", " "), Choice(strings.ReplaceAll(field.Name, " ", "_")), Choice(Ignore))
+}
+
+// checkMapping asks about mapped headers that the file does not have. The column that was meant may be misread.
+func (s *Sheet) checkMapping(columns map[string]string) {
+	has := map[string]bool{}
+	for _, c := range s.Columns {
+		has[Key(c.Header[:min(len(c.Header), maxHeader)])] = true
+	}
+	for _, header := range slices.Sorted(maps.Keys(columns)) {
+		if !has[Key(header)] {
+			s.Ask(s.Header.Number, "", "", "there is no column %s: the columns are %s", Quote(header), ListNames(QuoteAll(s.Header.Cells)))
+		}
+	}
+}
+
+// checkExtras asks about the extra columns that are a risk, and warns of the others.
+func (s *Sheet) checkExtras() {
+	type suspect struct {
+		at   int
+		risk *Risk
+	}
+	var suspects []suspect
+	for at, c := range s.Columns {
+		if !c.Extra || c.Mapped() {
+			continue
+		}
+		phrase := Phrase(c.Header[:min(len(c.Header), maxHeader)])
+		isSurvey := strings.Contains(c.Header, "?") && strings.Count(phrase, " ") >= 3 // a question that buyers were asked
+		// A column that has lost its field to another was compared with it, unless its header is weak.
+		isKnown := c.Field == harmless || s.layout.harmless[Word(c.Header)] || c.Field >= 0 && !c.Weak
+		for i := range s.layout.Risks {
+			if r := &s.layout.Risks[i]; !s.Has(r.Unless...) && (r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)) {
+				suspects = append(suspects, suspect{at, r})
+			}
+		}
+	}
+	leave := Ignore
+	if s.layout.Metadata {
+		leave = Metadata
+	}
+	for row := range s.Below() {
+		if len(suspects) == 0 {
+			break
+		}
+		if s.isTotal(row) || s.isHeader(row) || isRule(row) {
+			continue
+		}
+		suspects = slices.DeleteFunc(suspects, func(x suspect) bool {
+			c, cell := &s.Columns[x.at], row.Cell(x.at)
+			if cell == "" || !x.risk.Matters(cell, c.First) {
+				return false
+			}
+			if x.risk.Warn != "" {
+				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(c.Header), Quote(cell), x.risk.Could, x.risk.Warn)
+				return true
+			}
+			found := fmt.Sprintf("column %s has %s, and could %s", Quote(c.Header), Quote(cell), x.risk.Could)
+			if x.risk.Fields == "" {
+				s.Ask(row.Number, "column", c.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(leave))
+			} else {
+				s.Ask(row.Number, "column", c.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, x.risk.Fields, Choice(leave))
+			}
+			return true
+		})
+	}
+	s.warnOfExtras()
+}
+
+func (s *Sheet) warnOfExtras() {
+	var extras []string
+	for at, c := range s.Columns {
+		if c.Extra && c.rank != byUser && (s.Header.Cell(at) != "" || s.layout.Metadata) {
+			extras = append(extras, Quote(c.Header))
+		}
+	}
+	switch {
+	case len(extras) == 0:
+	case s.layout.Metadata:
+		s.Warn(s.Header.Number, "these columns are kept as metadata: %s", ListNames(extras))
+	default:
+		s.Warn(s.Header.Number, "unrecognized columns were ignored: %s", ListNames(extras))
+	}
+}

@@ -1,0 +1,106 @@
+package spreadsheet
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// Currencies has what is known about the currency of an amount besides its own cell. Each is a code or a sign, and may be empty.
+type Currencies struct {
+	Line, Header string // what the file says
+	Chosen       string // what the user says
+	Event        string // a code
+}
+
+// usual has the meaning of shared signs where nothing else decides.
+var usual = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "¥": "JPY"}
+
+// resolve returns the currency of an amount, and whether the file leaves a choice.
+func (c Currencies) resolve(w written) (code string, open bool, _ error) {
+	var can []string
+	sign := ""
+	for i, unit := range []string{w.after, w.before, c.Line, c.Header} {
+		if unit == "" || i >= 2 && payment.IsCurrency(sign) { // a code overrides what is said farther away
+			continue
+		}
+		meant := currenciesOfSign(unit)
+		if meant == nil {
+			return "", false, fmt.Errorf("%s is not a currency such as EUR", Quote(unit))
+		}
+		if can != nil {
+			if meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(can, code) }); len(meant) == 0 {
+				return "", false, w.notIn(unit)
+			}
+		}
+		if can, unit = meant, plainSign(unit); sign == "" || payment.IsCurrency(unit) {
+			sign = unit
+		}
+	}
+	chosen := currenciesOfSign(c.Chosen)
+	switch {
+	case payment.IsCurrency(sign):
+		return sign, false, nil
+	case can == nil && c.Chosen != "":
+		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(w)
+	case can == nil && c.Event == "":
+		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(w.text))
+	case len(chosen) == 1 && slices.Contains(can, chosen[0]):
+		return chosen[0], false, nil
+	case can == nil || slices.Contains(can, c.Event):
+		return c.Event, len(can) != 1, nil
+	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign:
+		return "", false, w.notIn(c.Chosen)
+	case len(can) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
+		return can[0], false, nil
+	case slices.Contains(can, usual[sign]) && (sign != "¥" || c.Event == ""): // abroad, yuan are as likely as yen
+		return usual[sign], true, nil
+	case c.Event != "":
+		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(w.text), c.Event)
+	}
+	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(w.text))
+}
+
+func (w written) notIn(currency string) error {
+	return fmt.Errorf("the amount %s is not in %s: replace the currency symbol with its code", Quote(w.text), Quote(currency))
+}
+
+var (
+	lastWord = regexp.MustCompile(`^(.+?)(?:[ _](?i:in|en))?[ _,/]+([^ _]+)$`)
+	symbol   = regexp.MustCompile(`\p{Sc}`)
+)
+
+// cutCurrency splits a header such as "Price in €" or "price_usd". sign is empty if it does not end with a currency.
+func cutCurrency(header string) (rest, sign string) {
+	if parts := lastWord.FindStringSubmatch(header); parts != nil && currenciesOfSign(parts[2]) != nil {
+		if word := Word(parts[2]); len(word) != 1 && !notCurrencies[word] || symbol.MatchString(parts[2]) {
+			return parts[1], parts[2]
+		}
+	}
+	return header, ""
+}
+
+// notCurrencies has the signs that are more often words of a header.
+var notCurrencies = WordSet("all, top, id, sum, up, db")
+
+// Currency returns the sign or code in the header of a column with amounts, as in "Price (€)". It asks about any other unit.
+func (s *Sheet) Currency(at int) string {
+	c := &s.Columns[at]
+	header := norm.NFKC.String(c.Header[:min(len(c.Header), maxHeader)])
+	unit := strings.TrimPrefix((&Column{Header: header}).Unit(), "in ")
+	if currenciesOfSign(unit) != nil {
+		return unit
+	}
+	if unit != "" && !c.Mapped() {
+		s.Ask(s.Header.Number, "column", c.Header, "column %s: %s is not a currency such as EUR. If its amounts are in whole units, such as 42.50, confirm that by choosing %s",
+			Quote(c.Header), Quote(unit), Choice(s.Use(at)))
+	}
+	_, sign := cutCurrency(strings.TrimSpace(inBrackets.ReplaceAllString(header, "")))
+	return cmp.Or(sign, symbol.FindString(header))
+}

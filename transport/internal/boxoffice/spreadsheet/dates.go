@@ -1,0 +1,152 @@
+package spreadsheet
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// dayOrder says how a file writes dates such as 03/04/2029.
+type dayOrder int
+
+const (
+	dayUnknown dayOrder = iota
+	dayFirst
+	monthFirst
+)
+
+// dateForms are the unambiguous date formats.
+var dateForms = []string{
+	"2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2 Jan 2006", "2 January 2006", "2. Jan 2006", "2. January 2006", "2-Jan-2006", "2-Jan-06", "Jan 2, 2006", "Jan 2 2006", "January 2, 2006",
+}
+
+// clockForms are what may follow a date.
+var clockForms = func() []string {
+	var forms []string
+	for _, before := range []string{" ", "T", ", "} {
+		for _, clock := range []string{"15:04", "15:04:05", "3:04 PM", "3:04:05 PM", "3:04PM"} {
+			for _, zone := range []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST"} {
+				forms = append(forms, before+clock+zone)
+			}
+		}
+	}
+	return forms
+}()
+
+// Dates reads the dates of a file.
+type Dates struct {
+	order   dayOrder
+	day0    int    // days from 1899-12-30 to the workbook's day 0
+	learned string // the order, if Learn has found it
+}
+
+// Dates returns a reader of the sheet's dates. first is "day" or "month": which comes first in 03/04/2029. If it is empty,
+// Learn must find out.
+func (s *Sheet) Dates(first string) *Dates {
+	d := &Dates{order: map[string]dayOrder{"day": dayFirst, "month": monthFirst}[first]}
+	if s.Date1904 {
+		d.day0 = 1462
+	}
+	return d
+}
+
+// Learn looks at a cell for whether the file writes the day or the month first.
+func (d *Dates) Learn(text string) {
+	if d.order != dayUnknown {
+		return
+	}
+	switch a, b, ok := threeNumbers(text); {
+	case ok && a > 12:
+		d.order, d.learned = dayFirst, "day"
+	case ok && b > 12:
+		d.order, d.learned = monthFirst, "month"
+	case ok && strings.Contains(strings.Fields(text)[0], "."): // dates with dots never put the month first
+		d.order, d.learned = dayFirst, "day"
+	}
+}
+
+// ErrAmbiguous is the error for a date such as 03/04/2029 in a file whose order is not known.
+var ErrAmbiguous = Needs("dates", "is ambiguous: choose whether the day or the month comes first")
+
+// ErrOtherZone is the error for an abbreviation that the zone does not have. The time that comes with it has the text's date,
+// clock and abbreviation, but not its offset.
+var ErrOtherZone = Needs("timezone", "choose that zone by its name, such as Europe/Berlin")
+
+// Read reads a date, with or without a time of day. It is in the zone unless it names another.
+func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
+	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 { // as spreadsheets store dates
+		seconds := math.Round((days - math.Floor(days)) * 86_400)
+		return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone), nil
+	}
+	plain, forms := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)])), dateForms
+	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
+	if a, b, ok := threeNumbers(plain); ok {
+		if d.order == dayUnknown && a <= 12 && b <= 12 && a != b {
+			return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
+		}
+		mark := string(plain[strings.IndexAny(plain, "./-")])
+		form := "2" + mark + "1" + mark
+		if d.order == monthFirst || d.order == dayUnknown && b > 12 {
+			form = "1" + mark + "2" + mark
+		}
+		forms = []string{form + "2006", form + "06"}
+	}
+	day, clocks := plain, []string{""}
+	if at := clockStart.FindStringIndex(plain); at != nil {
+		day, clocks = plain[:at[0]], clockForms
+	}
+	if i := slices.IndexFunc(forms, func(form string) bool { _, err := time.Parse(form, day); return err == nil }); i >= 0 {
+		for _, clock := range clocks {
+			t, err := time.ParseInLocation(forms[i]+clock, plain, zone)
+			if err != nil {
+				continue
+			}
+			// Package time treats an abbreviation that the zone does not know as UTC.
+			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && t.Location() != zone && name != "UTC" && name != "GMT" {
+				return t, fmt.Errorf("%s is in the time zone %s: %w", Quote(text), name, ErrOtherZone)
+			}
+			return t, nil
+		}
+	}
+	return time.Time{}, fmt.Errorf("%s is not a date, such as 2029-11-30 18:05", Quote(text))
+}
+
+// maxDate is more bytes than any date has.
+const maxDate = 80
+
+var (
+	clockStart = regexp.MustCompile(`(T| |, )\d\d?:`)
+	weekday    = regexp.MustCompile(`^(MON|TUES?|WED(NES)?|THU(RS)?|FRI|SAT(UR)?|SUN)(DAY)?,? `)
+)
+
+// WithClock joins a date and a time of day from two columns. A workbook has a time of day as a time on its day 0.
+func WithClock(date, clock string) string {
+	if day, rest, _ := strings.Cut(clock, " "); day == "1899-12-30" || day == "1904-01-01" {
+		clock = rest
+	}
+	if date == "" || clock == "" || strings.Contains(date, ":") {
+		return date
+	}
+	return date + " " + clock
+}
+
+// threeNumbers returns the first two numbers of a date such as 30.11.2029 or 11/30/29.
+func threeNumbers(text string) (a, b int, ok bool) {
+	if i := strings.IndexAny(text, " ,"); i >= 0 {
+		text = text[:i]
+	}
+	parts := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("./-", r) })
+	if len(parts) != 3 || len(parts[0]) > 2 || len(parts[1]) > 2 {
+		return 0, 0, false
+	}
+	a, errA := strconv.Atoi(parts[0])
+	b, errB := strconv.Atoi(parts[1])
+	_, errC := strconv.Atoi(parts[2])
+	return a, b, errA == nil && errB == nil && errC == nil
+}

@@ -1,0 +1,211 @@
+package spreadsheet
+
+import (
+	"fmt"
+	"iter"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Below returns all rows below the header.
+func (s *Sheet) Below() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		for row := range s.Rows() {
+			if row.Number > s.Header.Number && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Lines returns the rows below the header, without those that Skips and the remarks at the end. A row with too many cells
+// has a Flaw. The rows can be walked more than once; Finish reports what the last walk has left out.
+func (s *Sheet) Lines() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		s.Totals, s.remarks, s.ragged = Repeated{}, Repeated{}, Repeated{}
+		end := s.lastLine()
+		for row := range s.Below() {
+			if row.Flaw == "" && s.Skips(row) {
+				continue
+			}
+			if row.Number > end {
+				s.remarks.Add(row.Number, ListNames(QuoteAll(row.Cells))+" is a remark below the list and was ignored")
+				continue
+			}
+			if flaw := s.Overflow(row); flaw != "" && s.layout.Ragged {
+				s.ragged.Add(row.Number, "the cells beyond the header's were ignored")
+			} else if flaw != "" {
+				row.Flaw = flaw
+			}
+			if !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Finish adds the warnings about what Lines has left out.
+func (s *Sheet) Finish() { s.Report(s.Totals, s.remarks, s.ragged) }
+
+// lastLine returns the number of the last row that is not a remark.
+func (s *Sheet) lastLine() int {
+	if s.end == 0 {
+		for row := range s.Below() {
+			if row.Flaw != "" || !s.isRemark(row) && !s.isTotal(row) && !isRule(row) {
+				s.end = row.Number
+			}
+		}
+	}
+	return s.end
+}
+
+// isRemark reports whether a row is a sentence in a single cell. With one column it takes a colon, because a code may have spaces.
+func (s *Sheet) isRemark(row Row) bool {
+	cell := Only(row)
+	return strings.Contains(cell, ": ") || len(s.Columns) > 1 && strings.Count(cell, " ") >= 2 && strings.ToUpper(cell) != cell
+}
+
+// Only returns the text of a row that has it in a single cell, otherwise "".
+func Only(row Row) (text string) {
+	for _, cell := range row.Cells {
+		if cell != "" && text != "" {
+			return ""
+		} else if cell != "" {
+			text = cell
+		}
+	}
+	return text
+}
+
+// Skips reports whether a row is a rule, the header again, or a total. It counts totals.
+func (s *Sheet) Skips(row Row) bool {
+	switch {
+	case isRule(row):
+	case s.isHeader(row):
+		moved := func(all []int) bool {
+			return slices.ContainsFunc(all, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
+		}
+		if slices.ContainsFunc(s.at, moved) && !s.asked[[2]string{}] {
+			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Place(s.Header.Number))
+		}
+	case s.isTotal(row):
+		s.Totals.Add(row.Number, ListNames(QuoteAll(row.Cells))+" is a total and was ignored")
+	default:
+		return false
+	}
+	return true
+}
+
+// isHeader reports whether a row has more than half of the headers that name fields, in any order. Reports repeat the header on
+// each page.
+func (s *Sheet) isHeader(row Row) bool {
+	if s.named == nil {
+		s.named = map[string]bool{}
+		for _, at := range slices.Concat(s.at...) {
+			s.named[s.Columns[at].Header] = true
+		}
+	}
+	missing := len(s.named)/2 + 1
+	for i := 0; missing > 0 && missing <= len(row.Cells)-i; i++ {
+		if s.named[row.Cells[i]] {
+			missing--
+		}
+	}
+	return missing == 0
+}
+
+// isTotal reports whether a row has the label of a total in place of its first key, or anywhere if it has no key or is a Group.
+func (s *Sheet) isTotal(row Row) bool {
+	if s.layout.Group == nil || !s.layout.Group(s, row) {
+		for i, f := range s.layout.Keys {
+			if key := s.Text(row, f); key != "" {
+				return i == 0 && s.labelsTotal(s.At(f), key)
+			}
+		}
+	}
+	for at, cell := range row.Cells {
+		if s.labelsTotal(at, cell) {
+			return true
+		}
+	}
+	return false
+}
+
+// labelsTotal reports whether a cell labels a total, or a subtotal of lines that its column names, as in "1001 Total".
+func (s *Sheet) labelsTotal(at int, cell string) bool {
+	if IsTotal(cell) {
+		return true
+	}
+	of := TotalOf(cell)
+	if of == "" {
+		return false
+	}
+	if s.texts == nil {
+		s.texts = map[int]map[string]bool{}
+	}
+	if s.texts[at] == nil && len(s.texts) < maxSubtotalColumns {
+		s.texts[at] = map[string]bool{}
+		for row := range s.Below() {
+			if text := row.Cell(at); !s.texts[at][text] {
+				s.texts[at][strings.Clone(text)] = true
+			}
+		}
+	}
+	return counted[Word(of)] || s.texts[at][of]
+}
+
+// maxSubtotalColumns bounds the work for subtotals, since each of their columns takes a walk through the sheet.
+const maxSubtotalColumns = 4
+
+// TotalOf returns the rest of a cell whose first or last word is one for totals, otherwise "". The cell may also be a name.
+func TotalOf(cell string) string {
+	first, last := strings.IndexByte(cell, ' '), strings.LastIndexByte(cell, ' ')
+	switch {
+	case first < 0:
+		return ""
+	case IsTotal(cell[last+1:]):
+		return cell[:last]
+	case IsTotal(cell[:first]):
+		return figure.ReplaceAllString(cell[first+1:], "")
+	}
+	return ""
+}
+
+var (
+	totals = WordSet("total, totals, grand total, subtotal, sum, Summe, Gesamt, Gesamtsumme, insgesamt, Zwischensumme, Endsumme, Ergebnis, Gesamtergebnis, Teilergebnis, " +
+		"somme, sous-total, suma, total général, total general")
+	// counted has what a total is of, as in "Total tickets".
+	counted = WordSet("tickets, tickets sold, seats, places, capacity, orders, bookings, sales, amount, codes, vouchers, invitations, Karten, Plätze, Bestellungen, Buchungen, billets, entradas")
+	// figure matches the number in "Total: 1,200". TOTAL10 and TOTAL-10 are codes.
+	figure = regexp.MustCompile(`[: ][^\pL]*$`)
+)
+
+// IsTotal reports whether a cell labels a total.
+func IsTotal(cell string) bool {
+	if len(cell) < 3 || len(cell) > 40 || cell[0] < 0x80 && cell[0]|0x20 >= 'a' && !strings.Contains("egistz", string(cell[0]|0x20)) {
+		return false // saves the work for most cells
+	}
+	if strings.ContainsAny(cell, ": ") {
+		cell = figure.ReplaceAllString(cell, "")
+	}
+	return totals[Word(cell)]
+}
+
+// isRule reports whether a row has only dashes and units, as below the header of a table made for reading.
+func isRule(row Row) bool {
+	return row.Flaw == "" && !slices.ContainsFunc(row.Cells, func(cell string) bool {
+		isUnit := len(cell) > 2 && len(cell) < 20 && strings.ContainsAny(cell[:1], "([") && Word(cell) == "" && !IsAmount(cell)
+		return !isUnit && strings.Trim(cell, "-:=+_` $€£") != ""
+	})
+}
+
+// Overflow returns the problem of a line of text with more cells than the header, otherwise "". A separator within a cell has
+// moved the others.
+func (s *Sheet) Overflow(row Row) string {
+	n, width := len(row.Cells), len(s.Header.Cells)
+	if s.Sheet != "" || n <= width || !slices.ContainsFunc(row.Cells[width:], func(cell string) bool { return cell != "" }) {
+		return ""
+	}
+	return fmt.Sprintf("has %d fields; the header has %d: a cell that contains the separator must be in quotes", n, width)
+}

@@ -1,0 +1,120 @@
+package spreadsheet
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// signForm matches what may be a currency: $, kr., S/, F CFA.
+const signForm = `((?:[\pL\p{Sc}\x{20c1}][\pL\pM\p{Sc}./'"״]*(?: [\pL\p{Sc}.]{1,3})?)?)`
+
+var (
+	// amountForm matches a currency, a number with its separators, and a currency. "42,-", "42:-" and "42/-" have no cents.
+	amountForm = regexp.MustCompile(`^` + signForm + ` ?([0-9](?:[0-9.,' ]*[0-9])?)(?:[.,:/][-–—=]+)? ?` + signForm + `\.?$`)
+	// wholeForm matches the integer part with thousands separators, including Indian grouping.
+	wholeForm = regexp.MustCompile(`^(?:[0-9]+|[0-9]{1,3}(?:[.,' ][0-9]{2,3})*[.,' ][0-9]{3})$`)
+	// noWhole matches the beginning of ".50" and "$.50". In "Rs.50", the dot is the sign's.
+	noWhole = regexp.MustCompile(`^(\pL*[$€£] ?|.+ |)(\.[0-9]+(?:[^0-9.,]|$))`)
+)
+
+// written is an amount as a cell has it.
+type written struct {
+	text, before, number, after string
+	exact                       bool // a point in number is a decimal point
+}
+
+// splitAmount splits an amount such as "1.234,50 €".
+func splitAmount(text string) (w written, ok bool) {
+	w = written{text: text, exact: strings.Contains(text, "٫")}
+	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
+		text, w.exact = strconv.FormatFloat(n, 'f', -1, 64), true
+	}
+	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(text)))
+	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
+		text = noWhole.ReplaceAllString(text, "${1}0$2")
+	}
+	parts := amountForm.FindStringSubmatch(text)
+	if parts == nil {
+		return w, false
+	}
+	w.before, w.number, w.after = parts[1], parts[2], parts[3]
+	return w, true
+}
+
+// latin maps the digits and separators of other scripts, and drops marks of direction.
+func latin(r rune) rune {
+	switch {
+	case r < 0x80:
+		return r
+	case r == '’' || r == '٬':
+		return '\''
+	case r == '٫':
+		return '.'
+	case unicode.Is(unicode.Cf, r):
+		return -1
+	}
+	for _, digits := range unicode.Nd.R16 { // each range is 0 to 9
+		if rune(digits.Lo) <= r && r <= rune(digits.Hi) {
+			return '0' + r - rune(digits.Lo)
+		}
+	}
+	return r
+}
+
+// IsAmount reports whether a cell has the form of an amount, which may be negative.
+func IsAmount(cell string) bool {
+	w, ok := splitAmount(cell)
+	if !ok && strings.ContainsAny(cell, "-()") {
+		w, ok = splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
+	}
+	return ok && (w.before+w.after == "" || currenciesOfSign(w.before) != nil || currenciesOfSign(w.after) != nil)
+}
+
+// Count reads a whole number from 1 to most, which a spreadsheet may have given decimals.
+func Count(cell string, most int) (n int, ok bool) {
+	if i := strings.IndexAny(cell, ".,"); i > 0 && len(cell)-i <= 3 && strings.Trim(cell[i+1:], "0") == "" {
+		cell = cell[:i]
+	}
+	n, err := strconv.Atoi(norm.NFKC.String(cell))
+	return n, err == nil && 1 <= n && n <= most
+}
+
+func otherMark(mark byte) byte { return '.' + ',' - mark }
+
+// decimalMark returns a number's decimal mark, inferring it from the thousands separator if necessary. It returns
+// 0 if the number is ambiguous, like "42" and "1.234".
+func decimalMark(number string) byte {
+	last := strings.LastIndexAny(number, ".,")
+	if last < 0 {
+		return 0
+	}
+	switch whole := number[:last]; {
+	case strings.IndexByte(whole, number[last]) >= 0:
+		return otherMark(number[last])
+	case len(number)-last != 4 || len(whole) > 3 || whole[0] == '0':
+		return number[last]
+	}
+	return 0
+}
+
+// minorUnits converts a number, and rounds half up. excess is how many decimals it has beyond the currency's, without final zeros.
+func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok bool) {
+	whole, fraction, _ := strings.Cut(number, string(rune(mark)))
+	n, err := strconv.ParseInt(strings.Join(strings.FieldsFunc(whole, func(r rune) bool { return r < '0' }), ""), 10, 64)
+	if err != nil || n > 1e12 || !wholeForm.MatchString(whole) || strings.ContainsAny(fraction, ".,' ") {
+		return 0, 0, false
+	}
+	excess = max(0, len(strings.TrimRight(fraction, "0"))-decimals)
+	fraction += strings.Repeat("0", decimals+1)
+	for _, digit := range fraction[:decimals] {
+		n = 10*n + int64(digit-'0')
+	}
+	if fraction[decimals] >= '5' {
+		n++
+	}
+	return n, excess, true
+}

@@ -1,0 +1,77 @@
+package spreadsheet
+
+import (
+	"slices"
+	"strings"
+)
+
+const (
+	maxSamples = 3
+	sampleRows = 100 // how many rows are searched for them, or for a likely header
+)
+
+// Samples returns the first few different values of each column, by which a person can tell what it is.
+func (s *Sheet) Samples() [][]string {
+	samples, seen := make([][]string, len(s.Columns)), 0
+	for at, c := range s.Columns {
+		if c.First != "" {
+			samples[at] = []string{c.First}
+		}
+	}
+	for row := range s.Below() {
+		if seen++; seen > sampleRows {
+			break
+		}
+		if isRule(row) {
+			continue
+		}
+		for at, have := range samples {
+			if cell := row.Cell(at); cell != "" && len(have) < maxSamples && !slices.Contains(have, cell) {
+				samples[at] = append(have, strings.Clone(cell))
+			}
+		}
+	}
+	return samples
+}
+
+// Likely returns a sheet without a header as if it had one: its first row that is about as full as any. That is only for showing the
+// columns to whoever can map them. mapping is Options.Columns.
+func (s *Sheet) Likely(mapping map[string]string) *Sheet {
+	t, most, seen := *s.Table, 0, 0
+	for row := range s.Rows() {
+		filled := len(slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" }))
+		if 2*filled > 3*most { // a header may lack a name or two, but a title lacks most
+			t.Header, most = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}, filled
+		}
+		if seen++; seen == sampleRows {
+			break
+		}
+	}
+	return newSheet(&t, s.layout, Keyed(mapping))
+}
+
+// A Reading says how a column was read.
+type Reading struct {
+	Header  string   `json:"header"`
+	Field   string   `json:"field"`
+	Example string   `json:"example,omitempty"` // its first value
+	Samples []string `json:"samples,omitempty"`
+}
+
+// Readings says how each column was read. Long texts are cut.
+func (s *Sheet) Readings() []Reading {
+	const headerBytes, cellBytes = 512, 64
+	all := make([]Reading, len(s.Columns))
+	for at, samples := range s.Samples() {
+		for i, cell := range samples {
+			samples[i] = Clip(cell, cellBytes)
+		}
+		all[at] = Reading{Clip(s.Columns[at].Header, headerBytes), s.Use(at), Clip(s.Columns[at].First, cellBytes), samples}
+	}
+	return all
+}
+
+// Clip returns a copy of the first n bytes of a text, or fewer, so that it ends with a whole character.
+func Clip(text string, n int) string {
+	return strings.Clone(strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), n)], "")))
+}

@@ -1,0 +1,98 @@
+package spreadsheet
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/transport/unclear"
+)
+
+// These types are public, since package bookinglist returns them.
+type (
+	Question     = unclear.Question
+	UnclearError = unclear.Error
+	Guessed      = unclear.Guessed
+)
+
+// A Choice is a value that answers a question. Messages name no flags or controls: the CLI and the console add their own.
+type Choice string
+
+// The choices that stand for any value of a kind.
+const (
+	AnyField Choice = "FIELD"
+	AnyArea  Choice = "AREA"
+	AnyEvent Choice = "EVENT"
+)
+
+// String returns the choice as a part of a sentence. The console replaces what is in these quotes with its label.
+func (c Choice) String() string {
+	if c == AnyField || c == AnyArea || c == AnyEvent {
+		return "its " + strings.ToLower(string(c))
+	}
+	return "“" + string(c) + "”"
+}
+
+func newQuestion(option, key, format string, args ...any) Question {
+	var choices []string
+	for _, arg := range args {
+		if c, ok := arg.(Choice); ok {
+			choices = append(choices, string(c))
+		}
+	}
+	return Question{Problem: fmt.Sprintf(format, args...), Option: option, Key: strings.Clone(key), Choices: strings.Join(choices, "|")}
+}
+
+// maxQuestions bounds the response to a file that is unclear throughout.
+const maxQuestions = 100
+
+// Ask adds a question about a row, unless there is one with this option and key. Arguments of type Choice are its answers.
+func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
+	if len(s.Questions) == maxQuestions || option != "" && s.asked[[2]string{option, key}] {
+		return
+	}
+	q := newQuestion(option, key, format, args...)
+	q.Where, s.asked[[2]string{option, q.Key}] = s.Place(row), true
+	s.Questions = append(s.Questions, q)
+}
+
+// AskWhichSheet adds the question of which of two sheets to read.
+func (s *Sheet) AskWhichSheet(other *Sheet) {
+	s.Ask(s.Header.Number, "sheet", other.Sheet, "sheet %s has such a list too. Choose a sheet, and import them one by one", Quote(other.Sheet))
+}
+
+// Refuse stops the import because of a row. Similar errors become one question.
+func (s *Sheet) Refuse(row int, err error) { s.refused.Add(s.About(row, err)) }
+
+// Err returns an *UnclearError if there are questions.
+func (s *Sheet) Err() error {
+	all := append(s.Questions, s.refused.List()...)
+	if len(all) == 0 {
+		return nil
+	}
+	return &UnclearError{Questions: all[:min(len(all), maxQuestions)]}
+}
+
+// optionError is an error that an option can settle.
+type optionError struct{ Question }
+
+func (e *optionError) Error() string { return e.Problem }
+
+// Needs returns an error that an option can settle.
+func Needs(option, format string, args ...any) error {
+	return &optionError{newQuestion(option, "", format, args...)}
+}
+
+// NeedsMapping returns an error that the mapping of a column can settle.
+func NeedsMapping(header, format string, args ...any) error {
+	return &optionError{newQuestion("column", header, format, args...)}
+}
+
+// About returns the error of a row with its place, and with the option that settles it, if there is one.
+func (s *Sheet) About(row int, err error) (q Question) {
+	if e, ok := errors.AsType[*optionError](err); ok {
+		q = e.Question
+	}
+	q.Where, q.Problem = s.Place(row), err.Error()
+	return q
+}

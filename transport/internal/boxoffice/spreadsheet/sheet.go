@@ -1,0 +1,137 @@
+// Package spreadsheet is the one reader of the spreadsheets that people upload: charts, bookings, invitations and vouchers.
+//
+// Each kind of file has a [Layout]. Start at [Open]: it parses the bytes (table.go), and finds the header and the meaning of each
+// column (columns.go). [Sheet.Lines] leaves out totals and remarks (lines.go). amounts.go and dates.go read cells. Whoever writes
+// a spreadsheet calls [EscapeFormula].
+//
+// What is assumed is reported as [Guessed]. What could change the import and is not understood becomes a [Question], which the user
+// answers with a mapping. docs/reference/spreadsheets.md has the rules.
+package spreadsheet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/unclear"
+)
+
+// Options has what the user says about a file.
+type Options struct {
+	Charset string            // the text's encoding; may be empty
+	Sheet   string            // the sheet of a workbook; may be empty
+	Columns map[string]string // by header: a field's name, Ignore or Metadata
+}
+
+// A Sheet is a table whose columns have meanings. If it has no header, it has no columns.
+type Sheet struct {
+	*Table
+	Columns   []Column
+	Others    []*Sheet   // the workbook's other sheets with such a header, unless the user or the layout has chosen one
+	Questions []Question // nothing may be imported if there is one
+	Totals    Repeated   // the lines with totals that Skips has seen
+
+	layout *Layout
+	at     [][]int // the columns of each field, the most certain first
+	asked  map[[2]string]bool
+	named  map[string]bool         // the headers of all fields
+	end    int                     // see lastLine
+	texts  map[int]map[string]bool // the cells of each column that may have subtotals
+
+	remarks, ragged Repeated
+	refused         unclear.Groups
+}
+
+// Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
+func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
+	for _, header := range slices.Sorted(maps.Keys(o.Columns)) {
+		if name := o.Columns[header]; l.target(name) == unknown {
+			problem := fmt.Sprintf("%s is not one of %s", Quote(name), strings.Join(l.Targets(), ", "))
+			return nil, &chart.BadChart{Problems: []chart.Problem{{Where: "column " + Quote(header), Problem: problem}}}
+		}
+	}
+	mapped := Keyed(o.Columns)
+	t, err := readTable(ctx, data, tableOptions{
+		Charset: o.Charset, Sheet: o.Sheet, Compare: !l.FirstSheet, Header: func(cells []string) int { return l.countNamed(cells, mapped) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	s := newSheet(t, l, mapped)
+	if t.Header.Number > 0 {
+		s.checkMapping(o.Columns)
+		s.checkExtras()
+	}
+	for _, other := range t.Others {
+		s.Others = append(s.Others, newSheet(other, l, mapped))
+	}
+	return s, ctx.Err()
+}
+
+// Explain turns an error of Open into one that does not speak of charts.
+func Explain(err error) error {
+	if bad, ok := errors.AsType[*chart.BadChart](err); ok && len(bad.Problems) > 0 {
+		return &UnclearError{Questions: []Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
+	}
+	return err
+}
+
+// Warn adds a warning about a row.
+func (s *Sheet) Warn(row int, format string, args ...any) {
+	s.Warnings = append(s.Warnings, chart.Problem{Where: s.Place(row), Problem: fmt.Sprintf(format, args...)})
+}
+
+// All returns the columns that have a field, the most certain first. With Join they are in the order of the file.
+func (s *Sheet) All(field int) []int { return s.at[field] }
+
+// At returns the first of All, −1 if there is none.
+func (s *Sheet) At(field int) int {
+	if len(s.at[field]) == 0 {
+		return -1
+	}
+	return s.at[field][0]
+}
+
+// Has reports whether the sheet has one of the fields.
+func (s *Sheet) Has(fields ...int) bool {
+	return slices.ContainsFunc(fields, func(f int) bool { return len(s.at[f]) > 0 })
+}
+
+// Text returns what a row says about a field: the first of its cells that has text.
+func (s *Sheet) Text(row Row, field int) string {
+	for _, at := range s.at[field] {
+		if cell := row.Cell(at); cell != "" {
+			return UnescapeFormula(cell)
+		}
+	}
+	return ""
+}
+
+// A Repeated warning is reported once, with its first line and the number of lines.
+type Repeated struct {
+	Line, Count int
+	Text        string
+}
+
+// Add counts a line.
+func (r *Repeated) Add(line int, text string) {
+	if r.Count++; r.Count == 1 {
+		r.Line, r.Text = line, text
+	}
+}
+
+// Report adds each repeated warning that has a line.
+func (s *Sheet) Report(all ...Repeated) {
+	for _, r := range all {
+		if r.Count > 1 {
+			r.Text += fmt.Sprintf("; %d more like it", r.Count-1)
+		}
+		if r.Count > 0 {
+			s.Warn(r.Line, "%s", r.Text)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package spreadsheet
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"iter"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// The table*.go files turn a spreadsheet's bytes into rows of cells. They read CSV and TSV in the encodings that spreadsheets
+// save, .xlsx and .ods. They do not interpret columns: the caller's function says which row is the header.
+
+// maxColumns is how many columns are read. Further ones are left out, with a warning.
+const maxColumns = 256
+
+// headerRows is how many rows are searched for the header. Titles, logos and addresses may come before it.
+const headerRows = 100
+
+// tableOptions has what is known about a table besides its bytes.
+type tableOptions struct {
+	Charset string                   // the text's encoding as the sender names it; may be empty
+	Header  func(cells []string) int // returns how many columns a row names, 0 if it is not a header
+	Sheet   string                   // the sheet of a workbook to read; empty: the first with a header
+	// Compare has all visible sheets read, unless Sheet is set. The one whose header names most columns is returned.
+	Compare bool
+}
+
+// A Table is one sheet. Its rows can be walked more than once.
+type Table struct {
+	Sheet    string          // the sheet's name; empty for text
+	Header   Row             // the row that names most columns, the first of several; zero if none does
+	Warnings []chart.Problem // what was uncertain in reading it
+	Others   []*Table        // with tableOptions.Compare, the other sheets that have a header
+	Sheets   []string        // the names of all sheets of the workbook
+	Date1904 bool            // the workbook counts days from 1904, not from 1900
+	ctx      context.Context
+	rows     func(yield func(Row) bool)
+}
+
+// A Row is one line with its cells, without white space around them and with single spaces within them.
+type Row struct {
+	Number int      // as a text editor or spreadsheet shows it, from 1
+	Cells  []string // valid only until the next row
+	Flaw   string   // why the row could not be read
+	typed  []typedCell
+}
+
+// Cell returns the cell with this index, "" if the index is −1 or the row is too short.
+func (r Row) Cell(at int) string {
+	if at >= 0 && at < len(r.Cells) {
+		return r.Cells[at]
+	}
+	return ""
+}
+
+// readTable finds a table's format and header. A row that cannot be read has a Flaw when Rows returns it. The error is a
+// *chart.BadChart, or that of ctx.
+//
+// When ctx ends, so do the table's rows. Whoever has walked them must therefore check ctx before using the result.
+func readTable(ctx context.Context, data []byte, o tableOptions) (t *Table, err error) {
+	if IsZip(data) {
+		t, err = readWorkbook(data, o, newBudget(ctx))
+	} else {
+		t, err = readText(ctx, data, o)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return t, err
+}
+
+// IsZip reports whether data is a ZIP archive, as workbooks are.
+func IsZip(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
+
+// WorkbookFormat returns the format of a workbook: "ods" for OpenDocument, which begins with its media type, otherwise "xlsx".
+func WorkbookFormat(data []byte) string {
+	if bytes.Contains(data[:min(len(data), 200)], []byte("opendocument.spreadsheet")) {
+		return "ods"
+	}
+	return "xlsx"
+}
+
+// Rows returns the rows that have any text, in order.
+func (t *Table) Rows() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		t.rows(func(r Row) bool { return t.ctx.Err() == nil && (r.blank() || yield(r)) })
+	}
+}
+
+// Discard frees the rows, which for a workbook can take hundreds of megabytes. The header and the places stay valid.
+func (t *Table) Discard() { t.rows = func(func(Row) bool) {} }
+
+// Prepend adds a row above the first, to serve as the header of a table that has none. Its number is −1, and its place the first row.
+func (t *Table) Prepend(cells []string) {
+	rows := t.rows
+	t.rows = func(yield func(Row) bool) {
+		if yield(Row{Number: -1, Cells: cells}) {
+			rows(yield)
+		}
+	}
+}
+
+func (r Row) blank() bool {
+	for _, cell := range r.Cells {
+		if cell != "" {
+			return false
+		}
+	}
+	return r.Flaw == ""
+}
+
+// Place returns where a row is, for messages: "line 17", "sheet Plan, row 17".
+func (t *Table) Place(row int) string {
+	row = max(row, 1)
+	if t.Sheet == "" {
+		return "line " + strconv.Itoa(row)
+	}
+	return fmt.Sprintf("sheet %s, row %d", t.Sheet, row)
+}
+
+// Cell returns where a cell is, for messages: "sheet Plan, row 17, column C". column counts from 0. For text it returns
+// only the line, because text shows no columns.
+func (t *Table) Cell(row, column int) string {
+	if t.Sheet == "" {
+		return t.Place(row)
+	}
+	return t.Place(row) + ", column " + ColumnLetters(column)
+}
+
+// ColumnLetters returns the name of a column: A…Z, AA…ZZ and so on.
+func ColumnLetters(column int) string {
+	name := ""
+	for column++; column > 0; column = (column - 1) / 26 {
+		name = string(rune('A'+(column-1)%26)) + name
+	}
+	return name
+}
+
+// findHeader sets the header and returns how many columns it names.
+func (t *Table) findHeader(named func([]string) int) int {
+	best, seen := 0, 0
+	for row := range t.Rows() {
+		if n := named(row.Cells); n > best {
+			best, t.Header = n, Row{Number: row.Number, Cells: append([]string(nil), row.Cells...)}
+		}
+		if seen++; seen == headerRows {
+			break
+		}
+	}
+	return best
+}
+
+func checkRefused(where, format string, args ...any) error {
+	return &chart.BadChart{Problems: []chart.Problem{{Where: where, Problem: fmt.Sprintf(format, args...)}}}
+}

@@ -1,0 +1,92 @@
+package spreadsheet
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+// Unzip opens a ZIP archive. It counts the files first, because archive/zip keeps five times the bytes that list them.
+func Unzip(data []byte) (*zip.Reader, error) {
+	if bytes.Count(data, []byte("PK\x01\x02")) > maxFiles {
+		return nil, exceeds(maxFiles, "files in a ZIP archive")
+	}
+	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return nil, errors.New("is a corrupt ZIP archive or workbook")
+	}
+	return r, nil
+}
+
+// An archive has the XML files of a ZIP.
+type archive struct {
+	*budget
+	files map[string]*zip.File // by their names in lower case; nil once they have been read
+}
+
+func openArchive(data []byte, b *budget) (archive, error) {
+	r, err := Unzip(data)
+	if err != nil {
+		return archive{}, err
+	}
+	a := archive{b, make(map[string]*zip.File, len(r.File))}
+	for _, f := range r.File {
+		a.files[strings.ToLower(f.Name)] = f
+	}
+	return a, nil
+}
+
+func (a archive) decode(part string, into any) error {
+	return a.walk(part, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
+}
+
+// walk calls visit with a decoder for a part of at most limit bytes. If the part is longer than it says, archive/zip
+// returns an error.
+func (a archive) walk(part string, limit int, visit func(*decoder) error) error {
+	f, exists := a.files[strings.ToLower(part)]
+	switch {
+	case !exists:
+		return fmt.Errorf("has no part %q, which it needs", part)
+	case f == nil:
+		return fmt.Errorf("uses the part %q twice", part)
+	case f.UncompressedSize64 > uint64(limit):
+		return exceeds(limit, "uncompressed bytes of "+part)
+	}
+	a.files[strings.ToLower(part)] = nil
+	if err := a.unpacked.take(int(f.UncompressedSize64)); err != nil {
+		return err
+	}
+	in, err := f.Open()
+	if err != nil {
+		return fmt.Errorf("%s: %w", part, err)
+	}
+	defer in.Close()
+	err = visit(newDecoder(a.ctx, in))
+	if _, limited := errors.AsType[limitError](err); err != nil && !limited {
+		return fmt.Errorf("%s is corrupt: %w", part, err)
+	}
+	return err
+}
+
+// eachElement calls visit with the start of each element of a part. visit may read further; eachElement then continues
+// after that.
+func (a archive) eachElement(part string, visit func(*decoder, xml.StartElement) error) error {
+	return a.walk(part, maxUnpacked, func(d *decoder) error {
+		for {
+			token, err := d.Token()
+			if errors.Is(err, io.EOF) {
+				return nil
+			}
+			if start, ok := token.(xml.StartElement); ok && err == nil {
+				err = visit(d, start)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	})
+}

@@ -1,0 +1,106 @@
+package spreadsheet
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// unread is a sheet of a workbook that has not been read yet.
+type unread struct {
+	name   string
+	hidden bool
+	read   func() (*grid, error)
+}
+
+// readWorkbook reads the sheet that the options select.
+func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
+	a, err := openArchive(data, b)
+	if err != nil {
+		return nil, checkRefused("workbook", "%v", err)
+	}
+	open := openWorkbook
+	if WorkbookFormat(data) == "ods" {
+		open = openDocument
+	}
+	sheets, err := open(a)
+	if err != nil {
+		return nil, checkRefused("workbook", "%v", err)
+	}
+	if len(sheets) == 0 {
+		return nil, checkRefused("workbook", "has no sheet")
+	}
+	var visible, hidden, named []unread
+	var names []string
+	for _, s := range sheets {
+		if len(s.name) > maxName {
+			s.name = strings.ToValidUTF8(s.name[:maxName], "") + "…"
+		}
+		switch names = append(names, s.name); {
+		case o.Sheet != "" && named == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
+			named = []unread{s}
+		case s.hidden:
+			hidden = append(hidden, s)
+		default:
+			visible = append(visible, s)
+		}
+	}
+	if sheets = append(visible, hidden...); named != nil {
+		sheets = named
+	} else if o.Sheet != "" {
+		return nil, checkRefused("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
+	}
+	t, err := choose(sheets, o)
+	if err == nil {
+		t.Sheets = names
+	}
+	return t, err
+}
+
+// choose reads the first sheet that has a header, or with tableOptions.Compare the best. If none has one, it returns the first.
+func choose(sheets []unread, o tableOptions) (*Table, error) {
+	var first *Table
+	var found []*Table
+	named := map[*Table]int{}
+	for ; len(sheets) > 0 && (len(found) == 0 || o.Compare && !sheets[0].hidden); sheets = sheets[1:] {
+		g, err := sheets[0].read()
+		if err != nil {
+			return nil, checkRefused("sheet "+sheets[0].name, "%v", err)
+		}
+		t := g.table(sheets[0].name)
+		if t.findHeader(o.Header) == 0 {
+			t.unpack(o.Header)
+		}
+		if first = cmp.Or(first, t); t.Header.Number > 0 {
+			found, named[t] = append(found, t), o.Header(t.Header.Cells)
+		}
+	}
+	if len(found) == 0 {
+		return first, nil
+	}
+	slices.SortStableFunc(found, func(a, b *Table) int { return named[b] - named[a] })
+	t := found[0]
+	if t.Others = found[1:]; len(sheets) > 0 {
+		t.Warnings = append(t.Warnings, chart.Problem{Where: "sheet " + t.Sheet, Problem: "was read; the other sheets were not, so all lines must be in this one: " + namesOf(sheets)})
+	}
+	return t, nil
+}
+
+func namesOf(sheets []unread) string {
+	names := make([]string, len(sheets))
+	for i, s := range sheets {
+		names[i] = fmt.Sprintf("%q", s.name)
+	}
+	return ListNames(names)
+}
+
+// ListNames joins the first ten names for a message, and says how many more there are.
+func ListNames(names []string) string {
+	if more := len(names) - 10; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:10], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,142 @@
+package spreadsheet
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// A grid is a whole sheet of a workbook in memory. That is necessary because a merged cell may come before cells that
+// it covers.
+type grid struct {
+	cost     *budget
+	runs     []run
+	row      Row // being read; its cells are reused for the next row
+	merged   []merged
+	hidden   int  // number of hidden rows
+	clipped  bool // there are cells to the right of maxColumns
+	date1904 bool
+}
+
+// A run is one or more equal rows that have text. number is that of the first.
+type run struct {
+	number, rows int
+	cells        []string
+	typed        []typedCell
+}
+
+// merged is a cell that covers others, down to row bottom.
+type merged struct{ column, top, bottom int }
+
+// begin starts a row. If number is 0, the row's number is one more than the last one's.
+func (g *grid) begin(number int, hidden bool) error {
+	if err := g.end(1); err != nil {
+		return err
+	}
+	if g.row.Number++; number > 0 {
+		g.row.Number = min(number, math.MaxInt32)
+	}
+	if hidden {
+		g.hidden++
+	}
+	return nil
+}
+
+// end stores the current row, which stands for so many equal ones. An empty row costs nothing.
+func (g *grid) end(rows int) error {
+	if cells := g.row.Cells; len(cells) > 0 {
+		text := 0
+		for _, cell := range cells {
+			text += len(cell)
+		}
+		if err := cmp.Or(g.cost.rows.take(rows), g.cost.cells.take(rows*len(cells)), g.cost.text.take((rows-1)*text)); err != nil {
+			return err
+		}
+		g.runs = grow(g.runs, run{g.row.Number, rows, slices.Clone(cells), g.row.typed})
+	}
+	g.row = Row{Number: g.row.Number + rows - 1, Cells: g.row.Cells[:0]}
+	return nil
+}
+
+// put writes a text into the current row.
+func (g *grid) put(column int, text string, t CellType) error {
+	switch {
+	case text == "" || column < 0:
+	case column >= maxColumns:
+		g.clipped = true
+	default:
+		if column >= len(g.row.Cells) || g.row.Cells[column] == "" { // so that a row has no more types than cells
+			g.row.typed = withType(g.row.typed, column, t)
+		}
+		g.row.Cells = withCell(g.row.Cells, column, text)
+	}
+	return g.cost.text.take(len(text))
+}
+
+func withCell(cells []string, column int, text string) []string {
+	cells = append(cells, make([]string, max(0, column+1-len(cells)))...)
+	cells[column] = text
+	return cells
+}
+
+// cover records a merged cell.
+func (g *grid) cover(m merged) error {
+	if m.bottom <= m.top || m.column < 0 {
+		return nil
+	}
+	g.merged = grow(g.merged, m)
+	return g.cost.shared.take(1)
+}
+
+// finish copies the text of merged cells to all rows that they cover, but only in their first column. So a heading
+// across the table stays one cell.
+func (g *grid) finish() error {
+	if err := g.end(1); err != nil || len(g.merged) == 0 {
+		return err
+	}
+	at := make(map[int]int, len(g.runs)) // index in g.runs, by row number
+	for i, r := range g.runs {
+		at[r.number] = i
+	}
+	for _, m := range g.merged {
+		i, known := at[m.top]
+		if !known || m.column >= len(g.runs[i].cells) {
+			continue // an empty cell
+		}
+		text, kind := g.runs[i].cells[m.column], Row{typed: g.runs[i].typed}.Type(m.column)
+		for i++; i < len(g.runs) && g.runs[i].number <= m.bottom; i++ {
+			r := &g.runs[i]
+			if err := cmp.Or(g.cost.cells.take(r.rows*max(1, m.column+1-len(r.cells))), g.cost.text.take(r.rows*len(text))); err != nil {
+				return err
+			}
+			r.cells, r.typed = withCell(r.cells, m.column, text), withType(r.typed, m.column, kind)
+		}
+	}
+	return nil
+}
+
+// table returns the grid as a Table with the name of its sheet.
+func (g *grid) table(name string) *Table {
+	t := &Table{Sheet: name, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
+		for _, r := range g.runs {
+			for i := range r.rows {
+				if !yield(Row{Number: r.number + i, Cells: r.cells, typed: r.typed}) {
+					return
+				}
+			}
+		}
+	}}
+	warn := func(problem string) {
+		t.Warnings = append(t.Warnings, chart.Problem{Where: "sheet " + name, Problem: problem})
+	}
+	if g.hidden > 0 {
+		warn(fmt.Sprintf("has hidden rows, which were read like the others (%d)", g.hidden))
+	}
+	if g.clipped {
+		warn("has cells to the right of column " + ColumnLetters(maxColumns-1) + ": they were not read")
+	}
+	return t
+}

@@ -1,0 +1,156 @@
+package spreadsheet
+
+import (
+	"encoding/xml"
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// A document is an .ods file (OpenDocument 1.3, part 3, chapter 9). All its sheets are in one part.
+type document struct {
+	cost     *budget
+	grid     *grid // of the sheet being read
+	sheets   []unread
+	text     []byte // of the cell being read
+	date1904 bool
+}
+
+func openDocument(a archive) ([]unread, error) {
+	d := &document{cost: a.budget}
+	if err := a.eachElement("content.xml", d.element); err != nil {
+		return nil, err
+	}
+	if len(d.sheets) == 0 {
+		return nil, errors.New("is an OpenDocument file without a sheet")
+	}
+	return d.sheets, nil
+}
+
+// element starts a sheet, or reads a row into the current one.
+func (d *document) element(x *decoder, start xml.StartElement) error {
+	if start.Name.Space != "table" {
+		return nil
+	}
+	switch start.Name.Local {
+	case "null-date":
+		d.date1904 = strings.HasPrefix(attribute(start, "date-value"), "1904")
+	case "table":
+		g := &grid{cost: d.cost, date1904: d.date1904}
+		d.grid = g
+		d.sheets = append(d.sheets, unread{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
+		return d.cost.sheets.take(1)
+	case "table-row":
+		if d.grid == nil {
+			return errors.New("a row is outside of all sheets")
+		}
+		return d.row(x, start)
+	}
+	return nil
+}
+
+// row reads a row and repeats it as often as it says. Equal rows in a series are written only once.
+func (d *document) row(x *decoder, e xml.StartElement) error {
+	g, times := d.grid, repeated(e, "number-rows-repeated")
+	visible := attribute(e, "visibility")
+	if err := g.begin(0, visible == "collapse" || visible == "filter"); err != nil {
+		return err
+	}
+	for column := 0; ; {
+		token, err := x.Token()
+		if err != nil {
+			return err
+		}
+		switch token := token.(type) {
+		case xml.EndElement:
+			if token.Name.Local == "table-row" {
+				return g.end(times)
+			}
+		case xml.StartElement:
+			if token.Name.Local != "table-cell" && token.Name.Local != "covered-table-cell" {
+				continue
+			}
+			text, kind, err := d.cell(x, token)
+			if err != nil {
+				return err
+			}
+			if err := g.cover(merged{column, g.row.Number, g.row.Number + repeated(token, "number-rows-spanned") - 1}); err != nil {
+				return err
+			}
+			for n := repeated(token, "number-columns-repeated"); n > 0; n-- {
+				if err := g.put(column, text, kind); err != nil {
+					return err
+				}
+				if text == "" || column >= maxColumns {
+					column += n // most of these cells fill the rest of the sheet
+					break
+				}
+				column++
+			}
+		}
+	}
+}
+
+// repeated returns the number in an attribute, 1 if the element does not have it.
+func repeated(e xml.StartElement, name string) int {
+	text := attribute(e, name)
+	if text == "" {
+		return 1 // as for most elements, and the error of Atoi would be allocated
+	}
+	n, _ := strconv.Atoi(text)
+	return max(1, min(n, maxRows))
+}
+
+// filledUp matches a number such as 007.
+var filledUp = regexp.MustCompile(`^0\d+$`)
+
+// cell returns a cell's type and text: its paragraphs or, for a number or date, its value as cellFormat writes it.
+func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error) {
+	d.text = d.text[:0]
+	for depth, note := 1, 0; depth > 0; { // note is the depth of the cell's comment
+		token, err := x.Token()
+		if err != nil {
+			return "", CellType{}, err
+		}
+		switch token := token.(type) {
+		case xml.StartElement:
+			depth++
+			switch token.Name.Local {
+			case "annotation":
+				note = depth
+			case "p", "s", "tab", "line-break":
+				d.text, err = appendText(d.text, []byte(" "))
+			}
+		case xml.EndElement:
+			if depth == note {
+				note = 0
+			}
+			depth--
+		case xml.CharData:
+			if note == 0 {
+				d.text, err = appendText(d.text, token)
+			}
+		}
+		if err != nil {
+			return "", CellType{}, err
+		}
+	}
+	text := Clean(string(d.text))
+	switch kind := attribute(e, "value-type"); kind {
+	case "float", "percentage", "currency":
+		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
+		if err == nil && !strings.Contains(text, "E+") && !filledUp.MatchString(text) {
+			text, unit := cellFormat{}.number(v, 0), attribute(e, "currency")
+			if kind == "percentage" {
+				unit = "%"
+			}
+			return text, typeOf(text, unit), nil
+		}
+	case "date":
+		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), CellType{}, nil
+	case "boolean":
+		return attribute(e, "boolean-value"), CellType{}, nil
+	}
+	return text, CellType{}, nil
+}

@@ -1,0 +1,103 @@
+package spreadsheet
+
+import (
+	"encoding/xml"
+	"errors"
+	"strconv"
+	"strings"
+)
+
+// A sheet is a sheet of an .xlsx file.
+type sheet struct {
+	*workbook
+	grid
+}
+
+func (w *workbook) read(part string) (*grid, error) {
+	s := &sheet{w, grid{cost: w.budget, date1904: w.date0 != 0}}
+	if err := w.eachElement(part, s.element); err != nil {
+		return nil, err
+	}
+	return &s.grid, s.finish()
+}
+
+// element starts a row, reads a cell into the current one, or records merged cells.
+func (s *sheet) element(d *decoder, start xml.StartElement) error {
+	switch start.Name.Local {
+	case "row":
+		number, _ := strconv.Atoi(attribute(start, "r")) // 0 if the row has no number
+		hidden := attribute(start, "hidden")
+		return s.begin(number, hidden == "1" || hidden == "true")
+	case "c":
+		return s.cell(d, start)
+	case "mergeCell":
+		first, last, _ := strings.Cut(attribute(start, "ref"), ":")
+		column, top := place(first)
+		_, bottom := place(last)
+		return s.cover(merged{column, top, bottom})
+	}
+	return nil
+}
+
+// cell reads a cell into the current row. A cell without a reference follows the one before it.
+func (s *sheet) cell(d *decoder, e xml.StartElement) error {
+	if s.row.Number == 0 {
+		return errors.New("a cell is outside of all rows")
+	}
+	column := len(s.row.Cells)
+	if ref := attribute(e, "r"); ref != "" {
+		column, _ = place(ref)
+	}
+	text, err := s.content(d, e.Name.Local)
+	if err != nil {
+		return err
+	}
+	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s"))
+	return s.put(column, Clean(text), kind)
+}
+
+// content returns the text within an element. Only v and t have text of the cell; other elements have formulas, or how
+// to pronounce the text.
+func (w *workbook) content(d *decoder, element string) (string, error) {
+	w.buffer = w.buffer[:0]
+	reading, skipping := false, 0
+	for {
+		token, err := d.Token()
+		if err != nil {
+			return "", err
+		}
+		switch token := token.(type) {
+		case xml.StartElement:
+			if skipping > 0 || token.Name.Local == "rPh" {
+				skipping++
+			}
+			reading = skipping == 0 && (token.Name.Local == "v" || token.Name.Local == "t")
+		case xml.EndElement:
+			if token.Name.Local == element {
+				return string(w.buffer), nil
+			}
+			skipping = max(0, skipping-1)
+			reading = false
+		case xml.CharData:
+			if reading {
+				if w.buffer, err = appendText(w.buffer, token); err != nil {
+					return "", err
+				}
+			}
+		}
+	}
+}
+
+// place returns column 1 and row 7 for "B7". The column is −1 if ref is not a cell.
+func place(ref string) (column, row int) {
+	ref = strings.ReplaceAll(ref, "$", "")
+	i := 0
+	for ; i < len(ref) && i < 3 && 'A' <= ref[i] && ref[i] <= 'Z'; i++ {
+		column = column*26 + int(ref[i]-'A') + 1
+	}
+	row, err := strconv.Atoi(ref[i:])
+	if err != nil {
+		return -1, 0
+	}
+	return column - 1, row
+}

@@ -1,0 +1,153 @@
+package spreadsheet
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+// The limits of a row of text. A longer one is not part of a table, and encoding/csv needs 40 bytes for each of its cells.
+const (
+	maxLine       = 1 << 20  // bytes
+	maxSeparators = 32 << 10 // twice the columns of Excel
+)
+
+var longRow = fmt.Sprintf("the row has more than %d KiB or %d separators: if a quote (\") opens a cell here, it is not closed", maxLine>>10, maxSeparators)
+
+// readText reads a table of lines with separators. Quotes are as in RFC 4180. Lines may end in LF, CR LF or CR.
+func readText(ctx context.Context, data []byte, o tableOptions) (*Table, error) {
+	text, warnings, err := toUTF8(data, o.Charset)
+	if err != nil {
+		return nil, err
+	}
+	if !bytes.ContainsRune(text, '\n') {
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
+	if line, ok := overlong(text); ok {
+		return nil, checkRefused(fmt.Sprintf("line %d", line), "is longer than %d KiB: this is not a table", maxLine>>10)
+	}
+	if bytes.Count(text, []byte("\n")) > maxRows {
+		return nil, checkRefused("file", "%v", exceeds(maxRows, "lines"))
+	}
+	t := &Table{Warnings: warnings, ctx: ctx}
+	if separator, rest, said := excelSeparator(text); said {
+		t.rows = separated(rest, separator, 1)
+		t.findHeader(o.Header)
+	} else {
+		t.guessSeparator(text, o)
+	}
+	return t, nil
+}
+
+// overlong returns the first line of more than maxLine bytes.
+func overlong(text []byte) (line int, found bool) {
+	for line = 1; len(text) > maxLine; line++ {
+		end := bytes.IndexByte(text[:maxLine+1], '\n')
+		if end < 0 {
+			return line, true
+		}
+		text = text[end+1:]
+	}
+	return 0, false
+}
+
+// excelSeparator reads the line "sep=;", which tells Excel the separator.
+func excelSeparator(text []byte) (separator rune, rest []byte, said bool) {
+	first, rest, _ := bytes.Cut(text, []byte("\n"))
+	first = bytes.Trim(first, "\"\r ")
+	if len(first) != len("sep=;") || !strings.EqualFold(string(first[:4]), "sep=") || strings.ContainsRune("\"\r\n", rune(first[4])) || first[4] >= 0x80 {
+		return 0, nil, false
+	}
+	return rune(first[4]), rest, true
+}
+
+// guessSeparator chooses the separator with which a row names most columns, and of several the one that splits it most. If no row names any, it chooses the most
+// frequent separator, so that problems quote the cells as they were meant.
+func (t *Table) guessSeparator(text []byte, o tableOptions) {
+	most, best := -1, 0
+	head := text[:min(len(text), 4096)]
+	for _, separator := range ",;\t|" {
+		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
+		named, count := try.findHeader(o.Header), bytes.Count(head, []byte(string(separator)))
+		if named > best || named == best && len(try.Header.Cells) > len(t.Header.Cells) || best == 0 && count > most {
+			t.rows, t.Header = try.rows, try.Header
+			best, most = named, count
+		}
+	}
+}
+
+// separated returns the rows of a text whose first line has the number skipped+1. Only one row at a time is in memory.
+func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
+	return func(yield func(Row) bool) {
+		in := &rowReader{rest: text, separator: []byte{byte(separator)}}
+		r, lax := newReader(in, separator), newSplitter(separator)
+		for {
+			start := r.InputOffset()
+			in.bytes, in.separators = 0, 0
+			cells, err := r.Read()
+			parse, wrong := errors.AsType[*csv.ParseError](err)
+			switch {
+			case in.tooLong:
+				yield(Row{Number: skipped + 1 + bytes.Count(text[:start], []byte("\n")), Flaw: longRow})
+				return
+			case err == nil:
+				line, _ := r.FieldPos(0)
+				if !yield(cleaned(line+skipped, lax.unpacked(cells))) {
+					return
+				}
+			case wrong:
+				if !yield(reparse(text[start:r.InputOffset()], lax, parse, skipped)) {
+					return
+				}
+			default:
+				return // the end: reading from memory has no other error
+			}
+		}
+	}
+}
+
+// A rowReader feeds a csv.Reader, and ends the text once a row is too long. With quotes, a row can have any number of lines.
+type rowReader struct {
+	rest, separator   []byte
+	bytes, separators int // read for the current row, give or take a buffer
+	tooLong           bool
+}
+
+func (r *rowReader) Read(p []byte) (int, error) {
+	if r.tooLong = r.bytes > maxLine+len(p) || r.separators > maxSeparators; r.tooLong || len(r.rest) == 0 {
+		return 0, io.EOF
+	}
+	n := copy(p, r.rest)
+	r.rest, r.bytes, r.separators = r.rest[n:], r.bytes+n, r.separators+bytes.Count(p[:n], r.separator)
+	return n, nil
+}
+
+func newReader(from io.Reader, separator rune) *csv.Reader {
+	r := csv.NewReader(from)
+	r.Comma, r.FieldsPerRecord, r.ReuseRecord = separator, -1, true
+	return r
+}
+
+// reparse rereads a row that has a quote inside a cell that does not begin with one (Balcony "B"). Here the meaning is
+// certain. Any other error with quotes may have swallowed further rows, and becomes the row's Flaw.
+func reparse(text []byte, lax *splitter, err *csv.ParseError, skipped int) Row {
+	if errors.Is(err.Err, csv.ErrBareQuote) && err.StartLine == err.Line {
+		if cells, ok := lax.split(string(text)); ok {
+			return cleaned(err.Line+skipped, cells)
+		}
+	}
+	flaw := fmt.Sprintf("character %d: a quote (\") opens or closes a cell in the wrong place; within a cell that is in quotes it is written twice", err.Column)
+	return Row{Number: err.Line + skipped, Flaw: flaw}
+}
+
+func cleaned(line int, cells []string) Row {
+	cells = cells[:min(len(cells), maxColumns)]
+	for i, cell := range cells {
+		cells[i] = Clean(cell)
+	}
+	return Row{Number: line, Cells: cells}
+}

@@ -1,0 +1,80 @@
+package spreadsheet
+
+import (
+	"strings"
+	"unicode"
+)
+
+// A CellType is what a workbook says about a number, and the text of its cell does not. It is zero for text, and for whole
+// numbers without a unit.
+type CellType struct {
+	Number bool   // a point in the cell is a decimal point
+	Unit   string // "%" if the cell shows a hundred times its value, or a currency's code or symbol; may be empty
+}
+
+// A typedCell is the CellType of one cell. It is small, because a workbook can have millions.
+type typedCell struct {
+	column uint8
+	unit   [9]byte // padded with zeros
+}
+
+// Type returns the type of the cell with this index.
+func (r Row) Type(at int) CellType {
+	for _, c := range r.typed {
+		if int(c.column) == at {
+			return CellType{true, strings.TrimRight(string(c.unit[:]), "\x00")}
+		}
+	}
+	return CellType{}
+}
+
+// typeOf returns the type of a number that has this text and unit.
+func typeOf(text, unit string) CellType {
+	if len(unit) > len(typedCell{}.unit) {
+		unit = "?" // no currency, so the amount is rejected
+	}
+	return CellType{unit != "" || strings.Contains(text, "."), unit}
+}
+
+func withType(cells []typedCell, column int, t CellType) []typedCell {
+	if !t.Number {
+		return cells
+	}
+	c := typedCell{column: uint8(column)}
+	copy(c.unit[:], t.Unit)
+	return append(cells, c)
+}
+
+// unitOf returns the unit that a format code of Excel shows: [$€-407], [$USD], "CHF", £ or %.
+func unitOf(code string) string {
+	code, _, _ = strings.Cut(code, ";") // that of positive numbers
+	literal := ""
+	for _, part := range quotedInFormat.FindAllString(code, -1) {
+		if unit, named := strings.CutPrefix(part, "[$"); named {
+			if unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-"); unit != "" {
+				return plainSign(unit)
+			}
+		} else if part[0] == '"' || part[0] == '\\' {
+			text := strings.Trim(part, `"\ `)
+			if part[0] == '"' && isCurrency(text) {
+				return plainSign(text)
+			}
+			literal += strings.Trim(text, "-,()") // a sign may be escaped letter by letter
+		}
+	}
+	if isCurrency(literal) {
+		return plainSign(literal)
+	}
+	for _, r := range quotedInFormat.ReplaceAllString(code, "") {
+		if r == '%' || unicode.Is(unicode.Sc, r) {
+			return string(r)
+		}
+	}
+	return ""
+}
+
+// isCurrency reports whether a text has a currency's symbol, or the form of its code.
+func isCurrency(text string) bool {
+	return currenciesOfSign(text) != nil || strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) ||
+		len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })
+}

@@ -1,0 +1,176 @@
+// Package content negotiates the representation of a response, and serves static files. accept.go reads the headers that say
+// which media types and encodings a client accepts, and which version it already has. A [File] is embedded in the binary. It is
+// hashed and compressed once, so a request only copies bytes.
+//
+// The package must not import the engine, because packages web, console and apidocs use it.
+package content
+
+import (
+	"net/http"
+	"strconv"
+	"strings"
+)
+
+// weighted is one element of an Accept or Accept-Encoding header.
+type weighted struct {
+	name string // lower case, parameters other than q dropped
+	q    float64
+}
+
+// AcceptedType picks one of the offers, which are media types without parameters, by an Accept header (RFC 9110, 12.5.1).
+// For each offer the most specific range counts. The offer with the highest q wins, then the one with the more specific
+// range, then the one named first in the header, then the first offer. It returns false if the client accepts none.
+func AcceptedType(header []string, offers ...string) (string, bool) {
+	ranges := parseWeighted(header)
+	if len(ranges) == 0 {
+		return offers[0], true
+	}
+	best, bestRank := "", rank{}
+	for _, offer := range offers {
+		if r := rankOf(offer, ranges); r.q > 0 && (best == "" || r.before(bestRank)) {
+			best, bestRank = offer, r
+		}
+	}
+	return best, best != ""
+}
+
+// rank is how well an offer fits. It is compared by q, then specific, then place.
+type rank struct {
+	q        float64
+	specific int // 3 type/subtype, 2 type/*, 1 */*
+	place    int // index of the range in the header
+}
+
+func (r rank) before(other rank) bool {
+	if r.q != other.q {
+		return r.q > other.q
+	}
+	if r.specific != other.specific {
+		return r.specific > other.specific
+	}
+	return r.place < other.place
+}
+
+func rankOf(offer string, ranges []weighted) rank {
+	family, _, _ := strings.Cut(offer, "/")
+	var found rank
+	for i, w := range ranges {
+		specific := 0
+		switch w.name {
+		case offer:
+			specific = 3
+		case family + "/*":
+			specific = 2
+		case "*/*":
+			specific = 1
+		}
+		if specific > found.specific {
+			found = rank{w.q, specific, i}
+		}
+	}
+	return found
+}
+
+// AcceptedEncoding picks one of the offered codings by an Accept-Encoding header: the one with the highest q, then the first. It
+// returns "" if the client accepts none.
+func AcceptedEncoding(header []string, offers ...string) string {
+	best, bestQ := "", 0.0
+	given := parseWeighted(header)
+	for _, offer := range offers {
+		q, named := 0.0, false
+		for _, w := range given {
+			switch strings.TrimPrefix(w.name, "x-") { // x-gzip is an old name of gzip
+			case offer:
+				q, named = w.q, true
+			case "*":
+				if !named {
+					q = w.q
+				}
+			}
+		}
+		if q > bestQ {
+			best, bestQ = offer, q
+		}
+	}
+	return best
+}
+
+// acceptsGzip reports whether an Accept-Encoding header accepts gzip.
+func acceptsGzip(header []string) bool { return AcceptedEncoding(header, "gzip") != "" }
+
+// maxRanges bounds how many elements of a header are read; a header may have 16 KiB.
+const maxRanges = 64
+
+// parseWeighted reads the elements of a header, which may have several lines. An element whose q is not a number from 0
+// to 1 is ignored.
+func parseWeighted(header []string) []weighted {
+	var list []weighted
+	for _, line := range header {
+		for part := range strings.SplitSeq(line, ",") {
+			if w, ok := parseElement(part); ok && len(list) < maxRanges {
+				list = append(list, w)
+			}
+		}
+	}
+	return list
+}
+
+func parseElement(part string) (weighted, bool) {
+	name, params, _ := strings.Cut(part, ";")
+	w := weighted{strings.ToLower(strings.TrimSpace(name)), 1}
+	for param := range strings.SplitSeq(params, ";") {
+		key, value, _ := strings.Cut(param, "=")
+		if !strings.EqualFold(strings.TrimSpace(key), "q") {
+			continue
+		}
+		q, err := strconv.ParseFloat(strings.TrimSpace(value), 64)
+		if err != nil || !(q >= 0 && q <= 1) {
+			return weighted{}, false
+		}
+		w.q = q
+	}
+	return w, w.name != ""
+}
+
+// notModified sets the ETag, and responds with 304 if the client already has the representation that etag names.
+func notModified(w http.ResponseWriter, r *http.Request, etag string) bool {
+	w.Header().Set("ETag", etag)
+	if !HasETag(r.Header.Values("If-None-Match"), etag) {
+		return false
+	}
+	w.WriteHeader(http.StatusNotModified)
+	return true
+}
+
+// HasETag reports whether an If-None-Match header, which may have several lines, has this ETag. Nothing has the ETag "".
+func HasETag(header []string, etag string) bool {
+	for _, line := range header {
+		if etag != "" && hasTag(line, etag) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasTag reports whether an If-None-Match list has our strong tag. It compares weakly (RFC 9110, 8.8.3.2), because
+// proxies that compress a response mark its tag as weak.
+func hasTag(header, etag string) bool {
+	for i := 0; i < len(header); {
+		switch c := header[i]; {
+		case c == '*':
+			return true
+		case c == '"':
+			end := i + 1
+			for end < len(header) && header[end] != '"' {
+				end++
+			}
+			if end < len(header) && header[i:end+1] == etag {
+				return true
+			}
+			i = end + 1
+		default: // commas, spaces, W/
+			i++
+		}
+	}
+	return false
+}

@@ -1,0 +1,53 @@
+package dispatch
+
+import "sync"
+
+// Workers is a sync.WaitGroup whose goroutines run one task after another. It is for short tasks, which cost less than
+// growing a new goroutine's stack.
+//
+// Any task may block. So while tasks wait, there is always a spare goroutine that has been started and has not run yet. The
+// scheduler runs it when a CPU is idle or a task blocks. That makes about one goroutine for each CPU and one for each slow task.
+type Workers struct {
+	sync.WaitGroup
+
+	mu    sync.Mutex
+	tasks []func()
+	spare bool
+}
+
+// Go runs task concurrently, and never waits.
+func (g *Workers) Go(task func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.tasks = append(g.tasks, task)
+	g.keepSpare()
+}
+
+// keepSpare starts a goroutine if tasks wait and none is about to run. The caller holds mu.
+func (g *Workers) keepSpare() {
+	if !g.spare && len(g.tasks) > 0 {
+		g.spare = true
+		g.WaitGroup.Go(g.run)
+	}
+}
+
+func (g *Workers) run() {
+	for task := g.take(true); task != nil; task = g.take(false) {
+		task()
+	}
+}
+
+// take returns the task that has waited longest, or nil.
+func (g *Workers) take(wasSpare bool) (task func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if wasSpare {
+		g.spare = false
+	}
+	if len(g.tasks) > 0 {
+		task, g.tasks[0] = g.tasks[0], nil
+		g.tasks = g.tasks[1:]
+		g.keepSpare()
+	}
+	return task
+}

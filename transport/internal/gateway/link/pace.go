@@ -1,0 +1,33 @@
+package link
+
+import "time"
+
+// The interval after a batch.
+const (
+	minInterval = time.Millisecond
+	perRequest  = 5 * time.Millisecond // for each but the first
+	maxInterval = 20 * time.Millisecond
+)
+
+// Pace decides how long a request may wait for others to share its message, since waking a node costs much more than verifying a
+// token or reading a place.
+//
+// It spaces batches by their size. Requests that come one by one hardly wait, and those of a crowd go in fifty batches a
+// second. The zero value is ready. It must not be used concurrently.
+type Pace struct {
+	due  time.Time // of the newest batch
+	size int
+}
+
+// Add counts a request, and returns how long it is until its batch is due.
+func (p *Pace) Add() time.Duration {
+	now := time.Now()
+	if !now.Before(p.due) {
+		p.due, p.size = p.due.Add(min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval)), 0
+		if p.due.Before(now) {
+			p.due = now
+		}
+	}
+	p.size++
+	return p.due.Sub(now)
+}

@@ -1,0 +1,131 @@
+package link
+
+import (
+	"encoding/binary"
+	"errors"
+	"time"
+)
+
+// This file encodes what a gateway and its upstream exchange for each websocket, where JSON would cost more than the work itself.
+//
+// One function lists a type's fields for both directions. Append new fields to it: bytes after the last known field are ignored, and
+// fields after the last byte are zero.
+
+// errMalformedPack is the only error of decoding.
+var errMalformedPack = errors.New("link: a packed value is malformed")
+
+// Packer writes the fields that it is given, or reads them. The zero value writes.
+type Packer struct {
+	Data    []byte // what has been written, or is left to read
+	Reading bool
+	Err     error
+}
+
+// Unpacker returns a Packer that reads data.
+func Unpacker(data []byte) *Packer { return &Packer{Data: data, Reading: true} }
+
+func (c *Packer) fail() { c.Data, c.Err = nil, errMalformedPack }
+
+// PackNumber is a uvarint. A negative one takes ten bytes.
+func PackNumber[T ~int | ~int64 | ~uint32 | ~uint64](c *Packer, v *T) {
+	if !c.Reading {
+		c.Data = binary.AppendUvarint(c.Data, uint64(*v))
+		return
+	}
+	n, size := binary.Uvarint(c.Data)
+	if *v = T(n); size > 0 {
+		c.Data = c.Data[size:]
+	} else if len(c.Data) > 0 {
+		c.fail()
+	}
+}
+
+// Flags are one number, with the first in its lowest bit.
+func (c *Packer) Flags(all ...*bool) {
+	var bits uint64
+	for i, set := range all {
+		if *set {
+			bits |= 1 << i
+		}
+	}
+	if PackNumber(c, &bits); c.Reading {
+		for i, set := range all {
+			*set = bits>>i&1 == 1
+		}
+	}
+}
+
+// length writes n, or reads a count of things that take at least a byte each.
+func (c *Packer) length(n int) int {
+	if PackNumber(c, &n); c.Reading && (n < 0 || n > len(c.Data)) {
+		c.fail()
+		return 0
+	}
+	return n
+}
+
+// Bytes are not copied when they are read. Empty ones become nil.
+func (c *Packer) Bytes(v *[]byte) {
+	switch n := c.length(len(*v)); {
+	case !c.Reading:
+		c.Data = append(c.Data, *v...)
+	case n == 0:
+		*v = nil
+	default:
+		*v, c.Data = c.Data[:n:n], c.Data[n:]
+	}
+}
+
+// Text is any number of strings.
+func (c *Packer) Text(all ...*string) {
+	for _, v := range all {
+		if n := c.length(len(*v)); c.Reading {
+			*v, c.Data = string(c.Data[:n]), c.Data[n:]
+		} else {
+			c.Data = append(c.Data, *v...)
+		}
+	}
+}
+
+// TextLike is a string that takes one byte and no allocation if it equals usual, which both sides know.
+func (c *Packer) TextLike(v *string, usual string) {
+	same := *v == usual
+	if c.Flags(&same); !same {
+		c.Text(v)
+	} else if c.Reading {
+		*v = usual
+	}
+}
+
+// Texts is a list, which may be nil or empty.
+func (c *Packer) Texts(v *[]string) {
+	given := *v != nil
+	if c.Flags(&given); !given {
+		return
+	}
+	if n := c.length(len(*v)); c.Reading {
+		*v = make([]string, n)
+	}
+	for i := range *v {
+		c.Text(&(*v)[i])
+	}
+}
+
+// Time is read in UTC.
+func (c *Packer) Time(v *time.Time) {
+	zero := time.Time{}.Unix()
+	seconds, nanos := v.Unix()-zero, int64(v.Nanosecond())
+	PackNumber(c, &seconds)
+	if PackNumber(c, &nanos); c.Reading {
+		*v = time.Unix(seconds+zero, nanos).UTC()
+	}
+}
+
+// PackPresent reports whether a pointer is set, in which case its fields must follow.
+func PackPresent[T any](c *Packer, v **T) bool {
+	given := *v != nil
+	if c.Flags(&given); given && c.Reading {
+		*v = new(T)
+	}
+	return given
+}

@@ -1,0 +1,12 @@
+package mirror
+
+import "github.com/usherhq/usher/transport/internal/gateway/link"
+
+// The queries that carry the methods of [SeatSource] and [RoomSource] over a link.
+const (
+	SeatsQuery    link.Query[SeatsRequest, SeatsResponse]       = "seats"
+	ChartQuery    link.Query[ChartRequest, ChartResponse]       = "chart"
+	HeatQuery     link.Query[HeatRequest, HeatResponse]         = "heat"
+	PlacesQuery   link.Query[PlacesRequest, PlacesResponse]     = "places"
+	ProgressQuery link.Query[ProgressRequest, ProgressResponse] = "progress"
+)

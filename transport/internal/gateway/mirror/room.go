@@ -1,0 +1,162 @@
+package mirror
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+// room is the mirror of one waiting room. It is a backend.Line.
+type room struct {
+	mirror *Rooms
+	id     string
+	ctx    context.Context // ends with the last follower
+	stop   context.CancelFunc
+	pacing atomic.Bool // a batch of places that can wait is in flight
+	// admissions wakes the hub. It holds one value.
+	admissions chan struct{}
+
+	mu        sync.Mutex                 // never held during a call of the RoomSource
+	followers map[uint32]*ticketFollower // by handle
+	admitted  map[uint32]*ticketFollower // those of followers in that state
+	handles   uint32                     // the last one given
+	revision  uint64                     // grows when the hub should look again
+	doc       *progress.Document         // nil until the first poll
+	origin    origin                     // of doc
+	lobby     int                        // the last size of the lobby before it was empty
+	skew      time.Duration              // the upstream's clock minus this one
+	since     uint64                     // the version after which the next poll asks for changes
+	lookingUp bool                       // chunks of the draw are being read
+	unsettled bool                       // the next poll must review the followers, even if it brings no news
+}
+
+func newRoom(m *Rooms, id string) *room {
+	r := &room{
+		mirror: m, id: id, admissions: make(chan struct{}, 1),
+		followers: map[uint32]*ticketFollower{}, admitted: map[uint32]*ticketFollower{}, since: never,
+	}
+	r.ctx, r.stop = context.WithCancel(m.ctx)
+	return r
+}
+
+// add returns the handle of a new follower.
+func (r *room) add(ticket string, found *FoundPlace) uint32 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for r.handles++; r.followers[r.handles] != nil; { // after an overflow
+		r.handles++
+	}
+	f := &ticketFollower{ticket: ticket, handle: r.handles}
+	r.followers[f.handle] = f
+	r.store(f, found)
+	r.skew = time.Until(found.Place.ServerTime)
+	return f.handle
+}
+
+// store gives a follower its place; nil means that its ticket does not exist. The caller holds mu.
+func (r *room) store(f *ticketFollower, found *FoundPlace) {
+	delete(r.admitted, f.handle)
+	if found == nil {
+		f.state, f.fetched = engine.QueueLeft, nil
+		return
+	}
+	if f.set(found); f.state == engine.QueueAdmitted {
+		r.admitted[f.handle] = f
+	}
+	// A poll may have overtaken the place, and passed over a change of it.
+	r.since, r.unsettled = min(r.since, found.Version), true
+}
+
+// Release ends the subscription n. The last one ends the polling.
+func (r *room) Release(n uint32) {
+	m := r.mirror
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.followers, n)
+	delete(r.admitted, n)
+	if len(r.followers) == 0 && m.rooms[r.id] == r {
+		delete(m.rooms, r.id)
+		r.stop()
+	}
+}
+
+// Number returns the number that the ticket of subscription n has on the nodes, or 0 after Release.
+func (r *room) Number(n uint32) uint32 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if f := r.followers[n]; f != nil {
+		return f.number
+	}
+	return 0
+}
+
+// Ahead reports whether the place of n is newer than the progress document.
+func (r *room) Ahead(n uint32) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f := r.followers[n]
+	return f != nil && f.fetched != nil
+}
+
+// Admissions has a value when followers that queued have been admitted.
+func (r *room) Admissions() <-chan struct{} { return r.admissions }
+
+// Place returns the place of n. One that no longer queues is as it was when its ticket last changed.
+func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch f := r.followers[n]; {
+	case f != nil && f.fetched != nil:
+		p = *f.fetched
+	case f != nil && f.queues():
+		p = f.compute(r.doc, r.lobby)
+	default:
+		return p, engine.ErrUnknownTicket
+	}
+	p.ServerTime = time.Now().Add(r.skew).Truncate(time.Millisecond).UTC()
+	return p, nil
+}
+
+func (r *room) View(fn func(backend.LineView)) error {
+	if r.mirror.ctx.Err() != nil {
+		return engine.ErrClosed
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	fn(roomView{r})
+	return nil
+}
+
+// roomView is a room while it is locked.
+type roomView struct{ r *room }
+
+func (v roomView) Version() uint64 { return v.r.revision }
+
+func (v roomView) At(n uint32) (engine.QueueState, int) {
+	switch f := v.r.followers[n]; {
+	case f == nil:
+		return engine.QueueLeft, 0
+	case f.fetched == nil && f.state == engine.QueueWaiting:
+		return f.state, v.r.doc.Position(f.place)
+	case f.fetched != nil && f.fetched.Position != nil:
+		return f.state, *f.fetched.Position
+	default:
+		return f.state, 0
+	}
+}
+
+// Admitted is [engine.LineView.Admitted] for the followed tickets.
+func (v roomView) Admitted(fn func(n uint32, deadline int64, started bool)) {
+	for n, f := range v.r.admitted {
+		if p := f.fetched; p.ExpiresAt != nil {
+			fn(n, p.ExpiresAt.UnixMilli(), p.SessionStarted)
+		}
+	}
+}

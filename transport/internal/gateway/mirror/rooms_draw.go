@@ -1,0 +1,80 @@
+package mirror
+
+import (
+	"context"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/progress"
+)
+
+// chunksAtOnce is how many chunks of a draw may be in flight.
+const chunksAtOnce = 32
+
+// DrawSource is a RoomSource that also has the published draws.
+type DrawSource interface {
+	// DrawChunk returns the chunk at a [progress.Document.ChunkPath], or nil if it is unavailable.
+	DrawChunk(ctx context.Context, path string) []byte
+}
+
+func (f *ticketFollower) awaitsChunk() bool { return f.due == drawn && f.state == engine.QueueLobby }
+
+// startDrawLookup looks up a batch of drawn places in the background. One batch for each poll keeps their frames from delaying
+// admissions. The caller holds mu.
+func (r *room) startDrawLookup() {
+	if r.lookingUp {
+		return
+	}
+	r.lookingUp = true
+	doc, byChunk, n := r.doc, map[int][]*ticketFollower{}, 0
+	for _, f := range r.followers {
+		if f.awaitsChunk() {
+			chunk := progress.ChunkOf(f.number)
+			if byChunk[chunk], n = append(byChunk[chunk], f), n+1; n == maxBatch {
+				break
+			}
+		}
+	}
+	r.mirror.running.Go(func() {
+		r.lookUpDraw(doc, byChunk)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.lookingUp = false
+	})
+}
+
+func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollower) {
+	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
+	defer cancel()
+	src, _ := r.mirror.RoomSource.(DrawSource)
+	var reads errgroup.Group
+	reads.SetLimit(chunksAtOnce)
+	for chunk, followers := range byChunk {
+		reads.Go(func() error {
+			var data []byte
+			if path := doc.ChunkPath(uint32(chunk)*progress.ChunkTickets + 1); src != nil && path != "" && ctx.Err() == nil {
+				data = src.DrawChunk(ctx, path)
+			}
+			r.takeChunk(doc.DrawID, data, followers)
+			return nil
+		})
+	}
+	_ = reads.Wait() // none fails
+}
+
+// takeChunk gives followers their drawn places. Those that the chunk lacks are fetched.
+func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollower) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, f := range followers {
+		switch place := progress.DrawnPlace(chunk, f.number); {
+		case !f.awaitsChunk(): // it has changed meanwhile
+		case place == 0 || r.doc.DrawID != drawID:
+			f.due = paced
+		default:
+			f.state, f.place.Drawn, f.fetched, f.due = engine.QueueWaiting, place, nil, current
+			r.revision++
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package mirror
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/progress"
+)
+
+// withDraw is the link of a world with its published draw. arrives is called for each chunk, and can drop it.
+type withDraw struct {
+	*roomWorld
+	arrives func(chunk int) bool
+}
+
+func (s withDraw) DrawChunk(ctx context.Context, path string) []byte {
+	parts := strings.Split(path, "/")
+	chunk := must(strconv.Atoi(parts[7]))
+	if data := must(s.engine.DrawChunk(ctx, parts[3], parts[6], chunk)); s.arrives(chunk) {
+		return data
+	}
+	return nil
+}
+
+func opensSoon(s *engine.EventSpec) {
+	s.Series, s.OnsaleAt = "tour", new(time.Now().Truncate(time.Minute).Add(5*time.Second))
+}
+
+func TestDrawnPlacesComeFromChunks(t *testing.T) {
+	for missing, fetched := range map[int]int64{-1: 0, 1: progress.ChunkTickets} {
+		withRoomWorld(t, func(w *roomWorld) {
+			w.mirrorOf(withDraw{w, func(chunk int) bool { return chunk != missing }})
+			second := enginetest.Hall(w.T, w.engine, opensSoon, withRoom, func(s *engine.EventSpec) { s.EventDate = "2099-12-30" })
+			w.set(engine.RoomChange{State: new("paused")})
+			subs := w.follow(slices.Concat(w.queueUp(1500), w.join(700, engine.JoinRequest{Tier: "gold", Nights: []string{second}}))...)
+			pass(time.Second)
+			w.same(subs[0])
+			w.places.Store(0)
+			pass(8 * time.Second)
+			if w.same(subs...); w.places.Load() != fetched || subs[0].place().Drawn == 0 {
+				w.Errorf("without chunk %d, %d places were fetched, want %d: %+v", missing, w.places.Load(), fetched, subs[0].place())
+			}
+			w.set(engine.RoomChange{State: new("open")})
+			pass(2 * time.Second)
+			w.same(subs...)
+		}, opensSoon)
+	}
+}
+
+func TestALateChunkTakesNothingBack(t *testing.T) {
+	withRoomWorld(t, func(w *roomWorld) {
+		arrive := make(chan bool)
+		w.mirrorOf(withDraw{w, func(int) bool { return <-arrive }})
+		subs := w.follow(w.queueUp(10)...)
+		pass(7 * time.Second)
+		must(0, w.engine.LeaveQueue(w.Context(), subs[3].ticket))
+		w.set(engine.RoomChange{MaxActive: new(4)})
+		pass(time.Second)
+		arrive <- true
+		pass(0)
+		w.same(subs...)
+	}, opensSoon)
+}

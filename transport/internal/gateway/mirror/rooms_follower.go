@@ -1,0 +1,97 @@
+package mirror
+
+import (
+	"unique"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/progress"
+)
+
+// origin says which history of a waiting room something was read from. Versions of different epochs cannot be compared.
+type origin struct{ epoch, basis unique.Handle[string] }
+
+func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), unique.Make(basis)} }
+
+// urgency says whether a place must be fetched again.
+type urgency uint8
+
+const (
+	current urgency = iota
+	drawn           // only the draw has changed it, so a chunk has it
+	paced           // it may have changed, along with many others
+	atOnce
+)
+
+// ticketFollower is one subscription to a queue ticket. ticket and handle never change; room.mu guards the rest.
+type ticketFollower struct {
+	ticket string
+	handle uint32
+	number uint32 // of the ticket on the nodes
+
+	// fetched is the whole place. For a ticket that queues, it is dropped as soon as the document is as new. Otherwise nil means
+	// that the ticket does not exist.
+	fetched *engine.Place
+	state   engine.QueueState
+	entrant string
+	place   progress.Ticket
+	origin  origin
+	version uint64 // of the waiting room; the place is at least as new
+	needs   uint64 // a place older than this version is of no use; >= version
+	due     urgency
+
+	series                bool
+	nothingLeft, saleOver bool // as fetched; for events that the document does not list
+}
+
+func (f *ticketFollower) set(found *FoundPlace) {
+	p := &found.Place
+	f.number, f.fetched, f.state, f.entrant, f.place = found.Number, p, p.State, p.Entrant, p.ProgressTicket()
+	f.origin, f.version, f.needs, f.due = originOf(found.Epoch, found.Basis), found.Version, found.Version, current
+	f.series, f.nothingLeft, f.saleOver = len(p.Events) > 0, p.NothingLeft, p.SaleOver
+}
+
+func (f *ticketFollower) queues() bool {
+	return f.state == engine.QueueLobby || f.state == engine.QueueWaiting
+}
+
+// live reports whether the ticket may still change.
+func (f *ticketFollower) live() bool { return f.queues() || f.state == engine.QueueAdmitted }
+
+// outdate notes that the place must be fetched again, unless it is as new as version.
+func (f *ticketFollower) outdate(version uint64, u urgency) {
+	if f.version < version {
+		f.needs, f.due = max(f.needs, version), max(f.due, u)
+	}
+}
+
+// compute returns the place of a ticket that queues, without ServerTime.
+func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
+	night, listed := d.Night(f.place)
+	if !listed {
+		night = progress.Night{EventID: f.place.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
+	}
+	p := engine.Place{
+		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.place.Tier, Drawn: f.place.Drawn,
+		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
+		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
+	}
+	if f.state == engine.QueueLobby {
+		p.Epoch = f.origin.epoch.Value()
+	}
+	if f.series {
+		p.Events = f.place.Events
+	}
+	if !night.NothingLeft {
+		p.ETA = (*engine.Span)(d.ETA(f.place))
+	}
+	switch {
+	case f.state == engine.QueueWaiting:
+		position := d.Position(f.place)
+		p.Position, p.Ahead = &position, new(position-1)
+	case d.Phase == "line": // for this holder the draw lasts until the place is fetched
+		p.Phase, p.InLobby, p.ETA = "drawing", lobby, nil
+	default:
+		p.InLobby = d.InLobby
+	}
+	return p
+}

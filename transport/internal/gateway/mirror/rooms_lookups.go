@@ -1,0 +1,91 @@
+package mirror
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+)
+
+// fetchers is how many batches of a kind may be in flight. Later ones gather meanwhile.
+const fetchers = 4
+
+// lookups fetches the places of new subscriptions in batches.
+type lookups struct {
+	local    bool          // see PlacesRequest
+	inFlight chan struct{} // a semaphore
+
+	mu   sync.Mutex // taken before Rooms.mu
+	pace link.Pace
+	open *batch // has not been sent; may be nil
+}
+
+func newLookups(local bool) *lookups {
+	return &lookups{local: local, inFlight: make(chan struct{}, fetchers)}
+}
+
+type batch struct {
+	tickets []string
+	done    chan struct{} // closed when the rest is set
+	places  PlacesResponse
+	err     error
+}
+
+// lookUp returns nil for an unknown ticket. One that the upstream's replica lacks has to wait for the leader, and does so in another
+// batch.
+func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPlace, err error) {
+	if len(ticket) > maxTicketLen {
+		return nil, nil
+	}
+	for _, l := range []*lookups{m.lookups, m.retries} {
+		b, i := l.add(m, ticket)
+		if b == nil {
+			return nil, engine.ErrClosed
+		}
+		select {
+		case <-b.done:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		if b.err != nil {
+			return nil, b.err
+		}
+		if found, err = b.places.at(i); found != nil {
+			break
+		}
+	}
+	return found, err
+}
+
+// add returns a ticket's batch and its index there, or nil if the mirror is closed.
+func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if wait := l.pace.Add(); l.open == nil || len(l.open.tickets) == maxBatch {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if m.ctx.Err() != nil {
+			return nil, 0
+		}
+		b := &batch{done: make(chan struct{})}
+		l.open = b
+		m.running.Go(func() { l.send(m, b, wait) })
+	}
+	l.open.tickets = append(l.open.tickets, ticket)
+	return l.open, len(l.open.tickets) - 1
+}
+
+func (l *lookups) send(m *Rooms, b *batch, after time.Duration) {
+	defer close(b.done)
+	time.Sleep(after)
+	l.inFlight <- struct{}{}
+	defer func() { <-l.inFlight }()
+	l.mu.Lock()
+	if l.open == b {
+		l.open = nil
+	}
+	l.mu.Unlock()
+	b.places, b.err = m.ask(m.ctx, PlacesRequest{Tickets: b.tickets, Local: l.local})
+}

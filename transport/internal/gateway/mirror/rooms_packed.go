@@ -1,0 +1,75 @@
+package mirror
+
+import "github.com/usherhq/usher/transport/internal/gateway/link"
+
+// pack moves Places into Packed: a string of bytes for each ticket, which is empty for nil.
+func (r *PlacesResponse) pack(tickets []string) {
+	all, one, last := link.Packer{Data: make([]byte, 0, 128*len(tickets))}, link.Packer{}, &FoundPlace{}
+	for i, f := range r.Places {
+		if one.Data = one.Data[:0]; f != nil {
+			f.fields(&one, tickets[i], last)
+			last = f
+		}
+		all.Bytes(&one.Data)
+	}
+	r.Places, r.Packed = nil, all.Data
+}
+
+// unpack reverses pack, if the upstream has used it.
+func (r *PlacesResponse) unpack(tickets []string) error {
+	all, one, last := link.Unpacker(r.Packed), link.Unpacker(nil), &FoundPlace{}
+	for i := 0; i < len(tickets) && len(all.Data) > 0; i++ {
+		var f *FoundPlace
+		if all.Bytes(&one.Data); one.Data != nil {
+			f = new(FoundPlace)
+			f.fields(one, tickets[i], last)
+			last = f
+		}
+		r.Places = append(r.Places, f)
+	}
+	if all.Err != nil || one.Err != nil || len(r.Places) != len(tickets) {
+		return errMalformedPlaces
+	}
+	return nil
+}
+
+// fields lists the place of a ticket. last is the one before it in the response.
+func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
+	link.PackNumber(c, &f.Number)
+	link.PackNumber(c, &f.Version)
+	c.TextLike(&f.Line, last.Line)
+	c.TextLike(&f.Epoch, last.Epoch)
+	c.TextLike(&f.Basis, last.Basis)
+
+	p, like := &f.Place, &last.Place
+	c.TextLike(&p.Ticket, ticket)
+	c.TextLike(&p.EventID, like.EventID)
+	c.TextLike((*string)(&p.State), string(like.State))
+	c.TextLike(&p.Phase, like.Phase)
+	c.TextLike(&p.PausedReason, like.PausedReason)
+	c.TextLike(&p.Epoch, like.Epoch)
+	c.TextLike(&p.Message, like.Message)
+	c.Text(&p.Reason, &p.Tier, &p.Entrant, &p.AdmissionToken)
+	c.Texts(&p.Events)
+	c.Flags(&p.Paused, &p.NothingLeft, &p.SaleOver, &p.SessionStarted)
+	link.PackNumber(c, &p.RatePerMinute)
+	link.PackNumber(c, &p.Drawn)
+	link.PackNumber(c, &p.InLobby)
+	c.Time(&p.ServerTime)
+	if link.PackPresent(c, &p.Position) {
+		link.PackNumber(c, p.Position)
+	}
+	if link.PackPresent(c, &p.Ahead) {
+		link.PackNumber(c, p.Ahead)
+	}
+	if link.PackPresent(c, &p.ETA) {
+		link.PackNumber(c, &p.ETA.Low)
+		link.PackNumber(c, &p.ETA.High)
+	}
+	if link.PackPresent(c, &p.OpensAt) {
+		c.Time(p.OpensAt)
+	}
+	if link.PackPresent(c, &p.ExpiresAt) {
+		c.Time(p.ExpiresAt)
+	}
+}

@@ -1,0 +1,214 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	pollsPerSecond = 4
+	// minPaced is how many places that can wait are fetched after a poll, however long the document lets that take.
+	minPaced = 64
+)
+
+// run keeps the room current until its last follower has left.
+func (r *room) run() {
+	ticker := time.NewTicker(time.Second / pollsPerSecond)
+	defer ticker.Stop()
+	for failing := false; ; {
+		select {
+		case <-r.ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		err := r.poll()
+		if err != nil && !failing && r.ctx.Err() == nil && !errors.Is(err, engine.ErrNoQuorum) {
+			r.mirror.log.Warn("a waiting room could not be read from the upstream", "error", err)
+		}
+		failing = err != nil
+	}
+}
+
+// poll asks what has happened, and fetches the places that are outdated by it. What fails stays due for the next poll.
+func (r *room) poll() error {
+	witness := r.someLive(1)
+	if len(witness) == 0 {
+		return nil
+	}
+	urgent, later, err := r.askProgress(witness[0].ticket)
+	if errors.Is(err, engine.ErrUnknownTicket) { // after a restore or a deletion it is seldom the only one
+		return r.refetch(append(witness, r.someLive(maxBatch-1)...))
+	}
+	if err != nil {
+		return err
+	}
+	for batch := range slices.Chunk(urgent, maxBatch) {
+		if err := r.refetch(batch); err != nil {
+			return err
+		}
+	}
+	if len(later) > 0 && r.pacing.CompareAndSwap(false, true) {
+		r.mirror.running.Go(func() { // a slow batch must not delay the next admissions
+			defer r.pacing.Store(false)
+			if err := r.refetch(later); err != nil {
+				r.mirror.log.Debug("places could not be read from the upstream", "error", err)
+			}
+		})
+	}
+	return nil
+}
+
+// someLive returns up to n followers whose tickets may still change.
+func (r *room) someLive(n int) (list []*ticketFollower) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, f := range r.followers {
+		if len(list) == n {
+			break
+		}
+		if f.live() {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// askProgress brings the document up to date, and returns the followers whose places should be fetched now.
+func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
+	r.mu.Lock()
+	since := r.since
+	r.since = never // places that arrive during the call lower it
+	r.mu.Unlock()
+
+	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
+	defer cancel()
+	u, err := r.mirror.Progress(ctx, ProgressRequest{ticket, since})
+	if err == nil && u.Document == nil {
+		err = errMalformedPlaces
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err != nil {
+		r.since = min(r.since, since)
+		return nil, nil, err
+	}
+	r.since = min(r.since, u.Version)
+	if r.takeDocument(&u); r.unsettled || u.Gap || len(u.Changed) > 0 {
+		urgent, later = r.review(&u)
+	}
+	return urgent, later, nil
+}
+
+// takeDocument replaces the document, unless the upstream is behind an earlier one. The caller holds mu.
+func (r *room) takeDocument(u *engine.LineUpdate) {
+	d, from := u.Document, originOf(u.Document.Epoch, u.Basis)
+	if from.epoch == r.origin.epoch && d.Version < r.doc.Version {
+		return
+	}
+	if from != r.origin || d.Phase != r.doc.Phase {
+		r.unsettled = true
+	}
+	if from != r.origin || d.Version != r.doc.Version {
+		r.revision++
+	}
+	r.doc, r.origin, r.lobby, r.skew = d, from, cmp.Or(d.InLobby, r.lobby), time.Until(u.ServerTime)
+}
+
+// review returns all followers whose places are needed at once, and the foremost of those that can wait. The caller holds mu.
+func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
+	changed := make(map[uint32]bool, len(u.Changed))
+	for _, n := range u.Changed {
+		changed[n] = true
+	}
+	r.unsettled = false
+	anyDrawn := false
+	for _, f := range r.followers {
+		if !f.live() {
+			continue
+		}
+		r.markDue(f, u, changed[f.number])
+		r.settle(f)
+		switch f.due {
+		case atOnce:
+			urgent, r.unsettled = append(urgent, f), true
+		case drawn:
+			r.unsettled, anyDrawn = true, true
+		case paced:
+			later, r.unsettled = append(later, f), true
+		}
+	}
+	if anyDrawn {
+		r.startDrawLookup()
+	}
+	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.place.Drawn, b.place.Drawn) })
+	share := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
+	return urgent, later[:min(max(share, minPaced), maxBatch, len(later))]
+}
+
+// markDue decides whether an update outdates a follower's place.
+func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
+	switch {
+	case changed:
+		f.outdate(u.Version, atOnce)
+	case u.Gap:
+		f.outdate(u.Version, paced)
+	case f.due == current && f.state == engine.QueueLobby && r.doc.Phase == "line":
+		f.outdate(r.doc.Version, drawn)
+	}
+	if f.origin != r.origin {
+		f.due = max(f.due, paced)
+	}
+	if f.due == paced && (changed || f.state == engine.QueueAdmitted || r.doc.Passed(f.place)) {
+		f.due = atOnce
+	}
+}
+
+// settle lets the document take over from a fetched place, once it is as new.
+func (r *room) settle(f *ticketFollower) {
+	switch {
+	case f.fetched == nil || !f.queues():
+	case f.origin != r.origin || r.doc.Version < f.version || r.doc.ServerTime.Before(f.fetched.ServerTime):
+		r.unsettled = true
+	default:
+		if f.fetched = nil; r.doc.Version != f.version {
+			r.revision++
+		}
+	}
+}
+
+// refetch fetches the places of at most maxBatch followers again. One whose ticket fails keeps its place, and stays due.
+func (r *room) refetch(batch []*ticketFollower) error {
+	tickets := make([]string, len(batch))
+	for i, f := range batch {
+		tickets[i] = f.ticket
+	}
+	places, err := r.mirror.fetch(r.ctx, tickets)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i, f := range batch {
+		found, err := places.at(i)
+		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
+		if err != nil || behind || r.followers[f.handle] != f {
+			continue
+		}
+		queued := f.queues()
+		r.store(f, found)
+		r.revision++
+		if queued && f.state == engine.QueueAdmitted {
+			select {
+			case r.admissions <- struct{}{}:
+			default:
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,211 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+const (
+	maxBatch = 1024 // tickets in a PlacesRequest
+	// never is a version that no waiting room reaches.
+	never = math.MaxUint64
+	// retryTimeout is how long the tickets that a replica lacks may delay the rest of their batch.
+	retryTimeout = 500 * time.Millisecond
+	// maxRetries is how many of them wait at once. They share the engine's question to the leader.
+	maxRetries = 256
+	// maxAdmissions bounds the tickets that are listed as changed after a gap.
+	maxAdmissions = 16 * maxBatch
+)
+
+// RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
+// ticket is the only credential, as it is for the ticket's holder.
+type RoomSource interface {
+	// Places reads the places of queue tickets, which may belong to different waiting rooms.
+	Places(context.Context, PlacesRequest) (PlacesResponse, error)
+	// Progress returns what has happened in a waiting room, without waiting. Errors: engine.ErrUnknownTicket, and read errors.
+	Progress(context.Context, ProgressRequest) (ProgressResponse, error)
+}
+
+// PlacesRequest names at most 1,024 queue tickets.
+type PlacesRequest struct {
+	Tickets []string `json:"tickets"`
+	// Local says that no ticket may wait for the leader, so that one which seems unknown may exist. Packed asks for
+	// PlacesResponse.Packed. Older releases ignore both.
+	Local  bool `json:"local,omitempty"`
+	Packed bool `json:"packed,omitempty"`
+}
+
+// PlacesResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
+type PlacesResponse struct {
+	Places []*FoundPlace `json:"places"`
+	Packed []byte        `json:"packed,omitempty"` // in place of Places
+	// Failed has the tickets that could not be read and may well exist, by their index.
+	Failed map[int]PlaceFailure `json:"failed,omitempty"`
+}
+
+// PlaceFailure is what clients may know of the error of one ticket.
+type PlaceFailure struct {
+	Kind   problem.Kind `json:"kind"`
+	Detail string       `json:"detail"`
+}
+
+// at returns the place of ticket i: nil without an error for an unknown one.
+func (r PlacesResponse) at(i int) (*FoundPlace, error) {
+	if f, failed := r.Failed[i]; failed {
+		return nil, &problem.Problem{Kind: f.Kind, Detail: f.Detail, Cause: problem.Sentinel(f.Kind.Code)}
+	}
+	return r.Places[i], nil
+}
+
+// FoundPlace is a place, with the values that [engine.LineUpdate] had just before it was read.
+type FoundPlace struct {
+	Place   engine.Place `json:"place"`
+	Number  uint32       `json:"number"` // of the ticket in its waiting room
+	Line    string       `json:"line"`
+	Epoch   string       `json:"epoch"`
+	Basis   string       `json:"basis"`
+	Version uint64       `json:"version"`
+}
+
+// ProgressRequest asks about the waiting room of a queue ticket.
+type ProgressRequest struct {
+	Ticket string `json:"ticket"`
+	Since  uint64 `json:"since"` // a version of the waiting room
+}
+
+// ProgressResponse has the progress document, and the numbers of the tickets that have changed. After a gap, those are
+// the admitted ones.
+type ProgressResponse = engine.LineUpdate
+
+// NewRoomSource returns the RoomSource of a node.
+func NewRoomSource(b *backend.Backend) RoomSource { return nodeRooms{b} }
+
+type nodeRooms struct{ b *backend.Backend }
+
+var errNoCore = fmt.Errorf("%w: to serve waiting rooms through gateways, give Config.Engine a method Unwrap", errors.ErrUnsupported)
+
+func (s nodeRooms) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+	if len(req.Tickets) > maxBatch {
+		return PlacesResponse{}, problem.BadField("tickets", "has too many elements")
+	}
+	places, errs := s.findAll(ctx, req.Tickets)
+	if !req.Local {
+		s.retry(ctx, req.Tickets, places, errs)
+	}
+	res := PlacesResponse{Places: places, Failed: map[int]PlaceFailure{}}
+	for i, err := range errs {
+		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
+			continue
+		}
+		p := problem.Of(err)
+		if p.Kind == problem.Internal || errors.Is(err, engine.ErrClosed) { // the node has failed, not the ticket
+			return PlacesResponse{}, err
+		}
+		res.Failed[i] = PlaceFailure{p.Kind, p.Detail}
+	}
+	if req.Packed {
+		res.pack(req.Tickets)
+	}
+	return res, nil
+}
+
+// findAll returns a place or an error for each ticket, as this replica has it.
+func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPlace, []error) {
+	places, errs := make([]*FoundPlace, len(tickets)), make([]error, len(tickets))
+	local, updates := engine.WithConsistency(ctx, engine.Local), map[backend.Line]engine.LineUpdate{}
+	for i, ticket := range tickets {
+		places[i], errs[i] = s.find(local, ticket, updates)
+	}
+	return places, errs
+}
+
+// retry lets the tickets that this replica has rejected wait for the leader: they may be newer than the replica.
+func (s nodeRooms) retry(ctx context.Context, tickets []string, places []*FoundPlace, errs []error) {
+	ctx, cancel := context.WithTimeout(ctx, retryTimeout)
+	defer cancel()
+	var retries errgroup.Group
+	retries.SetLimit(maxRetries)
+	for i, ticket := range tickets {
+		if errs[i] == nil {
+			continue
+		}
+		retries.Go(func() error {
+			defer func() { // the relay recovers only its own goroutine
+				if v := recover(); v != nil {
+					errs[i] = problem.OfPanic(v)
+				}
+			}()
+			places[i], errs[i] = s.find(ctx, ticket, map[backend.Line]engine.LineUpdate{})
+			return nil
+		})
+	}
+	_ = retries.Wait() // the errors are in errs
+}
+
+// find reads a place. updates has the state of each waiting room before the first of its places was read.
+func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPlace, error) {
+	line, n, err := s.b.Line(ctx, ticket)
+	if err != nil {
+		return nil, err
+	}
+	u, ok := updates[line]
+	if !ok {
+		if u, err = s.update(ctx, ticket, never); err != nil {
+			return nil, err
+		}
+		updates[line] = u
+	}
+	p, err := line.Place(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return &FoundPlace{p, n, u.Line, u.Document.Epoch, u.Basis, u.Version}, nil
+}
+
+func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
+	// A wrapper of the engine decides whether the ticket counts.
+	line, n, err := s.b.Line(ctx, req.Ticket)
+	if err == nil {
+		_, err = line.Place(ctx, n)
+	}
+	if err != nil {
+		return ProgressResponse{}, err
+	}
+	return s.update(ctx, req.Ticket, req.Since)
+}
+
+func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (engine.LineUpdate, error) {
+	if s.b.Core == nil {
+		return engine.LineUpdate{}, errNoCore
+	}
+	line, _, err := s.b.Core.Line(ctx, ticket)
+	if err != nil {
+		return engine.LineUpdate{}, err
+	}
+	u, err := line.Update(ctx, since)
+	if err == nil && u.Gap { // the document cannot show a follower without a drawn place that its turn has come
+		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
+	}
+	return u, err
+}
+
+// admissions returns up to maxAdmissions admitted tickets. Those whose session has begun come last, since their holders know.
+func admissions(v *engine.LineView) (tickets []uint32) {
+	for _, inShop := range []bool{false, true} {
+		v.Admitted(func(n uint32, _ int64, started bool) {
+			if started == inShop && len(tickets) < maxAdmissions {
+				tickets = append(tickets, n)
+			}
+		})
+	}
+	return tickets
+}

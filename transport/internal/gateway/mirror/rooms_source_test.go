@@ -1,0 +1,148 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+const noLeader = time.Hour
+
+// replica catches up before it rejects a ticket, except at level engine.Local, as a node of a cluster does.
+type replica struct {
+	engineLines
+	catchUp time.Duration
+	lacks   string // a ticket that it has only after catching up
+}
+
+func (r replica) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+	line, n, err := r.engineLines.Line(ctx, ticket)
+	if err == nil && ticket != r.lacks {
+		return line, n, nil
+	}
+	if engine.ConsistencyFrom(ctx) == engine.Local {
+		return nil, 0, engine.ErrUnknownTicket
+	}
+	select {
+	case <-time.After(r.catchUp):
+		return line, n, err
+	case <-ctx.Done():
+		return nil, 0, engine.ErrNoQuorum
+	}
+}
+
+func (w *roomWorld) replica(catchUp time.Duration, lacks string) RoomSource {
+	return NewRoomSource(backend.Resolve(w.engine, replica{engineLines{core: w.engine}, catchUp, lacks}, false))
+}
+
+func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		catchUp         time.Duration
+		unknown, recent error
+	}{
+		"with a leader":    {20 * time.Millisecond, engine.ErrUnknownTicket, nil},
+		"without a leader": {noLeader, engine.ErrNoQuorum, engine.ErrNoQuorum},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRoomWorld(t, func(w *roomWorld) {
+				tickets := w.queueUp(2)
+				w.use(w.replica(c.catchUp, tickets[1]))
+				w.delay.Store(int64(time.Millisecond)) // so that the rest gathers in one batch
+				var wrong []string
+				results := make(chan string, maxBatch)
+				subscribe := func(ticket string, want error) {
+					go func() {
+						began := time.Now()
+						_, _, err := w.mirror.Line(w.Context(), ticket)
+						if took := time.Since(began); !errors.Is(err, want) || took > 1100*time.Millisecond || ticket == tickets[0] && took >= 20*time.Millisecond {
+							results <- fmt.Sprintf("%s: %v after %v, want %v", ticket, err, took, want)
+						} else {
+							results <- ""
+						}
+					}()
+				}
+				for range maxBatch - 2 {
+					subscribe("unknown", c.unknown)
+				}
+				pass(0)
+				subscribe(tickets[0], nil)
+				subscribe(tickets[1], c.recent)
+				for range maxBatch {
+					if text := <-results; text != "" {
+						wrong = append(wrong, text)
+					}
+				}
+				if slices.Sort(wrong); len(wrong) > 0 {
+					w.Errorf("%d wrong results, such as %s", len(wrong), wrong[0])
+				}
+			})
+		})
+	}
+}
+
+// placesFrom reads places from another upstream than progress.
+type placesFrom struct {
+	RoomSource
+	places RoomSource
+}
+
+func (s placesFrom) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+	return s.places.Places(ctx, req)
+}
+
+func TestAPlaceThatCannotBeReadIsKept(t *testing.T) {
+	withRoomWorld(t, func(w *roomWorld) {
+		subs := w.follow(w.queueUp(3)...)
+		pass(time.Second)
+		w.use(placesFrom{sourceOf(w.engine), w.replica(noLeader, subs[1].ticket)})
+		w.set(engine.RoomChange{MaxActive: new(3)})
+		pass(time.Second)
+		w.same(subs[2])
+		if p, err := subs[1].Place(w.Context(), subs[1].n); err != nil || p.State != engine.QueueWaiting {
+			w.Fatalf("the ticket that the upstream lacks: %q, %v", p.State, err)
+		}
+		w.use(sourceOf(w.engine))
+		pass(time.Second)
+		w.same(subs...)
+	})
+}
+
+func TestAdmissionsDuringAGapComeFirst(t *testing.T) {
+	withRoomWorld(t, func(w *roomWorld) {
+		const admitted = 50
+		w.set(engine.RoomChange{MaxActive: new(admitted)})
+		tickets := w.queueUp(20_000)
+		subs := w.follow(tickets[:3000]...)
+		pass(time.Second)
+		w.use(stuck{err: engine.ErrNoQuorum})
+		for _, ticket := range tickets[len(subs):] { // more changes than the node remembers
+			must(0, w.engine.LeaveQueue(w.Context(), ticket))
+		}
+		for must(w.engine.Room(w.Context(), w.event)).Admitted < admitted {
+			pass(time.Second)
+		}
+		w.use(sourceOf(w.engine))
+		pass(onePoll)
+		told := slices.DeleteFunc(subs, func(s subscription) bool { return s.place().State != engine.QueueAdmitted })
+		if w.same(told...); len(told) != admitted {
+			w.Errorf("one poll after the gap, %d of %d know that they are admitted", len(told), admitted)
+		}
+	}, func(s *engine.EventSpec) { s.OnsaleAt = new(time.Now().Add(3 * time.Second)) })
+}
+
+func TestAGapListsABoundedNumberOfAdmissions(t *testing.T) {
+	withRoomWorld(t, func(w *roomWorld) {
+		tickets := w.queueUp(maxAdmissions + 500)
+		w.set(engine.RoomChange{MaxActive: new(len(tickets))})
+		pass(5 * time.Second)
+		if u := must(w.Progress(w.Context(), ProgressRequest{Ticket: tickets[0]})); !u.Gap || len(u.Changed) != maxAdmissions {
+			w.Errorf("gap: %v, with %d tickets", u.Gap, len(u.Changed))
+		}
+	})
+}

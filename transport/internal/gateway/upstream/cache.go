@@ -1,0 +1,245 @@
+package upstream
+
+import (
+	"container/list"
+	"context"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/transport/internal/content"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/response"
+)
+
+const (
+	// freshFor is how long a response is served before it is revalidated.
+	freshFor = 250 * time.Millisecond
+	// staleWait is how long a revalidation may take before the old response is served, as a node waits for its replica.
+	staleWait    = 500 * time.Millisecond
+	fetchTimeout = 30 * time.Second
+	maxLong      = 8       // bodies of up to 10 MB that are fetched at once
+	entryBytes   = 2 << 10 // what an entry takes besides its body, about
+)
+
+// cache has the responses that a caller without credentials gets from the upstream. However many ask, each has at most one
+// request in flight. The least recently used ones are evicted.
+type cache struct {
+	upstream *Upstream
+	max      int          // bytes
+	long     atomic.Int32 // long bodies that are being fetched
+
+	mu      sync.Mutex
+	used    int
+	entries map[cacheKey]*cacheEntry
+	recent  list.List // of *entry, most recently used first
+}
+
+func newCache(u *Upstream, max int) *cache {
+	return &cache{upstream: u, max: max, entries: map[cacheKey]*cacheEntry{}}
+}
+
+type cacheKey struct {
+	target, coding string
+	immutable      bool // a response is never revalidated
+}
+
+// cacheEntry is guarded by cache.mu.
+type cacheEntry struct {
+	key     cacheKey
+	place   *list.Element // nil once it is evicted
+	size    int
+	copy    cached
+	pending *fetch // nil if there is none
+}
+
+type fetch struct {
+	begun  time.Time
+	writes uint64
+	done   chan struct{}
+	copy   cached // with err, set before done is closed
+	err    error
+}
+
+// cached is a response. Its Status is 0 if there is none yet.
+type cached struct {
+	link.Response
+	shareable bool      // callers without credentials may have it
+	public    bool      // all callers may
+	writes    uint64    // that it shows; see upstream.Writes
+	validated time.Time // when the upstream last confirmed it
+	checked   time.Time // when that was last tried
+	stale     bool      // that has failed
+}
+
+// keyOf returns false for a request that is too unusual to share a response.
+func keyOf(r *dispatch.Request) (cacheKey, bool) {
+	_, usual := response.KeyOf("", &r.URL, r.Header)
+	_, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON)
+	target := (&url.URL{Path: r.URL.Path}).EscapedPath() // all spellings share one entry
+	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/")
+	if usual && r.URL.RawQuery != "" {
+		query, err := url.ParseQuery(r.URL.RawQuery)
+		target, usual = target+"?"+query.Encode(), err == nil
+	}
+	return cacheKey{target: target, coding: content.AcceptedEncoding(r.Header.Values("Accept-Encoding"), response.Zstd, response.Gzip)}, usual && wantsJSON
+}
+
+// get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
+func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
+	needs := c.upstream.Writes.Of(ctx)
+	for waited := false; ; waited = true {
+		old, f := c.lookUp(key, needs)
+		if f == nil {
+			return old, nil
+		}
+		var impatient <-chan time.Time
+		if old.shareable {
+			impatient = time.After(staleWait - time.Since(f.begun))
+		}
+		if !waited {
+			defer timing.Begin(ctx, timing.Upstream).End()
+		}
+		select {
+		case <-ctx.Done():
+			return old, ctx.Err()
+		case <-impatient:
+			old.stale = true
+			return old, nil
+		case <-f.done:
+			if f.writes >= needs {
+				return f.copy, f.err
+			}
+		}
+	}
+}
+
+// lookUp returns what the cache has, and a fetch to wait for unless that will do.
+func (c *cache) lookUp(key cacheKey, needs uint64) (cached, *fetch) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.entries[key]
+	if e == nil {
+		e = &cacheEntry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
+		c.entries[e.key], e.place = e, c.recent.PushFront(e)
+	}
+	c.recent.MoveToFront(e.place)
+	if key.immutable && e.copy.shareable || e.copy.writes >= needs && time.Since(e.copy.checked) < freshFor {
+		return e.copy, nil
+	}
+	if e.pending == nil {
+		e.pending = &fetch{begun: time.Now(), writes: c.upstream.Writes.Count(), done: make(chan struct{})}
+		go c.refresh(e, e.copy, e.pending)
+	}
+	return e.copy, e.pending
+}
+
+// refresh ends at the latest when the upstream is closed.
+func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
+	defer close(f.done)
+	res, err := c.request(e.key, old.Header.Get("ETag"))
+	switch now := time.Now(); {
+	case old.shareable && (err != nil || res.Status >= http.StatusInternalServerError):
+		f.copy = old
+		f.copy.checked, f.copy.stale = now, true
+	case err != nil:
+		f.err = err
+	default:
+		f.copy = newCopy(old, res)
+		f.copy.checked, f.copy.validated = now, now
+	}
+	f.copy.writes = f.writes
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e.copy, e.pending = f.copy, nil; e.place == nil {
+		return
+	}
+	size := entryBytes + len(e.key.target) + len(e.copy.Body)
+	if c.used, e.size = c.used+size-e.size, size; !e.copy.shareable {
+		c.recent.MoveToBack(e.place) // so that requests for invented paths evict only each other
+	}
+	for c.used > c.max {
+		last := c.recent.Remove(c.recent.Back()).(*cacheEntry)
+		delete(c.entries, last.key)
+		c.used, last.place = c.used-last.size, nil
+	}
+}
+
+var anonymous = new(link.Client).Encode()
+
+func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
+	defer cancel()
+	header := http.Header{}
+	for name, value := range map[string]string{"Accept-Encoding": key.coding, "If-None-Match": etag} {
+		if value != "" {
+			header.Set(name, value)
+		}
+	}
+	call := &link.Call{Client: anonymous, Method: http.MethodGet, Target: key.target, Header: header, Counted: true}
+	res, err := c.upstream.Call(ctx, Shared, netip.Addr{}, call)
+	if err == nil && res.Status == link.UseHTTP {
+		defer c.long.Add(-1)
+		if c.long.Add(1) > maxLong {
+			return res, nil // it is not shared for now, so each caller downloads it from its own share
+		}
+		return readWhole(ctx, c.upstream, netip.Addr{}, call)
+	}
+	return res, err
+}
+
+// newCopy returns what to keep of a response.
+func newCopy(old cached, res link.Response) cached {
+	if res.Status == http.StatusNotModified && old.shareable {
+		header := old.Header.Clone()
+		delete(header, response.StaleHeader)
+		for name, values := range res.Header {
+			header[name] = values
+		}
+		res = old.Response
+		res.Header = header
+	}
+	caching := res.Header.Get("Cache-Control")
+	if res.Status != http.StatusOK || strings.HasPrefix(caching, "private") {
+		return cached{}
+	}
+	return cached{Response: res, shareable: true, public: strings.HasPrefix(caching, "public")}
+}
+
+func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
+	res := responseOf(c.Response)
+	if c.stale {
+		res.Header = c.staleHeader()
+	}
+	if has, etag := r.Header.Values("If-None-Match"), res.Header.Get("Etag"); has != nil && etag != "" && content.HasETag(has, etag) {
+		res = dispatch.Response{Status: http.StatusNotModified, Header: res.Header.Clone()}
+		for _, name := range [...]string{"Content-Type", "Content-Length", "Content-Encoding"} {
+			delete(res.Header, name)
+		}
+	}
+	return res
+}
+
+// staleHeader has an ETag of its own, because a cache would keep Usher-Stale with the body after the outage.
+func (c *cached) staleHeader() http.Header {
+	h := c.Header.Clone()
+	if h == nil {
+		h = http.Header{}
+	}
+	if strings.Contains(h.Get("Cache-Control"), "immutable") {
+		return h
+	}
+	before, _ := strconv.ParseUint(h.Get(response.StaleHeader), 10, 64)
+	h.Set(response.StaleHeader, response.Itoa(before+max(1, response.WholeSeconds(time.Since(c.validated)))))
+	if etag := h.Get("ETag"); etag != "" && before == 0 {
+		h.Set("ETag", strings.TrimSuffix(etag, `"`)+`.kept"`)
+	}
+	return h
+}

@@ -1,0 +1,216 @@
+package upstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strings"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/observe"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
+type Forwarder struct {
+	Mirrors *Mirrors
+	// Seats is the node's route for seat maps, on the mirrors.
+	Seats dispatch.Route
+	// Client describes the sender of an HTTP request.
+	Client func(*dispatch.Request) link.Client
+	Budget limits.Budget
+
+	throttle throttle
+}
+
+type handler = func(*dispatch.Request) (dispatch.Response, error)
+
+// Routes returns the gateway's form of a node's routes.
+func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
+	for _, t := range ofNode {
+		routes = append(routes, t.Relayed(keepingCaller(f.handlerOf(t))))
+	}
+	return routes
+}
+
+// keepingCaller rejects the call of another gateway that was not accepted as one. It would otherwise go on without its caller.
+func keepingCaller(h handler) handler {
+	return func(r *dispatch.Request) (dispatch.Response, error) {
+		if r.Caller.Name == "" && !r.Resource.FromServers && r.Header.Values(link.ClientHeader) != nil {
+			return dispatch.Response{}, fmt.Errorf("%w: the key of the gateway that has relayed this call could not be verified", engine.ErrNoQuorum)
+		}
+		return h(r)
+	}
+}
+
+func (f *Forwarder) handlerOf(t dispatch.Route) handler {
+	switch {
+	case t.IsLong():
+		return f.stream
+	case t.Pattern == api.SeatsPath && t.Method == http.MethodGet:
+		return f.seats
+	case t.Pattern == api.DrawChunkPath:
+		return f.drawChunk
+	case t.Needs == access.See:
+		return f.shared
+	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins")):
+		return f.changePolicy
+	}
+	return f.call
+}
+
+// seats serves a seat map from the mirror. That has only published events, and does not know each seat's exact version.
+func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
+	if !needsNode(r) {
+		if res, err := f.Seats.Handle(r); !errors.Is(err, engine.ErrUnknownEvent) {
+			return res, err
+		}
+	}
+	return f.call(r)
+}
+
+// needsNode reports whether a public read must not be served from memory.
+func needsNode(r *dispatch.Request) bool {
+	q := r.URL.RawQuery
+	if !strings.Contains(q, "consistency") && !strings.Contains(q, "versions") && !strings.Contains(q, "%") {
+		return false // as for nearly all reads, without parsing
+	}
+	values, _ := url.ParseQuery(q)
+	return values.Has("versions") || values.Has("consistency") && values.Get("consistency") != "stale"
+}
+
+// shared serves a public read from the cache, if the caller would get the same response as everybody.
+func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
+	key, usual := keyOf(r)
+	if !usual || needsNode(r) {
+		return f.call(r)
+	}
+	c, err := f.Mirrors.cache.get(r.Context(), key)
+	if err != nil {
+		return dispatch.Response{}, err
+	}
+	if !c.shareable || !c.public && f.maySeeMore(r) {
+		return f.call(r)
+	}
+	return c.responseTo(r), nil
+}
+
+// maySeeMore reports whether a caller's credentials may show it more of an event than a visitor sees.
+func (f *Forwarder) maySeeMore(r *dispatch.Request) bool {
+	client, _ := f.clientOf(r)
+	return f.Mirrors.Upstream.Policy().OwnAuth || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
+}
+
+// changePolicy passes on a change of keys or origins, which takes effect at this gateway before its caller learns of it.
+func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error) {
+	res, err := f.call(r)
+	if err == nil && res.Status < http.StatusMultipleChoices {
+		_ = f.Mirrors.Upstream.RefreshPolicy(r.Context()) // or else with the next poll
+	}
+	return res, err
+}
+
+// clientOf returns for whom a call is made.
+func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
+	switch {
+	case r.Caller.Name != "":
+		c, _ = link.DecodeClient(r.Caller.Name) // it was decoded or made when the caller was authenticated
+		return c, r.Caller.Name
+	case !r.Resource.FromServers:
+		c = f.Client(r)
+	}
+	return c, c.Encode()
+}
+
+func callOf(r *dispatch.Request, client string) *link.Call {
+	return &link.Call{Client: client, Method: r.Method, Target: r.URL.RequestURI(), Header: r.Header, Body: r.Text, Nested: r.Nested, Counted: r.Counted, RequestID: r.RequestID()}
+}
+
+// upstreamWait is a request's wait for the upstream's response.
+type upstreamWait struct {
+	timed timing.Wait
+	span  trace.Span // nil unless the request is sampled
+}
+
+// awaitUpstream begins a wait, whose span becomes the parent of c.
+func awaitUpstream(r *dispatch.Request, c *link.Call) (w upstreamWait) {
+	w.span, c.Traceparent = observe.StartUpstream(r.Span)
+	w.timed = r.Times.Begin(timing.Upstream)
+	return w
+}
+
+func (w upstreamWait) end() {
+	if w.timed.End(); w.span != nil {
+		w.span.End()
+	}
+}
+
+// call passes a call upstream, in a batch if it fits into one.
+func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
+	client, encoded := f.clientOf(r)
+	c, class := callOf(r, encoded), Write
+	switch {
+	case c.IsRead():
+		class = Read
+	case r.Resource.Pattern == api.JoinPath:
+		class = Join
+	}
+	if refusal, ok := f.throttle.find(&client, class); ok {
+		return responseOf(refusal), nil
+	}
+	if !c.IsRead() && c.Body == "" {
+		_, length := r.Conn.OpenBody(request.MaxList)
+		if (length < 0 || length > limits.SmallBody || r.Header.Values("Expect") != nil) && r.Conn.CanStream() == nil {
+			return f.stream(r) // the node decides whether the body is read
+		}
+		if length != 0 {
+			body, err := r.OpaqueBody(request.MaxList)
+			if err != nil {
+				return dispatch.Response{}, err
+			}
+			c.Body = string(body)
+		}
+	}
+	wait := awaitUpstream(r, c)
+	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
+	wait.end()
+	if err == nil && res.Status == link.UseHTTP {
+		r.Counted, c.Counted = true, true
+		return f.longRead(r, client.Address, c)
+	}
+	f.throttle.note(&client, class, res)
+	return responseOf(res), err
+}
+
+// longRead repeats a read whose response is too long for a batch.
+func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call) (dispatch.Response, error) {
+	if r.Conn.CanStream() == nil {
+		return f.stream(r)
+	}
+	ctx, cancel := context.WithTimeout(r.WithTurn(r.Context()), fetchTimeout)
+	defer cancel()
+	if err := r.TakeTurn(); err != nil { // bounds the bodies in memory
+		return dispatch.Response{}, err
+	}
+	defer awaitUpstream(r, c).end()
+	res, err := readWhole(ctx, f.Mirrors.Upstream, from, c)
+	if err == errDownload { // the adapter says in its own words that it has no streams
+		return dispatch.Response{Type: res.Type, Stream: func(http.ResponseWriter, *http.Request) error { return err }}, nil
+	}
+	return responseOf(res), err
+}
+
+func responseOf(res link.Response) dispatch.Response {
+	return dispatch.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
+}

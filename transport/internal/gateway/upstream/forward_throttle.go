@@ -1,0 +1,89 @@
+package upstream
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/proxy"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// throttle repeats a node's rejection while the node would give it again. A gateway limits calls by address itself, but only nodes
+// know whose token is valid, and so which calls count for a holder or as joins.
+type throttle struct {
+	mu       sync.RWMutex
+	refusals map[flooder]refusal
+}
+
+// flooder has credentials or a network.
+type flooder struct {
+	class         Class
+	authorization string
+	network       netip.Prefix
+}
+
+type refusal struct {
+	link.Response
+	retry, until time.Time // what Retry-After says, and when the node is asked again
+}
+
+const (
+	maxRefusals = 4096
+	// minRefusal is the time that the default limit allows for each call of a holder.
+	minRefusal = 50 * time.Millisecond
+)
+
+func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if len(t.refusals) == 0 || c.Authorization == "" {
+		return link.Response{}, false
+	}
+	r, now := t.refusals[flooder{class: class, authorization: c.Authorization}], time.Now()
+	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) { // keys have no limit by address
+		r = t.refusals[flooder{class: class, network: proxy.Network(c.Address)}]
+	}
+	if !now.Before(r.until) {
+		return link.Response{}, false
+	}
+	r.Header = http.Header{"Retry-After": {strconv.Itoa(int((r.retry.Sub(now) + time.Second - 1) / time.Second))}}
+	return r.Response, true
+}
+
+func (t *throttle) note(c *link.Client, class Class, res link.Response) {
+	if res.Status != http.StatusTooManyRequests {
+		return
+	}
+	var doc struct{ Detail string }
+	_ = json.Unmarshal(res.Body, &doc)
+	who := flooder{class: class}
+	switch limit, _, _ := strings.Cut(doc.Detail, ":"); {
+	case limit != limits.HolderCalls.String() && class != Join: // a waiting list counts joins too, but other writes do not
+		return
+	case limit == limits.HolderCalls.String(), limit == limits.HolderJoins.String():
+		who.authorization = strings.Clone(c.Authorization)
+	case limit == limits.AddressJoins.String():
+		who.network = proxy.Network(c.Address)
+	default:
+		return
+	}
+	if c.Authorization == "" { // an application knows its callers by other headers
+		return
+	}
+	seconds, _ := strconv.Atoi(res.Header.Get("Retry-After"))
+	now, wait := time.Now(), time.Duration(max(seconds, 1))*time.Second
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.refusals == nil || len(t.refusals) >= maxRefusals { // those who still flood are back after one call
+		t.refusals = map[flooder]refusal{}
+	}
+	t.refusals[who] = refusal{res, now.Add(wait), now.Add(max(wait-time.Second, minRefusal))} // Retry-After is rounded up
+}

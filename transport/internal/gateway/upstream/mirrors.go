@@ -1,0 +1,118 @@
+package upstream
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net/url"
+	"strconv"
+	"sync"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/gateway/mirror"
+)
+
+// Mirrors is everything that a gateway keeps of its upstream.
+type Mirrors struct {
+	Upstream *Upstream
+	Lines    *mirror.Rooms
+
+	seats   *mirror.Seats
+	cache   *cache
+	closing sync.Once
+}
+
+// NewMirrors returns empty mirrors, which fill as they are read.
+func NewMirrors(u *Upstream, cacheBytes int, log *slog.Logger) *Mirrors {
+	c := newCache(u, cacheBytes)
+	return &Mirrors{Upstream: u, Lines: mirror.NewRooms(drawSource{mirrorSource{u}, c}, log), seats: mirror.NewSeats(mirrorSource{u}, &u.Writes, log), cache: c}
+}
+
+// Close closes the mirrors and their upstream. It does nothing if m is nil.
+func (m *Mirrors) Close() {
+	if m != nil {
+		m.closing.Do(func() {
+			m.seats.Close()
+			m.Lines.Close()
+			m.Upstream.Close()
+		})
+	}
+}
+
+// Backend returns what hubs, the route for seats, the page and probes use in place of an engine.
+func (m *Mirrors) Backend() *backend.Backend {
+	e := &mirrored{Seats: m.seats, all: m}
+	return &backend.Backend{Engine: e, Streams: e, Published: m.seats.Published, Settings: m.seats.Settings, Voting: m.Upstream.Ready}
+}
+
+// mirrored is the part of an engine that a gateway has.
+type mirrored struct {
+	*mirror.Seats
+	forwarded
+	all *Mirrors
+}
+
+// forwarded has the remaining methods, which are nil: only routes call them, and a gateway's routes go upstream.
+type forwarded struct{ backend.Engine }
+
+func (e *mirrored) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+	return e.all.Lines.Line(ctx, ticket)
+}
+
+func (e *mirrored) Ready() error               { return e.all.Upstream.Ready() }
+func (*mirrored) Done() <-chan struct{}        { return nil }
+func (*mirrored) Err() error                   { return nil }
+func (*mirrored) Status() []engine.GroupStatus { return nil }
+
+// Event returns an event as visitors see it.
+func (e *mirrored) Event(ctx context.Context, eventID string) (ev engine.Event, _ error) {
+	err := e.read(ctx, "/v1/events/"+url.PathEscape(eventID), &ev)
+	return ev, err
+}
+
+// Events returns events as visitors see them. It knows only the filters that the page needs, From and Limit.
+func (e *mirrored) Events(ctx context.Context, f engine.EventFilter) (page engine.EventPage, _ error) {
+	query := url.Values{"limit": {strconv.Itoa(f.Limit)}}
+	if f.From != "" {
+		query.Set("from", f.From)
+	}
+	err := e.read(ctx, "/v1/events?"+query.Encode(), &page)
+	return page, err
+}
+
+func (e *mirrored) read(ctx context.Context, target string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*staleWait) // the page can do without
+	defer cancel()
+	switch c, err := e.all.cache.get(ctx, cacheKey{target: target}); {
+	case err != nil:
+		return err
+	case !c.shareable:
+		return engine.ErrUnknownEvent
+	default:
+		return json.Unmarshal(c.Body, into)
+	}
+}
+
+// mirrorSource is the upstream, as the mirrors use it.
+type mirrorSource struct{ u *Upstream }
+
+func (s mirrorSource) Seats(ctx context.Context, r mirror.SeatsRequest) (mirror.SeatsResponse, error) {
+	return Ask(ctx, s.u, mirror.SeatsQuery, r)
+}
+
+func (s mirrorSource) Chart(ctx context.Context, r mirror.ChartRequest) (mirror.ChartResponse, error) {
+	return Ask(ctx, s.u, mirror.ChartQuery, r)
+}
+
+func (s mirrorSource) Heat(ctx context.Context, r mirror.HeatRequest) (mirror.HeatResponse, error) {
+	return Ask(ctx, s.u, mirror.HeatQuery, r)
+}
+
+func (s mirrorSource) Places(ctx context.Context, r mirror.PlacesRequest) (mirror.PlacesResponse, error) {
+	return Ask(ctx, s.u, mirror.PlacesQuery, r)
+}
+
+func (s mirrorSource) Progress(ctx context.Context, r mirror.ProgressRequest) (mirror.ProgressResponse, error) {
+	return Ask(ctx, s.u, mirror.ProgressQuery, r)
+}

@@ -1,0 +1,120 @@
+package limits
+
+import "container/list"
+
+// Grant is what one request holds of a pool. Its methods are safe for concurrent use. A nil Grant accepts everything.
+type Grant struct {
+	pool *Pool
+
+	// Guarded by pool.mu.
+	account *account // nil once it is released
+	n       int
+	bodies  []*byte
+	cut     func()
+	place   *list.Element // in pool.unread
+}
+
+// heldBody is a body that an account holds. Cached bodies are shared, so each counts once, however many clients it is
+// being sent to. Its first byte identifies it.
+type heldBody struct {
+	account *account
+	first   *byte
+}
+
+type bodyUse struct{ grants, size int }
+
+// Grow adds n units. Its errors are those of [Pool.Take].
+func (g *Grant) Grow(n int) error { return g.grow(n, nil) }
+
+// Keep is like Grow, for the bytes of a body that may be shared.
+func (g *Grant) Keep(body []byte) error { return g.grow(0, body) }
+
+func (g *Grant) grow(n int, body []byte) error {
+	if g == nil {
+		return nil
+	}
+	p := g.pool
+	p.mu.Lock()
+	var full *account
+	if a := g.account; a != nil {
+		if more := n + p.missing(a, body); more > 0 {
+			full = p.exceeded(a, more)
+		}
+		if full == nil {
+			g.add(n)
+			g.addBody(body)
+		}
+	}
+	p.mu.Unlock()
+	if full != nil {
+		return p.reject(full.party)
+	}
+	return nil
+}
+
+// Release gives everything back. Further calls do nothing.
+func (g *Grant) Release() {
+	if g == nil {
+		return
+	}
+	g.pool.mu.Lock()
+	defer g.pool.mu.Unlock()
+	if g.account != nil {
+		g.release()
+		g.pool.wake()
+	}
+}
+
+func (g *Grant) release() {
+	p := g.pool
+	g.add(-g.n)
+	for _, first := range g.bodies {
+		for a := g.account; a != nil; a = a.parent {
+			key := heldBody{a, first}
+			use := p.bodies[key]
+			use.grants--
+			if p.bodies[key] = use; use.grants == 0 {
+				a.used -= use.size
+				delete(p.bodies, key)
+			}
+		}
+	}
+	if g.place != nil {
+		p.unread.Remove(g.place)
+	}
+	p.leave(g.account)
+	g.account, g.bodies, g.cut, g.place = nil, nil, nil, nil
+}
+
+func (g *Grant) add(n int) {
+	if g.n += n; g.pool.watcher != nil {
+		g.pool.watcher(n)
+	}
+	for a := g.account; a != nil; a = a.parent {
+		a.used += n
+	}
+}
+
+// missing returns what a body would add to an account.
+func (p *Pool) missing(a *account, body []byte) int {
+	if len(body) == 0 || p.bodies[heldBody{a, &body[0]}].grants > 0 {
+		return 0
+	}
+	return len(body)
+}
+
+func (g *Grant) addBody(body []byte) {
+	if len(body) == 0 {
+		return
+	}
+	g.bodies = append(g.bodies, &body[0])
+	for a := g.account; a != nil; a = a.parent {
+		key := heldBody{a, &body[0]}
+		use := g.pool.bodies[key]
+		if use.grants++; use.grants == 1 {
+			use.size = len(body)
+			a.used += use.size
+		}
+		g.pool.bodies[key] = use
+	}
+}

@@ -1,0 +1,127 @@
+package limits
+
+import (
+	"container/list"
+	"context"
+	"time"
+)
+
+// line has those who wait. Lines form the same tree as parties, and the members of each are served in rotation. So a shop
+// alternates with all of its buyers together, however many they are.
+type line struct {
+	members list.List // of *waiter, or of the *line that are not empty
+	account *account
+	parent  *line         // nil for the root
+	place   *list.Element // in parent, unless the line is empty
+}
+
+type waiter struct {
+	grant *Grant
+	n     int
+	line  *line
+	place *list.Element // nil once it is served
+	ready chan struct{}
+}
+
+func (l *line) push(member any) *list.Element {
+	if l.members.Len() == 0 && l.parent != nil {
+		l.place = l.parent.push(l)
+	}
+	return l.members.PushBack(member)
+}
+
+func (l *line) remove(place *list.Element) {
+	if l.members.Remove(place); l.members.Len() == 0 && l.parent != nil {
+		l.parent.remove(l.place)
+	}
+}
+
+// Wait is like Grow, but waits for room until ctx ends or the timeout is over. The grant must not be released meanwhile.
+func (g *Grant) Wait(ctx context.Context, n int, timeout time.Duration) error {
+	return g.wait(ctx, n, timeout, false)
+}
+
+// WaitFirst is like Wait, but ahead of the party's other waiters. It is for a call that has begun, so that few are half done.
+func (g *Grant) WaitFirst(ctx context.Context, n int, timeout time.Duration) error {
+	return g.wait(ctx, n, timeout, true)
+}
+
+func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bool) error {
+	if g == nil {
+		return nil
+	}
+	p := g.pool
+	p.mu.Lock()
+	full := p.exceeded(g.account, n)
+	if full == nil {
+		g.add(n)
+	} else if timeout > 0 && p.await(ctx, g, n, timeout, first) {
+		full = nil
+	}
+	p.mu.Unlock()
+	switch {
+	case full == nil:
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	}
+	return p.reject(full.party)
+}
+
+// await reports whether g has got n units in time. The caller holds mu, which is unlocked meanwhile.
+func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration, first bool) bool {
+	w := &waiter{grant: g, n: n, line: &g.account.own, ready: make(chan struct{})}
+	if w.place = w.line.push(w); first {
+		w.line.members.MoveToFront(w.place)
+	}
+	p.mu.Unlock()
+	timer := time.NewTimer(timeout)
+	select {
+	case <-w.ready:
+	case <-ctx.Done():
+	case <-timer.C:
+	}
+	timer.Stop()
+	p.mu.Lock()
+	if w.place != nil {
+		w.line.remove(w.place)
+	}
+	return w.place == nil
+}
+
+// wake serves the waiters that fit. The caller holds mu.
+func (p *Pool) wake() {
+	for {
+		w, _ := p.next(&p.root.all)
+		if w == nil {
+			return
+		}
+		w.line.remove(w.place)
+		w.place = nil
+		w.grant.add(w.n)
+		close(w.ready)
+	}
+}
+
+// next returns the waiter of a line who is to be served, and rotates the lines that lead to it. If there is none, full may be
+// the account that has no room. A member is passed over only if its own share is used up, so a full group is not searched.
+func (p *Pool) next(l *line) (w *waiter, full *account) {
+	for e := l.members.Front(); e != nil; e = e.Next() {
+		switch member := e.Value.(type) {
+		case *waiter:
+			if full = p.exceeded(l.account, member.n); full != nil {
+				return nil, full
+			}
+			return member, nil
+		case *line:
+			if w, full = p.next(member); w != nil {
+				l.members.MoveToBack(e)
+				return w, nil
+			}
+			if full != nil && full != member.account {
+				return nil, full
+			}
+		}
+	}
+	return nil, nil
+}

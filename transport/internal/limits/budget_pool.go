@@ -1,0 +1,214 @@
+package limits
+
+import (
+	"container/list"
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Pool is an amount of bytes or slots, of which each party has a share. Its methods are safe for concurrent use. A nil Pool
+// grants everything.
+type Pool struct {
+	name, what string // for errors
+	size       int
+	reserve    int // of size, only for [AllTicketsParty]
+	sharing    sharing
+	log        *slog.Logger
+	logged     rate.Sometimes
+
+	mu       sync.Mutex
+	root     account              // the parent of all others; root.used is what the pool has given out
+	accounts map[Party]*account   // those with grants
+	bodies   map[heldBody]bodyUse // see Grant.Keep
+	unread   list.List            // of the *Grant that can be cut off, oldest first
+	rejected uint64
+	watcher  func(change int) // may be nil
+}
+
+// sharing says how large the shares of a pool are.
+type sharing int
+
+const (
+	// slots follows [Party.weight], but each buyer or network may have one if its group has room: a ninth of a few is none.
+	slots sharing = iota
+	// strict follows [Party.weight]. It is for bytes, of which one request can ask for any number.
+	strict
+	// soft gives every group half. A party that holds nothing is within its own share, even if that exceeds the size.
+	soft
+	// wide is for what one party rightly needs nearly all of. It may hold wideShare times what stays free.
+	wide
+)
+
+const wideShare = 19
+
+// perTicket is how many slots one queue ticket may hold: for two tabs, and for a connection that has died unnoticed.
+const perTicket = 3
+
+// account has what a party holds.
+type account struct {
+	party  Party
+	parent *account // nil for the root
+	grants int      // its own open grants, and its children
+	used   int      // including what its children hold
+	own    line     // its own waiters
+	all    line     // own, and the lines of its children
+	burden int      // scratch space of Pool.victim
+}
+
+// newPool returns a pool. Errors call it name, and say that it has size of what.
+func newPool(name, what string, size int, log *slog.Logger) *Pool {
+	return &Pool{
+		name: name, what: what, size: size, sharing: slots, log: log, logged: rate.Sometimes{Interval: time.Minute},
+		accounts: map[Party]*account{}, bodies: map[heldBody]bodyUse{},
+	}
+}
+
+// Stats returns how much is in use, and how often a share was used up.
+func (p *Pool) Stats() (used int, rejected uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.root.used, p.rejected
+}
+
+// Watch makes the pool report the units that are taken or given back, except bodies. It is for tests. f must not use the pool.
+func (p *Pool) Watch(f func(change int)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.watcher = f
+}
+
+// Open returns an empty grant, which must be released.
+func (p *Pool) Open(party Party) *Grant {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.open(party)
+}
+
+// Take grants n units. If they do not fit into the party's share, the error is the response to the caller.
+func (p *Pool) Take(party Party, n int) (*Grant, error) {
+	return p.Wait(context.Background(), party, n, 0)
+}
+
+// TryTake is like Take, for a caller who has an alternative: it returns nil, and counts no rejection.
+func (p *Pool) TryTake(party Party, n int) *Grant {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	g := p.open(party)
+	if p.exceeded(g.account, n) != nil {
+		g.release()
+		return nil
+	}
+	g.add(n)
+	return g
+}
+
+// HasRoom reports whether Take would succeed now.
+func (p *Pool) HasRoom(party Party, n int) bool {
+	if p == nil {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	a := p.join(party)
+	defer p.leave(a)
+	return p.exceeded(a, n) == nil
+}
+
+// Wait is like Take, but waits for room as [Grant.Wait] does.
+func (p *Pool) Wait(ctx context.Context, party Party, n int, timeout time.Duration) (*Grant, error) {
+	g := p.Open(party)
+	if err := g.Wait(ctx, n, timeout); err != nil {
+		g.Release()
+		return nil, err
+	}
+	return g, nil
+}
+
+// exceeded returns the account, a or one of its parents, whose share n more units would exceed. It returns nil if they fit.
+func (p *Pool) exceeded(a *account, n int) *account {
+	for ; a != &p.root; a = a.parent {
+		if !p.fits(a, n) {
+			return a
+		}
+	}
+	return nil
+}
+
+// fits reports whether n more units are within an account's own share.
+func (p *Pool) fits(a *account, n int) bool {
+	left := p.size - p.root.used - n
+	switch {
+	case a.party.kind == ticket:
+		return a.used+n <= perTicket
+	case a.used == 0 && (p.sharing == soft || p.sharing != strict && a.party.single()):
+		return true
+	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
+		return false
+	case p.sharing == wide && a.party != Party{}:
+		return left >= 0 && a.used+n <= wideShare*left+1
+	case p.sharing == soft && !a.party.single():
+		return a.used+n <= left+1
+	}
+	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
+}
+
+func (p *Pool) unusedReserve() int {
+	if a := p.accounts[AllTicketsParty()]; a != nil {
+		return max(0, p.reserve-a.used)
+	}
+	return p.reserve
+}
+
+// reject counts a rejection, and returns its response.
+func (p *Pool) reject(full Party) error {
+	p.mu.Lock()
+	p.rejected++
+	p.mu.Unlock()
+	p.warn(full)
+	return &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%s: this node has %d %s, and the share of %v is used up", p.name, p.size, p.what, full)}
+}
+
+func (p *Pool) warn(full Party) {
+	p.logged.Do(func() {
+		p.log.Warn("a share of a budget is used up; this is logged at most once a minute for each budget", "budget", p.name, "party", full.String())
+	})
+}
+
+func (p *Pool) open(party Party) *Grant { return &Grant{pool: p, account: p.join(party)} }
+
+// join returns a party's account, which lasts until leave has been called as often.
+func (p *Pool) join(party Party) *account {
+	a := p.accounts[party]
+	if a == nil {
+		a = &account{party: party, parent: &p.root}
+		if parent, ok := party.parent(); ok {
+			a.parent = p.join(parent)
+		}
+		a.own.parent, a.all.parent, a.own.account, a.all.account = &a.all, &a.parent.all, a, a
+		p.accounts[party] = a
+	}
+	a.grants++
+	return a
+}
+
+func (p *Pool) leave(a *account) {
+	for ; a != &p.root; a = a.parent {
+		if a.grants--; a.grants > 0 {
+			return
+		}
+		delete(p.accounts, a.party)
+	}
+}

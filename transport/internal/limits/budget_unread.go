@@ -1,0 +1,104 @@
+package limits
+
+import "slices"
+
+// Unread counts the parts of a response until the grant is released. A response cannot be rejected, because its call has
+// had its effect. Instead, earlier unread responses in a share that it exceeds are dropped, so clients that do not read
+// cannot keep out those that do.
+//
+// cut drops the response. It is called at most once, never after Release has returned, and must not use the pool.
+func (p *Pool) Unread(party Party, cut func(), parts ...[]byte) *Grant {
+	return p.droppable(party, cut, 0, parts)
+}
+
+// Stalled is like Unread, for the n bytes that a request keeps while it waits for its client.
+func (p *Pool) Stalled(party Party, cut func(), n int) *Grant { return p.droppable(party, cut, n, nil) }
+
+func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	g := p.open(party)
+	before := g.account.used
+	g.add(n)
+	for _, part := range parts {
+		g.addBody(part)
+	}
+	var full *account
+	for a, grown := g.account, g.account.used > before; grown && a != &p.root; a = a.parent {
+		for !p.fits(a, 0) && p.drop(a) {
+			full = a
+		}
+	}
+	g.cut, g.place = cut, p.unread.PushBack(g)
+	p.mu.Unlock()
+	if full != nil {
+		p.warn(full.party)
+	}
+	return g
+}
+
+// drop cuts off an unread response that counts for an account. It returns false if there is none.
+func (p *Pool) drop(of *account) bool {
+	var grants []*Grant
+	for e := p.unread.Front(); e != nil; e = e.Next() {
+		if g := e.Value.(*Grant); g.branch(of) != nil {
+			grants = append(grants, g)
+		}
+	}
+	if len(grants) == 0 {
+		return false
+	}
+	g := p.victim(of, grants)
+	p.rejected++
+	g.cut()
+	g.release()
+	return true
+}
+
+// victim chooses among an account's grants, which are sorted by age. It descends to the party with the largest burden, and takes
+// its oldest response that frees memory, or else its oldest.
+func (p *Pool) victim(of *account, grants []*Grant) *Grant {
+	for _, g := range grants {
+		g.branch(of).burden = 0
+	}
+	largest := grants[0].branch(of)
+	for _, g := range grants {
+		a := g.branch(of)
+		burden, _ := g.burden(of)
+		if a.burden += burden; a.burden > largest.burden {
+			largest = a
+		}
+	}
+	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(of) != largest })
+	if largest != of {
+		return p.victim(largest, grants)
+	}
+	for _, g := range grants {
+		if _, frees := g.burden(of); frees {
+			return g
+		}
+	}
+	return grants[0]
+}
+
+// branch returns the child through which a grant counts for an account, or the account if the grant is its own, or nil.
+func (g *Grant) branch(of *account) *account {
+	a := g.account
+	for a != nil && a != of && a.parent != of {
+		a = a.parent
+	}
+	return a
+}
+
+// burden returns a grant's part of what an account holds, with each body divided among its readers. frees reports whether
+// the account would hold less without the grant.
+func (g *Grant) burden(of *account) (n int, frees bool) {
+	n, frees = g.n, g.n > 0
+	for _, first := range g.bodies {
+		use := g.pool.bodies[heldBody{of, first}]
+		n, frees = n+use.size/use.grants, frees || use.grants == 1
+	}
+	return n, frees
+}

@@ -1,0 +1,165 @@
+package limits
+
+import (
+	"fmt"
+	"hash/maphash"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
+)
+
+// Limiter counts what callers do. Its methods are safe for concurrent use.
+type Limiter struct {
+	figures Rates // 0 means no limit
+	log     *slog.Logger
+	seed    maphash.Seed
+	begun   time.Time
+	buckets func() *buckets // made for the first caller who is limited
+	refused [count]prometheus.Counter
+	logged  [count]atomic.Int64 // when a refusal was last logged, on the Limiter's clock
+	held    held
+	sockets sockets
+}
+
+// NewLimiter returns a Limiter. The only errors are the Registerer's, which may be nil.
+func NewLimiter(v Rates, log *slog.Logger, r prometheus.Registerer) (*Limiter, error) {
+	l := &Limiter{log: log, seed: maphash.MakeSeed(), begun: time.Now(), buckets: sync.OnceValue(newBuckets), sockets: sockets{open: map[uint64]int{}}}
+	refused := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "usher_limited_total", Help: "Calls and websockets that were rejected because their caller exceeded a rate limit, by limit.",
+	}, []string{"limit"})
+	for i, given := range v {
+		if given == 0 {
+			given = rules[i].usual
+		}
+		l.figures[i] = max(given, 0)
+		l.refused[i] = refused.WithLabelValues(rules[i].name)
+		l.logged[i].Store(-int64(logEvery))
+	}
+	if r == nil {
+		return l, nil
+	}
+	return l, r.Register(refused)
+}
+
+// logEvery is how often the log names a caller who is refused, for each limit.
+const logEvery = time.Minute
+
+func (l *Limiter) now() int64 { return int64(time.Since(l.begun)) }
+
+// Call counts a call. Its error is the response to a caller who has made too many.
+func (l *Limiter) Call(c engine.Caller) error {
+	if !l.Limits(c) {
+		return nil
+	}
+	if c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
+		_, err := l.take(c, KeyCalls, 0)
+		return err
+	}
+	_, err := l.take(c, HolderCalls, AddressCalls)
+	return err
+}
+
+// Join counts a request for a place in a queue.
+func (l *Limiter) Join(c engine.Caller) error {
+	if !l.Limits(c) || c.Identity.Role != access.Buyer {
+		return nil
+	}
+	_, err := l.take(c, HolderJoins, AddressJoins)
+	return err
+}
+
+// Limits reports whether any limit is for the caller. A nil Limiter limits nobody.
+func (l *Limiter) Limits(c engine.Caller) bool {
+	return l != nil && c.Identity != nil && (l.figures[KeyCalls] > 0 || c.Identity.Role == access.Buyer || c.Identity.Role == access.Nobody)
+}
+
+// spent is a token that was taken from each of two buckets.
+type spent [2]struct {
+	bucket uint64 // 0 if there is none
+	each   time.Duration
+}
+
+// take takes a token for the caller itself, and one for its address. byAddress is 0 if that does not count.
+func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
+	now := l.now()
+	for i, limit := range [...]Limit{own, byAddress} {
+		figure := l.figures[limit]
+		id := l.who(c, i == 1)
+		if figure == 0 || id == 0 || i == 1 && byAddress == 0 {
+			continue
+		}
+		if i == 1 && hidden(c.Address) {
+			figure *= crowd
+		}
+		s[i].bucket = id ^ uint64(limit+1)*0x9e3779b97f4a7c15
+		s[i].each = rules[limit].per / time.Duration(figure)
+		if wait := l.buckets().take(s[i].bucket, now, s[i].each, rules[limit].together); wait > 0 {
+			s[i].bucket = 0
+			l.giveBack(s)
+			return spent{}, l.refuse(c, limit, figure, wait)
+		}
+	}
+	return s, nil
+}
+
+func (l *Limiter) giveBack(s spent) {
+	for _, from := range s {
+		if from.bucket != 0 {
+			l.buckets().giveBack(from.bucket, from.each)
+		}
+	}
+}
+
+// who returns a number for the caller, or for its address. It is 0 for the holder of a caller without a key.
+func (l *Limiter) who(c engine.Caller, byAddress bool) uint64 {
+	switch i := c.Identity; {
+	case byAddress:
+		return l.address(c.Address) | 1
+	case i.Role == access.Buyer:
+		return l.key(i)*31 + maphash.String(l.seed, i.Holder) | 1
+	case i.Role == access.Nobody:
+		return 0
+	default:
+		return l.key(i) | 1
+	}
+}
+
+// key returns a number for the caller's key, which a replacement keeps. Organizers choose the same names for their keys.
+func (l *Limiter) key(i *access.Identity) uint64 {
+	if i.Organizer == "" {
+		return maphash.String(l.seed, i.Name)
+	}
+	return maphash.String(l.seed, i.Organizer)*31 + maphash.String(l.seed, i.Name)
+}
+
+// address returns a number for the network that an address counts as. All hidden addresses count as one.
+func (l *Limiter) address(a netip.Addr) uint64 {
+	network := proxy.Network(a)
+	if !network.IsValid() {
+		return 0
+	}
+	bytes := network.Addr().As16()
+	return maphash.Bytes(l.seed, bytes[:])
+}
+
+// hidden reports whether many callers may have the same address, because a proxy does not tell theirs.
+func hidden(a netip.Addr) bool { return !proxy.Network(a).IsValid() }
+
+// refuse returns the response to a caller who must wait.
+func (l *Limiter) refuse(c engine.Caller, limit Limit, figure int, wait time.Duration) error {
+	l.refused[limit].Inc()
+	if now, last := l.now(), l.logged[limit].Load(); now-last >= int64(logEvery) && l.logged[limit].CompareAndSwap(last, now) {
+		l.log.Warn("a caller exceeded a rate limit; this is logged at most once a minute for each limit", "limit", limit.String(),
+			"key", c.Identity.Name, "holder", c.Identity.Holder, "address", c.Address)
+	}
+	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].what, figure), RetryAfter: wait}
+}

@@ -1,0 +1,197 @@
+// Package proxy recovers what proxies and middleware hide of a request: the client's address ([ClientAddr]) and the path below
+// which Usher is served ([BasePath]). Anybody can forge headers, so only those of trusted proxies count.
+package proxy
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// ClientAddr returns the address of the client that sent a request, and whether it is known to be that of one client.
+//
+// If the peer is not a trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy:
+// then many clients may share the address, or the client has made the headers up. So a limit for an address that is not
+// known must have room for many clients, but there must be one.
+//
+// If the peer is a trusted proxy, the address is the last one in X-Forwarded-For that does not belong to a trusted
+// proxy. Forwarded (RFC 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read further, the
+// address is that of the last proxy, and not known. Without either header the proxy itself has sent the request.
+// The entry that a trusted Google Front End adds for itself is skipped.
+//
+// The address is invalid, and not known, if the peer has none, as on a Unix socket.
+func ClientAddr(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known bool) {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil {
+		return netip.Addr{}, false
+	}
+	addr = plain(peer.Addr())
+	if !Within(trusted, addr) {
+		return addr, !Forwarded(r)
+	}
+	return walk(addr, trusted, r.Header["X-Forwarded-For"], r.Header["Forwarded"])
+}
+
+// ClientAddrOfPeer does the same as ClientAddr, for a request that net/http has not read. header returns the values of a header.
+func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
+	tcp, _ := peer.(*net.TCPAddr)
+	from := tcp.AddrPort()
+	if tcp == nil && peer != nil { // of an application's listener
+		from, _ = netip.ParseAddrPort(peer.String())
+	}
+	if addr = plain(from.Addr()); !addr.IsValid() {
+		return addr, false
+	}
+	if Within(trusted, addr) {
+		return walk(addr, trusted, header("X-Forwarded-For"), header("Forwarded"))
+	}
+	return addr, !slices.ContainsFunc(ofProxies[:], func(name string) bool { return header(name) != nil })
+}
+
+// Forwarded reports whether a request has a header that proxies add. A proxy need not add any.
+func Forwarded(r *http.Request) bool {
+	for _, name := range ofProxies {
+		if _, has := r.Header[name]; has {
+			return true
+		}
+	}
+	return false
+}
+
+// ofProxies are the headers that proxies add.
+var ofProxies = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
+
+// IsLocal reports whether a process on this machine sent the request to it directly. It is false for requests that a
+// proxy on this machine has marked as forwarded, and for a browser's page whose host name someone has made to lead to
+// this machine.
+func IsLocal(r *http.Request) bool {
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil || Forwarded(r) || !namesMachine(r.Host) {
+		return false
+	}
+	addr := plain(peer.Addr())
+	if addr.IsLoopback() {
+		return true
+	}
+	own, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	return ok && plain(own.AddrPort().Addr()) == addr
+}
+
+// hostname is this machine's name, or "".
+var hostname = sync.OnceValue(func() string {
+	name, _ := os.Hostname() // without it, people use an address
+	return name
+})
+
+// namesMachine reports whether a Host header has an address, localhost or this machine's name. A page cannot have come from
+// another machine under one of these.
+func namesMachine(host string) bool {
+	if name, _, err := net.SplitHostPort(host); err == nil {
+		host = name
+	}
+	if strings.EqualFold(host, "localhost") || host != "" && strings.EqualFold(host, hostname()) {
+		return true
+	}
+	_, err := netip.ParseAddr(strings.Trim(host, "[]"))
+	return err == nil
+}
+
+// AllegedAddr returns the first address in X-Forwarded-For, which anybody can forge. It is invalid if there is none.
+func AllegedAddr(r *http.Request) netip.Addr {
+	first, _, _ := strings.Cut(r.Header.Get("X-Forwarded-For"), ",")
+	addr, _ := address(strings.Trim(first, " \t"))
+	return addr
+}
+
+// googleFrontEnds are the networks from which Google's global and classic Application Load Balancers connect. They append two
+// entries to X-Forwarded-For: the client's address, and their own public one.
+// https://cloud.google.com/load-balancing/docs/https#x-forwarded-for_header
+var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), netip.MustParsePrefix("130.211.0.0/22")}
+
+// walk follows the proxies back from the last one, at addr, to the client.
+func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (netip.Addr, bool) {
+	lines, read := forwardedFor, address
+	if len(lines) == 0 {
+		lines, read = forwarded, forwardedElement
+	}
+	skipped := false // the last entry was the public address of the proxy at addr
+	for i := len(lines) - 1; i >= 0; i-- {
+		for rest, more := lines[i], true; more; {
+			var element string
+			comma := strings.LastIndexByte(rest, ',')
+			element, rest, more = rest[comma+1:], rest[:max(comma, 0)], comma >= 0
+			if element = strings.Trim(element, " \t"); element == "" {
+				continue // empty elements of a list do not count (RFC 9110, 5.6.1.2)
+			}
+			before, ok := read(element)
+			if !ok {
+				return addr, false
+			}
+			// An operator can replace Google's header with one that has only the client, so the first entry is never skipped.
+			if skipped = !skipped && (more || i > 0) && len(forwardedFor) > 0 && Within(googleFrontEnds, addr); skipped {
+				continue
+			}
+			if addr = before; !Within(trusted, addr) {
+				return addr, true
+			}
+		}
+	}
+	return addr, true
+}
+
+// address reads an element of X-Forwarded-For. Some proxies add the port, and some put IPv6 addresses in brackets.
+func address(s string) (netip.Addr, bool) {
+	if a, err := netip.ParseAddr(s); err == nil {
+		return plain(a), true
+	}
+	if a, err := netip.ParseAddrPort(s); err == nil {
+		return plain(a.Addr()), true
+	}
+	if len(s) > 2 && s[0] == '[' && s[len(s)-1] == ']' {
+		a, err := netip.ParseAddr(s[1 : len(s)-1])
+		return plain(a), err == nil && a.Is6()
+	}
+	return netip.Addr{}, false
+}
+
+// forwardedElement reads an element of Forwarded, such as for="[2001:db8::1]:4711";proto=https. Elements are cut at each
+// comma, also at one within quotes. What is left of those is never a valid element, so nobody can hide one in a quoted text.
+func forwardedElement(s string) (addr netip.Addr, ok bool) {
+	for more := true; more; {
+		var pair string
+		pair, s, more = strings.Cut(s, ";")
+		name, value, _ := strings.Cut(strings.Trim(pair, " \t"), "=")
+		if len(value) >= 2 && value[0] == '"' && value[len(value)-1] == '"' {
+			value = value[1 : len(value)-1]
+		}
+		if strings.ContainsAny(value, `"\`) {
+			return netip.Addr{}, false
+		}
+		if strings.EqualFold(name, "for") {
+			if ok { // a second one
+				return netip.Addr{}, false
+			}
+			if addr, ok = address(value); !ok {
+				return netip.Addr{}, false
+			}
+		}
+	}
+	return addr, ok
+}
+
+// plain returns an address in its shortest form, since one client must not have two.
+func plain(a netip.Addr) netip.Addr { return a.Unmap().WithZone("") }
+
+// Within reports whether an address is in one of the networks.
+func Within(networks []netip.Prefix, a netip.Addr) bool {
+	for _, n := range networks {
+		if n.Contains(a) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,43 @@
+package proxy
+
+import (
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+)
+
+// The base path, such as "/tickets", is the path below which an application serves Usher. It is "" at the root. It is part of the
+// request's URL, and so of every cache's key. It is still the client's text, so it is used only if ValidBasePath accepts it.
+
+// BasePathHeader has a gateway's base path, in a call whose response the gateway passes through unread.
+const BasePathHeader = "Usher-Relay-Base"
+
+// BasePath returns what [http.StripPrefix] or the like has removed from a request's path; "" if that is not valid.
+func BasePath(r *http.Request) string {
+	sent, _, _ := strings.Cut(r.RequestURI, "?")
+	if sent == r.URL.Path || sent == r.URL.RawPath {
+		return ""
+	}
+	if !strings.HasPrefix(sent, "/") || strings.Contains(sent, "%") { // claims need no parsing
+		u, err := url.ParseRequestURI(sent)
+		if err != nil {
+			return ""
+		}
+		sent = u.Path
+	}
+	if base, ok := strings.CutSuffix(sent, r.URL.Path); ok && ValidBasePath(base) {
+		return base
+	}
+	return ""
+}
+
+const (
+	maxBasePath   = 128
+	basePathChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~/"
+)
+
+// ValidBasePath reports whether a base path stays on its host, and needs no escaping in a URL, a header, a cookie, HTML or JSON.
+func ValidBasePath(base string) bool {
+	return base == "" || base != "/" && len(base) <= maxBasePath && path.IsAbs(base) && path.Clean(base) == base && strings.TrimLeft(base, basePathChars) == ""
+}

@@ -1,0 +1,123 @@
+package request
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+const (
+	maxHoldSeconds = 3600
+	maxPerHolder   = 1000       // seats
+	MaxRoom        = 10_000_000 // buyers in a waiting room
+	maxSession     = 86_400     // seconds
+	maxFirstUse    = 300        // seconds
+)
+
+// EventSpec reads the settings of an event.
+func EventSpec(body *Fields) engine.EventSpec {
+	spec := engine.EventSpec{
+		VenueID:     body.Text("venue_id"),
+		EventDate:   body.Text("event_date"),
+		ShowTime:    body.OptionalText("show_time"),
+		Timezone:    body.OptionalText("timezone"),
+		ChartID:     body.Text("chart_id"),
+		Name:        body.TextOrEmpty("name"),
+		IDSuffix:    int(body.OptionalInteger("id_suffix", 2, 99)),
+		Unpublished: body.Flag("unpublished", false),
+		Series:      body.OptionalText("series"),
+		HoldSeconds: int(body.OptionalInteger("hold_seconds", 1, maxHoldSeconds)),
+		Strategy:    Choice(body, "strategy", modes...),
+		Orphans:     Choice(body, "orphans", orphanPolicies...),
+	}
+	spec.OnsaleAt, spec.OffsaleAt = body.TimeIn("onsale_at", spec.Timezone), body.TimeIn("offsale_at", spec.Timezone)
+	if body.Has("prices") {
+		spec.Prices = Prices(body.Object("prices"))
+	}
+	spec.PriceSettings = readPriceSettings(body)
+	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
+	spec.CancelOnDispute = Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
+	if body.Has("checkout") {
+		spec.Checkout = readCheckout(body.Object("checkout"))
+	}
+	if body.Has("limits") {
+		spec.Limits = readLimits(body.Object("limits"))
+	}
+	spec.Channels = named(body, "channels", readChannel)
+	if body.Has("waiting_room") {
+		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
+	}
+	return spec
+}
+
+func readCheckout(body *Fields) *engine.Checkout {
+	ask := func(name string) engine.Ask { return Choice(body, name, engine.Optional, engine.Required) }
+	c := &engine.Checkout{Email: ask("email"), Name: ask("name"), TicketNames: ask("ticket_names"), TermsURL: body.OptionalText("terms_url")}
+	_ = body.Done() // the whole body's Done returns this error too; the same holds below
+	return c
+}
+
+func readLimits(body *Fields) *engine.Limits {
+	limits := &engine.Limits{
+		PerHolder:      int(body.OptionalInteger("per_holder", 1, maxPerHolder)),
+		MinPerClaim:    int(body.OptionalInteger("min_per_claim", 1, engine.MaxSeatsPerHold)),
+		MaxPerClaim:    int(body.OptionalInteger("max_per_claim", 1, engine.MaxSeatsPerHold)),
+		MaxHoldSeconds: int(body.OptionalInteger("max_hold_seconds", 1, int64(engine.MaxLongHold.Seconds()))),
+	}
+	_ = body.Done()
+	return limits
+}
+
+func readChannel(body *Fields) engine.Channel {
+	c := engine.Channel{Key: body.OptionalText("key")}
+	if body.Has("seat_ids") {
+		c.SeatIDs = body.Texts("seat_ids")
+	}
+	if body.Has("sections") {
+		c.Sections = body.Texts("sections")
+	}
+	return c
+}
+
+func readRoom(body *Fields) *engine.WaitingRoom {
+	room := &engine.WaitingRoom{
+		MaxActive:       int(body.Integer("max_active", 1, MaxRoom)),
+		NewPerMinute:    int(body.Integer("new_per_minute", 1, MaxRoom)),
+		SessionSeconds:  int(body.OptionalInteger("session_seconds", 1, maxSession)),
+		FirstUseSeconds: int(body.OptionalInteger("first_use_seconds", 1, maxFirstUse)),
+		Pace:            Choice(body, "pace", "fixed", "auto"),
+		Scope:           Choice(body, "scope", "event", "series"),
+	}
+	if body.Has("lobby") {
+		lobby := body.Flag("lobby", true)
+		room.Lobby = &lobby
+	}
+	if body.Has("tiers") {
+		room.Tiers = readTiers(body.Object("tiers"))
+	}
+	room.InvitedOnly = body.Flag("invited_only", false)
+	if body.Has("return_urls") {
+		room.ReturnURLs = body.Texts("return_urls")
+	}
+	_ = body.Done()
+	return room
+}
+
+// readTiers reads the ratio of each tier, such as "3:1". The engine checks the ratios.
+func readTiers(body *Fields) map[string]string {
+	tiers := map[string]string{}
+	for _, name := range body.Names() {
+		tiers[name] = body.Text(name)
+	}
+	return tiers
+}
+
+// Prices reads the price of each category.
+func Prices(body *Fields) map[string]engine.Money {
+	prices := map[string]engine.Money{}
+	for _, name := range body.Names() {
+		price := body.Object(name)
+		prices[name] = Money(price)
+		_ = price.Done()
+	}
+	return prices
+}

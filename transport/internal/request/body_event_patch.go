@@ -1,0 +1,157 @@
+package request
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
+var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at hold_seconds prices
+	ticket_types channel_prices seat_prices fees vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute checkout
+	strategy orphans limits channels waiting_room`)
+
+// EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
+type EventDocument map[string]any
+
+// Text returns the same JSON for equal documents, whatever order and spaces they came with.
+func (d EventDocument) Text() []byte {
+	text, _ := json.Marshal(d) // cannot fail: all values come from JSON
+	return text
+}
+
+func decodeExactly(text []byte, to any) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	return d.Decode(to)
+}
+
+// eventDocumentOf returns an event's settings as the body that would create it.
+func eventDocumentOf(spec *engine.EventSpec) (d EventDocument, err error) {
+	text, err := json.Marshal(spec)
+	if err == nil {
+		err = decodeExactly(text, &d)
+	}
+	fillNulls(d)
+	return d, err
+}
+
+// fillNulls writes Go's nil maps, such as a ticket type without prices, as empty objects.
+func fillNulls(object map[string]any) {
+	for name, value := range object {
+		if value == nil {
+			object[name] = map[string]any{}
+		} else if inner, ok := value.(map[string]any); ok {
+			fillNulls(inner)
+		}
+	}
+}
+
+// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
+func EventPatch(body *Fields) EventDocument {
+	patch := EventDocument{}
+	for _, name := range settingNames {
+		if value, given := body.Value(name); given {
+			patch[name] = value
+		}
+	}
+	return patch
+}
+
+// Apply applies a merge patch to an event's settings. What it names is then read as for a new event. The rest is not
+// read again, because an application may have given the event more than a request can.
+func (d EventDocument) Apply(spec *engine.EventSpec) error {
+	if err := d.checkChannels(); err != nil {
+		return err
+	}
+	all, err := eventDocumentOf(spec)
+	if err != nil {
+		return err
+	}
+	named := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
+	for name := range d {
+		if value, has := all[name]; has {
+			named[name] = value
+		}
+	}
+	body := ReadObject(EventDocument(merge(named, d.withCodesOf(spec))).Text())
+	read := EventSpec(body)
+	if err := body.Done(); err != nil {
+		return err
+	}
+	changed, err := eventDocumentOf(&read)
+	if err != nil {
+		return err
+	}
+	for name := range d {
+		all[name] = changed[name]
+	}
+	*spec = engine.EventSpec{}
+	return json.Unmarshal(all.Text(), spec)
+}
+
+// merge applies a patch as in RFC 7396, section 2. It modifies target, which may be nil, but not patch. Its work is linear in
+// the patch, whereas libraries that merge JSON text parse a value again at each level.
+func merge(target, patch map[string]any) map[string]any {
+	if target == nil {
+		target = make(map[string]any, len(patch))
+	}
+	for name, value := range patch {
+		switch value := value.(type) {
+		case nil:
+			delete(target, name)
+		case map[string]any:
+			inner, _ := target[name].(map[string]any)
+			target[name] = merge(inner, value)
+		default:
+			target[name] = value
+		}
+	}
+	return target
+}
+
+// VoucherCodes returns the codes of the vouchers that the patch names.
+func (d EventDocument) VoucherCodes() []string {
+	vouchers, _ := d["vouchers"].(map[string]any)
+	return slices.Sorted(maps.Keys(vouchers))
+}
+
+// withCodesOf returns the patch with the event's vouchers spelled as they are stored, because case does not count in a code.
+func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
+	vouchers, ok := d["vouchers"].(map[string]any)
+	if !ok {
+		return d
+	}
+	spelled := make(map[string]any, len(vouchers))
+	for _, code := range slices.Sorted(maps.Keys(vouchers)) {
+		stored := strings.ToUpper(strings.TrimSpace(code))
+		_, known := spec.Vouchers[stored]
+		if _, twice := spelled[stored]; !known || twice {
+			stored = code
+		}
+		spelled[stored] = vouchers[code]
+	}
+	out := maps.Clone(d)
+	out["vouchers"] = spelled
+	return out
+}
+
+// checkChannels refuses null for a channel's key or seats. The merge would take it for a field that was left out, which stays.
+func (d EventDocument) checkChannels() error {
+	channels, _ := d["channels"].(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(channels)) {
+		c, _ := channels[name].(map[string]any)
+		for _, field := range []string{"key", "seat_ids", "sections"} {
+			replaced := field != "key" && (c["seat_ids"] != nil || c["sections"] != nil)
+			if value, named := c[field]; named && value == nil && !replaced {
+				return problem.BadField("channels."+name+"."+field, "cannot be removed: set the whole channel to null to remove it, or seat_ids to an empty list to remove its seats")
+			}
+		}
+	}
+	return nil
+}

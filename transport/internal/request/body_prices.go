@@ -1,0 +1,167 @@
+package request
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// MaxUses is how many holds and bookings, or tickets, a voucher can be limited to.
+const MaxUses = 10_000
+
+// readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
+func readPriceSettings(body *Fields) engine.PriceSettings {
+	return engine.PriceSettings{
+		TicketTypes:    named(body, "ticket_types", Prices),
+		ChannelPrices:  named(body, "channel_prices", readChannelPrices),
+		SeatPrices:     named(body, "seat_prices", readSeatPrice),
+		Fees:           named(body, "fees", readFee),
+		Vouchers:       named(body, "vouchers", Voucher),
+		TicketRules:    named(body, "ticket_rules", readTicketRule),
+		ReservedTypes:  named(body, "reserved_types", readReservedType),
+		TicketTypeInfo: named(body, "ticket_type_info", readTicketTypeInfo),
+	}
+}
+
+// named reads an object whose field names the sender chooses, and whose values are objects; nil if it is not given.
+func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T {
+	if !body.Has(name) {
+		return nil
+	}
+	all, fields := map[string]T{}, body.Object(name)
+	for _, key := range fields.Names() {
+		value := fields.Object(key)
+		all[key] = read(value)
+		_ = value.Done() // the whole body's Done returns this error too
+	}
+	return all
+}
+
+// Money reads an amount in minor units, and its currency.
+func Money(body *Fields) engine.Money {
+	return engine.Money{Amount: body.Integer("amount", 0, MaxExact), Currency: body.Text("currency")}
+}
+
+func readChannelPrices(body *Fields) engine.ChannelPrices {
+	return engine.ChannelPrices{Prices: named(body, "prices", Money), TicketTypes: named(body, "ticket_types", Prices)}
+}
+
+func readSeatPrice(body *Fields) engine.SeatPrice {
+	return engine.SeatPrice{Money: Money(body), TicketTypes: named(body, "ticket_types", Money)}
+}
+
+func readFee(body *Fields) engine.Fee {
+	fee := engine.Fee{Per: Choice(body, "per", engine.PerTicket, engine.PerBooking), DisplayName: body.OptionalText("display_name")}
+	if fee.Per == "" {
+		body.Refuse("per", "is missing: ticket or booking")
+	}
+	fee.Amount, fee.Percent = readShare(body)
+	return fee
+}
+
+// Voucher reads a voucher without its code.
+func Voucher(body *Fields) engine.Voucher {
+	v := engine.Voucher{
+		Uses:          int(body.OptionalInteger("uses", 1, MaxUses)),
+		ValidUntil:    body.OptionalText("valid_until"),
+		Tickets:       int(body.OptionalInteger("tickets", 1, MaxUses)),
+		TicketsPerUse: int(body.OptionalInteger("tickets_per_use", 1, engine.MaxSeatsPerHold)),
+	}
+	v.Amount, v.Percent = readShare(body)
+	return v
+}
+
+// readShare reads an amount of money, or a percentage.
+func readShare(body *Fields) (*engine.Money, engine.Percent) {
+	if body.Has("amount") {
+		body.Forbid("cannot be used with amount", "percent")
+		amount := body.Object("amount")
+		m := Money(amount)
+		_ = amount.Done()
+		return &m, 0
+	}
+	var p engine.Percent
+	raw := body.Any("percent")
+	if raw == nil {
+		body.Refuse("percent", "is missing, and so is amount: one of them is required")
+	} else if err := p.UnmarshalJSON(raw); err != nil {
+		body.Refuse("percent", err.Error())
+	}
+	return nil, p
+}
+
+func readTicketRule(body *Fields) engine.TicketRule {
+	rule := engine.TicketRule{PerNeeded: int(body.OptionalInteger("per_needed", 1, engine.MaxSeatsPerHold))}
+	if body.Has("needs") {
+		rule.Needs = body.Texts("needs")
+	}
+	return rule
+}
+
+func readTicketTypeInfo(body *Fields) engine.TicketTypeInfo {
+	return engine.TicketTypeInfo{DisplayName: body.OptionalText("display_name")}
+}
+
+func readReservedType(body *Fields) (r engine.ReservedType) {
+	if body.Has("channels") {
+		r.Channels = body.Texts("channels")
+	}
+	return r
+}
+
+// readSeats reads seats with their ticket types.
+func readSeats(body *Fields, it *engine.ItemRequest) {
+	seats := Objects(body, "seats", readSeat)
+	it.SeatIDs = make([]string, len(seats))
+	for i := range seats {
+		it.SeatIDs[i] = seats[i].SeatID
+	}
+	if seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" }); len(seats) > 0 {
+		it.Tickets = seats
+	}
+}
+
+func readSeat(seat *Fields) engine.TicketRequest {
+	return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
+}
+
+// OfferTickets reads the ticket types and the voucher of a party of a waiting list.
+func OfferTickets(body *Fields) engine.OfferTickets {
+	t := engine.OfferTickets{Voucher: body.OptionalText("voucher")}
+	for _, one := range readTicketTypes(body, "") {
+		if t.Types == nil {
+			t.Types = make(map[string]int)
+		}
+		t.Types[one.Type] += one.Count
+	}
+	return t
+}
+
+// readTicketTypes reads how many places of an area, of the best seats, or of either, are of which ticket type.
+func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketRequest) {
+	if !body.Has("ticket_types") {
+		return nil
+	}
+	types := body.Object("ticket_types")
+	for _, name := range types.Names() {
+		if n := int(types.Integer(name, 0, engine.MaxSeatsPerHold)); n > 0 {
+			tickets = append(tickets, engine.TicketRequest{Type: strings.TrimSpace(name), AreaID: areaID, Count: n})
+		}
+	}
+	return tickets
+}
+
+// AreaByType reads the ticket types of some places in an area. As in a claim, the remaining places are those without a type.
+func AreaByType(body *Fields, a engine.AreaRequest) []engine.TicketRequest {
+	tickets, rest := readTicketTypes(body, a.AreaID), a.Quantity
+	for _, t := range tickets {
+		rest -= t.Count
+	}
+	if rest < 0 {
+		body.Refuse("ticket_types", "has more tickets than quantity")
+	} else if rest > 0 {
+		tickets = append(tickets, engine.TicketRequest{AreaID: a.AreaID, Count: rest})
+	}
+	return tickets
+}

@@ -1,0 +1,172 @@
+package response
+
+import (
+	"container/list"
+	"context"
+	"net/http"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/transport/internal/content"
+)
+
+// Cache stores the latest response for each representation of a resource. Its size in bytes is bounded, and the least
+// recently used response is evicted first.
+type Cache struct {
+	renders chan struct{} // one element for each long body that is being made, since each may take 10 MB
+
+	mu      sync.Mutex
+	max     int
+	used    int // sum of the sizes of the entries, <= max after every call
+	entries map[string]*Entry
+	recent  *list.List // of *Entry, most recently used first
+}
+
+// Entry is the response with one representation, at one state of the resource.
+type Entry struct {
+	cache *Cache
+	want  *Wanted
+	at    State
+	head  http.Header // of all forms, without those of the body; never changes
+	plain *Form
+	tried atomic.Bool // whether the response was asked for in a coding
+	coded [len(codings)]atomic.Pointer[Form]
+	code  sync.Mutex // held while a coding is made
+
+	// Guarded by cache.mu.
+	size  int
+	place *list.Element // nil once the entry has left the cache
+}
+
+// Form is a response ready to be sent. It is shared, and never changes.
+type Form struct {
+	Status int
+	Header http.Header
+	Body   []byte
+}
+
+func NewCache(max int) *Cache {
+	return &Cache{renders: make(chan struct{}, 2), max: max, entries: map[string]*Entry{}, recent: list.New()}
+}
+
+// find returns the cached response for the resource's current state, or nil if there is none.
+func (c *Cache) find(want *Wanted, now State) *Entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.entries[want.Name]
+	if e == nil || !e.at.covers(now) {
+		return nil
+	}
+	c.recent.MoveToFront(e.place)
+	return e
+}
+
+// get is like find, but on a miss it renders the response and caches it, replacing the older one. Concurrent callers
+// for the same long body share one rendering.
+func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error) {
+	if e := c.find(want, now); e != nil {
+		return e, nil
+	}
+	if want.Long {
+		select {
+		case c.renders <- struct{}{}:
+			defer func() { <-c.renders }()
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		if e := c.find(want, now); e != nil {
+			return e, nil
+		}
+	}
+	body, at, err := want.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	e := &Entry{cache: c, want: want, at: at, head: want.header(at)}
+	e.plain = e.form("", body)
+	c.keep(e)
+	return e, nil
+}
+
+const headerSize = 1 << 10 // bytes, about, of a form's headers in memory
+
+func (c *Cache) keep(e *Entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if old := c.entries[e.want.Name]; old != nil {
+		c.drop(old)
+	}
+	e.place = c.recent.PushFront(e)
+	c.entries[e.want.Name] = e
+	c.grow(e, len(e.plain.Body)+len(e.want.Name)+2*headerSize)
+}
+
+// grow adds n bytes to an entry's size, and drops old entries to make room for them. The caller holds mu.
+func (c *Cache) grow(e *Entry, n int) {
+	if e.place == nil {
+		return
+	}
+	e.size += n
+	for c.used += n; c.used > c.max; {
+		c.drop(c.recent.Back().Value.(*Entry))
+	}
+}
+
+func (c *Cache) drop(e *Entry) {
+	c.recent.Remove(e.place)
+	delete(c.entries, e.want.Name)
+	c.used -= e.size
+	e.place = nil
+}
+
+// worthCoding is the size in bytes below which compressing costs more than it saves: about one packet.
+const worthCoding = 1400
+
+// in returns the response in a coding, "" for none. A long body is compressed when it is first asked for, any other
+// only when it is asked for again: while an event changes faster than it is read, compressing its map for one reader
+// would cost more than all else that is done for them.
+func (e *Entry) in(coding string) *Form {
+	i := codingIndex(coding)
+	if i < 0 || len(e.plain.Body) < worthCoding {
+		return e.plain
+	}
+	if f := e.coded[i].Load(); f != nil {
+		return f
+	}
+	if !e.want.Long && !e.tried.Swap(true) {
+		return e.plain
+	}
+	e.code.Lock()
+	defer e.code.Unlock()
+	if f := e.coded[i].Load(); f != nil {
+		return f
+	}
+	f := e.plain
+	if body := codings[i].encode(e.plain.Body); len(body) < len(e.plain.Body) {
+		f = e.form(coding, body)
+		e.cache.mu.Lock()
+		e.cache.grow(e, len(body)+headerSize)
+		e.cache.mu.Unlock()
+	}
+	e.coded[i].Store(f)
+	return f
+}
+
+// form returns the entry's answer with this body.
+func (e *Entry) form(coding string, body []byte) *Form {
+	h := e.head.Clone()
+	h.Set("Content-Type", e.want.Type)
+	h.Set("Content-Length", Itoa(uint64(len(body))))
+	if coding != "" {
+		h.Set("Content-Encoding", coding)
+	}
+	return &Form{http.StatusOK, h, body}
+}
+
+// to returns the response to a client that accepts this coding, and has what its If-None-Match header lists.
+func (e *Entry) to(coding string, has []string) *Form {
+	if len(has) > 0 && content.HasETag(has, e.head.Get("ETag")) {
+		return &Form{http.StatusNotModified, e.head, nil}
+	}
+	return e.in(coding)
+}

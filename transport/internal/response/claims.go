@@ -1,0 +1,133 @@
+package response
+
+import (
+	"strconv"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// UsualSize is how many bytes are enough for the response to a claim of a few seats, with ticket types and fees.
+const UsualSize = 1024
+
+// AppendGranted appends the response to a granted claim. If it holds seats of several events, the fields about one event describe
+// the first item. FuzzGranted compares it with encoding/json, and fails for a field of Hold or Price that is forgotten here.
+func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, h, h.Price()) }
+
+func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
+	to = AppendString(to, `{"hold_id":`, h.HoldID)
+	to = AppendString(to, `,"event_id":`, h.EventID)
+	to = append(to, `,"seat_ids":[`...)
+	for _, id := range h.SeatIDs {
+		to = append(AppendString(to, "", id), ',')
+	}
+	to = CloseList(to)
+	if len(h.Areas) > 0 {
+		to = append(to, `,"areas":[`...)
+		for _, a := range h.Areas {
+			to = AppendString(to, `{"area_id":`, a.AreaID)
+			to = append(AppendInt(to, `,"quantity":`, a.Quantity), "},"...)
+		}
+		to = CloseList(to)
+	}
+	to = AppendString(to, `,"holder_id":`, h.HolderID)
+	to = AppendString(to, `,"status":`, string(h.Status))
+	to = AppendUint(to, `,"fencing_token":`, h.FencingToken)
+	to = appendTime(to, `,"expires_at":`, h.ExpiresAt)
+	if !h.ExtendableUntil.IsZero() {
+		to = appendTime(to, `,"extendable_until":`, h.ExtendableUntil)
+	}
+	to = appendTime(to, `,"server_time":`, h.ServerTime)
+	to = AppendUint(to, `,"version":`, h.Version)
+	if h.Amount != (engine.Money{}) {
+		to = appendMoney(append(to, `,"amount":`...), h.Amount)
+	}
+	if price != nil {
+		to = appendPrice(append(to, `,"price":`...), price)
+	}
+	if h.Mode != "" {
+		to = AppendString(to, `,"mode":`, string(h.Mode))
+	}
+	if len(h.Items) > 0 {
+		to = AppendValue(to, `,"items":`, Hold(*h).Items)
+	}
+	if len(h.Substituted) > 0 {
+		to = AppendValue(to, `,"substituted":`, h.Substituted)
+	}
+	if r := h.Routing; r != nil {
+		to = AppendString(to, `,"routing":{"pattern":`, string(r.Pattern))
+		to = append(AppendString(to, `,"because":`, r.Because), '}')
+	}
+	if len(h.Warnings) > 0 {
+		to = AppendValue(to, `,"warnings":`, h.Warnings)
+	}
+	return append(to, '}')
+}
+
+func appendPrice(to []byte, price *engine.Price) []byte {
+	if price.Places == nil {
+		return AppendValue(to, "", price)
+	}
+	to = append(to, `{"places":[`...)
+	for i := range price.Places {
+		p := &price.Places[i]
+		to = appendOptional(append(to, '{'), `"event_id":`, p.EventID)
+		to = appendOptional(to, `"seat_id":`, p.SeatID)
+		to = appendOptional(to, `"area_id":`, p.AreaID)
+		to = appendOptional(to, `"ticket_type":`, p.TicketType)
+		to = append(appendMoney(append(to, `"price":`...), p.Price), "},"...)
+	}
+	if len(price.Fees) > 0 {
+		to = append(CloseList(to), `,"fees":[`...)
+	}
+	for _, f := range price.Fees {
+		to = appendAmount(to, f.EventID, `"name":`, f.Name, f.Amount)
+	}
+	if len(price.Discounts) > 0 {
+		to = append(CloseList(to), `,"discounts":[`...)
+	}
+	for _, d := range price.Discounts {
+		to = appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount)
+	}
+	return append(CloseList(to), '}')
+}
+
+// appendAmount appends a fee or a discount, and a comma.
+func appendAmount(to []byte, eventID, field, name string, amount engine.Money) []byte {
+	to = appendOptional(append(to, '{'), `"event_id":`, eventID)
+	to = AppendString(to, field, name)
+	return append(appendMoney(append(to, `,"amount":`...), amount), "},"...)
+}
+
+// appendOptional appends a field and a comma, unless the value is empty.
+func appendOptional(to []byte, field, value string) []byte {
+	if value == "" {
+		return to
+	}
+	return append(AppendString(to, field, value), ',')
+}
+
+func appendMoney(to []byte, m engine.Money) []byte {
+	to = AppendInt(to, `{"amount":`, m.Amount)
+	return append(AppendString(to, `,"currency":`, m.Currency), '}')
+}
+
+// AppendTaken appends the problem document of a claim whose seats are taken, without a search for others. It returns
+// false for all other errors. It writes the same bytes as package problem, in a tenth of the time: during an on-sale
+// most claims get this response.
+func AppendTaken(to []byte, err error) ([]byte, bool) {
+	taken, ok := err.(*engine.SeatsUnavailableError) // an error around it may have another outcome
+	if !ok || len(taken.Areas) > 0 || len(taken.Suggested) > 0 {
+		return to, false
+	}
+	to = append(to, `{"alternatives":[],"code":"seats_unavailable","conflicts":[`...)
+	for _, c := range taken.Conflicts {
+		to = AppendString(to, `{"seat_id":`, c.SeatID)
+		to = append(AppendString(to, `,"status":`, c.Status.String()), "},"...)
+	}
+	to = AppendString(CloseList(to), `,"detail":`, problem.Trimmed(taken))
+	to = AppendString(to, `,"event_id":`, taken.EventID)
+	to = strconv.AppendBool(append(to, `,"help":"`+problem.Help+`seats_unavailable","outcome":"not_applied","retryable":`...), taken.Undecided)
+	to = append(to, `,"status":409,"title":"Seats are not available","type":"about:blank","version":`...)
+	return append(AppendUint(to, "", taken.Version), '}'), true
+}

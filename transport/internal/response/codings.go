@@ -1,0 +1,68 @@
+package response
+
+import (
+	"bytes"
+	"sync"
+
+	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/usherhq/usher/raftfsm/reuse"
+)
+
+// The codings of bodies. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. Of packed
+// seat maps it makes nothing smaller, but gzip does.
+const (
+	Zstd = "zstd"
+	Gzip = "gzip"
+)
+
+var codings = [...]struct {
+	name   string
+	encode func([]byte) []byte
+}{{Zstd, zstdEncode}, {Gzip, gzipEncode}}
+
+// codingIndex returns the coding's place in codings, -1 for "".
+func codingIndex(name string) int {
+	for i := range codings {
+		if codings[i].name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+var zstdEncoder = sync.OnceValue(newZstdEncoder)
+
+func newZstdEncoder() *zstd.Encoder {
+	e, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20))
+	if err != nil {
+		panic("answer: " + err.Error()) // the options are constants
+	}
+	return e
+}
+
+func zstdEncode(body []byte) []byte {
+	encoder := zstdEncoder
+	if reuse.Stopped() {
+		encoder = newZstdEncoder
+	}
+	return bytes.Clone(encoder().EncodeAll(body, make([]byte, 0, len(body)/8)))
+}
+
+// gzipWriters saves the 800 KB that a new writer allocates.
+var gzipWriters = sync.Pool{New: func() any {
+	z, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is a valid one
+	return z
+}}
+
+func gzipEncode(body []byte) []byte {
+	var out bytes.Buffer
+	out.Grow(len(body) / 8)
+	z := gzipWriters.Get().(*gzip.Writer)
+	defer gzipWriters.Put(z)
+	z.Reset(&out)
+	_, _ = z.Write(body) // into memory: cannot fail
+	_ = z.Close()
+	return bytes.Clone(out.Bytes())
+}

@@ -1,0 +1,90 @@
+package response
+
+import (
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Hold returns a hold as JSON shows it: times in UTC, and no list null.
+func Hold(h engine.Hold) engine.Hold {
+	h.HeldAt, h.ExpiresAt, h.ServerTime = h.HeldAt.UTC(), h.ExpiresAt.UTC(), h.ServerTime.UTC()
+	h.ExtendableUntil = h.ExtendableUntil.UTC()
+	h.SeatIDs, h.Items = NeverNull(h.SeatIDs), items(h.Items)
+	h.Payment = Payment(h.Payment, nil)
+	return h
+}
+
+// Payment returns a hold's payment. next is the next step for the buyer's page; only the response to the buyer who pays
+// may contain it. It is left out unless the payment is pending.
+func Payment(p *engine.HoldPayment, next []byte) *engine.HoldPayment {
+	if p == nil {
+		return nil
+	}
+	out := *p
+	out.Next = nil
+	if p.Status == engine.HoldPaymentPending {
+		out.Next = next
+	}
+	return &out
+}
+
+func items(items []engine.HoldItem) []engine.HoldItem {
+	out := slices.Clone(items)
+	for i := range out {
+		out[i].SeatIDs = NeverNull(out[i].SeatIDs)
+	}
+	return out
+}
+
+// NeverNull returns the list, or an empty one instead of nil.
+func NeverNull[T any](list []T) []T {
+	if list == nil {
+		return []T{}
+	}
+	return list
+}
+
+// Booking returns a booking as JSON shows it: times in UTC, and no list null.
+func Booking(b engine.Booking) engine.Booking {
+	b.SeatIDs, b.Items = NeverNull(b.SeatIDs), items(b.Items)
+	b.BookedAt, b.TermsAcceptedAt = b.BookedAt.UTC(), UTC(b.TermsAcceptedAt)
+	if b.CancelledAt != nil {
+		t := b.CancelledAt.UTC()
+		b.CancelledAt = &t
+	}
+	return b
+}
+
+// Room returns a waiting room's statistics as JSON shows them: times in UTC, and no list null.
+func Room(room engine.Room) engine.Room {
+	room.Opens, room.ServerTime = UTC(room.Opens), room.ServerTime.UTC()
+	room.Events = NeverNull(room.Events)
+	return room
+}
+
+// Place returns a place in a queue as JSON shows it: times in UTC.
+func Place(p engine.Place) engine.Place {
+	p.ServerTime = p.ServerTime.UTC()
+	p.OpensAt, p.ExpiresAt = UTC(p.OpensAt), UTC(p.ExpiresAt)
+	return p
+}
+
+// UTC returns the time in UTC, nil for nil.
+func UTC(t *time.Time) *time.Time {
+	if t == nil {
+		return nil
+	}
+	out := t.UTC()
+	return &out
+}
+
+func Event(e engine.Event) engine.Event {
+	e.StartsAt, e.CreatedAt = e.StartsAt.UTC(), e.CreatedAt.UTC()
+	e.OnsaleAt, e.OffsaleAt, e.CancelledAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt), UTC(e.CancelledAt)
+	if e.Status == "" { // from an application's own engine, whose events neither change nor end
+		e.Status, e.SettingsVersion = engine.EventOpen, max(e.SettingsVersion, 1)
+	}
+	return e
+}

@@ -1,0 +1,103 @@
+package response
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"strings"
+	"sync"
+
+	"github.com/boombuler/barcode/qr"
+	"github.com/klauspost/compress/zlib"
+)
+
+// quietZone is the white border that scanners need, in modules.
+const quietZone = 4
+
+// QRCode is a QR code that can be drawn in any size.
+type QRCode struct {
+	side int // modules, with the border
+	dark func(x, y int) bool
+}
+
+// NewQRCode returns the code of a text. 15 % of it may be dirty or torn.
+func NewQRCode(text string) (*QRCode, error) {
+	code, err := qr.Encode(text, qr.M, qr.Unicode)
+	if err != nil {
+		return nil, err
+	}
+	side := code.Bounds().Dx()
+	return &QRCode{side + 2*quietZone, func(x, y int) bool {
+		x, y = x-quietZone, y-quietZone
+		if x < 0 || y < 0 || x >= side || y >= side {
+			return false
+		}
+		r, _, _, _ := code.At(x, y).RGBA()
+		return r == 0
+	}}, nil
+}
+
+// SVG draws the code without a size of its own: it fills the space that a page gives it.
+func (c *QRCode) SVG() []byte {
+	var path strings.Builder
+	for y := range c.side {
+		for x := 0; x < c.side; x++ {
+			from := x
+			for c.dark(x, y) {
+				x++
+			}
+			if x > from {
+				fmt.Fprintf(&path, "M%d %dh%dv1h-%dz", from, y, x-from, x-from)
+			}
+		}
+	}
+	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" shape-rendering="crispEdges"><path fill="#fff" d="M0 0h%dv%dH0z"/><path d="%s"/></svg>`+"\n",
+		c.side, c.side, c.side, c.side, path.String())
+}
+
+// PNG draws the code with at most size pixels a side, because all modules must be equally large; but each has at least one.
+//
+// Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules
+// is packed once, and the rows of pixels that repeat it are zeros for the filter "up".
+func (c *QRCode) PNG(size int) []byte {
+	each := max(1, size/c.side)
+	side := c.side * each
+	row, same := make([]byte, 1+(side+7)/8), make([]byte, 1+(side+7)/8) // each begins with its filter type
+	same[0] = filterUp
+	var pixels bytes.Buffer
+	z := pngCompressors.Get().(*zlib.Writer)
+	defer pngCompressors.Put(z)
+	z.Reset(&pixels)
+	for y := range c.side {
+		clear(row)
+		for x := range c.side {
+			for at, dark := x*each, c.dark(x, y); dark && at < (x+1)*each; at++ {
+				row[1+at/8] |= 0x80 >> (at % 8)
+			}
+		}
+		_, _ = z.Write(row) // into memory: cannot fail
+		for range each - 1 {
+			_, _ = z.Write(same)
+		}
+	}
+	_ = z.Close()
+	head := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(side)), uint32(side))
+	out := pngChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", append(head, 1, 3, 0, 0, 0)) // one bit a pixel, with a palette
+	out = pngChunk(out, "PLTE", []byte{0xff, 0xff, 0xff, 0, 0, 0})
+	return pngChunk(pngChunk(out, "IDAT", pixels.Bytes()), "IEND", nil)
+}
+
+// filterUp marks a row that has its difference from the row above.
+const filterUp = 2
+
+// pngCompressors saves the 800 KB that a new writer allocates.
+var pngCompressors = sync.Pool{New: func() any { return zlib.NewWriter(nil) }}
+
+// pngChunk appends a chunk of a PNG file.
+func pngChunk(to []byte, kind string, data []byte) []byte {
+	to = binary.BigEndian.AppendUint32(to, uint32(len(data)))
+	from := len(to)
+	to = append(append(to, kind...), data...)
+	return binary.BigEndian.AppendUint32(to, crc32.ChecksumIEEE(to[from:]))
+}

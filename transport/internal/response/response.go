@@ -1,0 +1,56 @@
+// Package response encodes response bodies: JSON, QR codes, cached responses in a [Cache], and long ones as a [Stream].
+//
+// To see how a response is rendered only once per state of a resource, start with [Wanted]. plain.go prepares holds, bookings and
+// other values for JSON, over HTTP and websockets alike. The most frequent responses are written by hand, with append.go.
+package response
+
+import (
+	"encoding/json"
+	"math"
+	"net/http"
+	"strconv"
+	"time"
+)
+
+// The content types that several resources can respond with.
+const (
+	TypeJSON   = "application/json"
+	TypeNDJSON = "application/x-ndjson" // one JSON value on each line
+	TypeCSV    = "text/csv"
+	TypeXLSX   = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+	TypeHTML   = "text/html"
+	TypeSVG    = "image/svg+xml"
+	TypePNG    = "image/png"
+)
+
+// Marshal returns v as the body of a response.
+func Marshal(v any) ([]byte, error) {
+	data, err := json.Marshal(v)
+	return append(data, '\n'), err // readable in a terminal
+}
+
+// JSON responds with v. Unless the Cache-Control header is set already, the response may not be cached.
+func JSON(w http.ResponseWriter, status int, v any) error {
+	data, err := Marshal(v)
+	if err != nil {
+		return err
+	}
+	h := w.Header()
+	if h.Get("Cache-Control") == "" {
+		h.Set("Cache-Control", "no-store")
+	}
+	h.Set("Content-Type", "application/json")
+	h.Set("Content-Length", strconv.Itoa(len(data)))
+	w.WriteHeader(status)
+	_, _ = w.Write(data) // an error means that the client has gone
+	return nil
+}
+
+func Itoa(n uint64) string { return strconv.FormatUint(n, 10) }
+
+// StaleHeader marks a response that may be stale. Its value is the number of seconds since this node last heard from a
+// leader.
+const StaleHeader = "Usher-Stale"
+
+// WholeSeconds rounds to seconds, but to at least 1.
+func WholeSeconds(d time.Duration) uint64 { return uint64(max(1, math.Round(d.Seconds()))) }

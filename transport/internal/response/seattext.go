@@ -1,0 +1,131 @@
+package response
+
+import (
+	"sync"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// seatText is the JSON of a chart's seats without their status, the only part that changes. Seat i's text before its
+// status is text[ends[i-1]:ends[i]]. Rendering a seat map then takes two copies for each seat. The text of 90,000 seats
+// takes about 9 MB.
+type seatText struct {
+	text []byte
+	ends []uint32 // len(ends) == seats, ascending
+}
+
+// statusText is the rest of a seat's JSON, by status.
+var statusText = [4]string{`available"},`, `held"},`, `booked"},`, `blocked"},`}
+
+func newSeatText(x *chart.Index) *seatText {
+	t := &seatText{text: make([]byte, 0, 104*x.Len()), ends: make([]uint32, 0, x.Len())}
+	for i := range uint32(x.Len()) {
+		seat := x.Seat(i)
+		t.text = AppendString(t.text, `{"seat_id":`, seat.SeatID)
+		t.text = AppendString(t.text, `,"section":`, x.Section(i))
+		t.text = AppendString(t.text, `,"row":`, x.Row(i))
+		t.text = AppendString(t.text, `,"number":`, seat.Number)
+		t.text = AppendString(t.text, `,"category":`, seat.Category)
+		t.text = append(t.text, `,"status":"`...)
+		t.ends = append(t.ends, uint32(len(t.text)))
+	}
+	return t
+}
+
+func (t *seatText) render(m *engine.SeatMap, from, to uint32, areas bool) []byte {
+	start := uint32(0)
+	if from > 0 {
+		start = t.ends[from-1]
+	}
+	size := 220 + int(to-from)*len(statusText[0])
+	if to > from {
+		size += int(t.ends[to-1] - start)
+	}
+	if m.Versions != nil {
+		size += int(to-from) * len(`,"version":1234567`)
+	}
+	b := AppendString(make([]byte, 0, size), `{"event_id":`, m.EventID)
+	b = AppendString(b, `,"epoch":`, m.Epoch)
+	b = AppendUint(b, `,"version":`, m.Version)
+	if m.Stale > 0 {
+		b = append(b, `,"stale":true`...)
+	}
+	b = append(b, `,"seats":[`...)
+	for i := from; i < to; i++ {
+		b = append(b, t.text[start:t.ends[i]]...)
+		b = append(b, statusText[m.Status(int(i))]...)
+		if m.Versions != nil {
+			b = append(AppendUint(b[:len(b)-len(`},`)], `,"version":`, m.Versions[i]), `},`...)
+		}
+		start = t.ends[i]
+	}
+	b = CloseList(b)
+	if areas && len(m.Areas) > 0 {
+		b = AppendValue(b, `,"areas":`, areasOf(m))
+	}
+	return append(b, '}')
+}
+
+// areaText is a standing area in the JSON of an event's seats.
+type areaText struct {
+	AreaID   string  `json:"area_id"`
+	Name     string  `json:"name"`
+	Category string  `json:"category"`
+	Capacity int     `json:"capacity"`
+	Free     int     `json:"free"`
+	Held     int     `json:"held"`
+	Booked   int     `json:"booked"`
+	Blocked  int     `json:"blocked,omitempty"`
+	Version  *uint64 `json:"version,omitempty"`
+}
+
+func areasOf(m *engine.SeatMap) []areaText {
+	list := make([]areaText, len(m.Areas))
+	for i, a := range m.Areas {
+		c := m.Chart.Areas()[i]
+		list[i] = areaText{a.AreaID, c.Name, c.Category, a.Capacity, a.Free, a.Held, a.Booked, a.Blocked, nil}
+		if m.AreaVersions != nil {
+			list[i].Version = &m.AreaVersions[i]
+		}
+	}
+	return list
+}
+
+// SeatTexts keeps the texts of the charts that were used last.
+type SeatTexts struct {
+	mu   sync.Mutex
+	list []chartText // most recently used first, at most maxTexts
+}
+
+type chartText struct {
+	chart *chart.Index
+	text  func() *seatText
+}
+
+// maxTexts bounds the charts kept. The texts of eight stadiums take less than 100 MB.
+const maxTexts = 8
+
+// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas.
+func (t *SeatTexts) Render(m *engine.SeatMap, from, to uint32, areas bool) []byte {
+	return t.forChart(m.Chart).render(m, from, to, areas)
+}
+
+// forChart returns a chart's text. The first call for a chart renders it.
+func (t *SeatTexts) forChart(x *chart.Index) *seatText {
+	t.mu.Lock()
+	at := 0
+	for at < len(t.list) && t.list[at].chart != x {
+		at++
+	}
+	if at == len(t.list) {
+		found := chartText{x, sync.OnceValue(func() *seatText { return newSeatText(x) })}
+		t.list = append(t.list, found)
+	}
+	found := t.list[at]
+	copy(t.list[1:at+1], t.list[:at])
+	t.list[0] = found
+	t.list = t.list[:min(len(t.list), maxTexts)]
+	t.mu.Unlock()
+	return found.text()
+}

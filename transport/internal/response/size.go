@@ -1,0 +1,61 @@
+package response
+
+import (
+	"reflect"
+	"time"
+)
+
+// The usual lengths in JSON, in bytes.
+const (
+	nameSize   = 14 // with quotes, colon and comma
+	scalarSize = 6
+	timeSize   = 26
+)
+
+// Size estimates the length of Marshal(v), without building it. v must have no cycle.
+func Size(v any) int { return sizeOf(reflect.ValueOf(v)) }
+
+func sizeOf(v reflect.Value) (n int) {
+	switch v.Kind() {
+	case reflect.String:
+		return textSize(v.String())
+	case reflect.Pointer, reflect.Interface:
+		return sizeOf(v.Elem())
+	case reflect.Slice, reflect.Array:
+		if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 {
+			return textSize(v.Bytes())
+		}
+		for i := range v.Len() {
+			n += sizeOf(v.Index(i)) + 1
+		}
+	case reflect.Map:
+		for entry := v.MapRange(); entry.Next(); {
+			n += sizeOf(entry.Key()) + sizeOf(entry.Value()) + 2
+		}
+	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[time.Time]() {
+			return timeSize
+		}
+		for i := range v.NumField() {
+			switch field := v.Field(i); {
+			case field.IsZero():
+				n += scalarSize // most are left out
+			case field.CanInterface() || field.Kind() == reflect.Struct: // an embedded struct need not be exported
+				n += nameSize + sizeOf(field)
+			}
+		}
+	default:
+		return scalarSize
+	}
+	return n + 2
+}
+
+func textSize[Text string | []byte](text Text) int {
+	n := len(text) + 2
+	for i := range len(text) {
+		if c := text[i]; c < ' ' || c == '<' || c == '>' || c == '&' {
+			n += len(`\u003c`) - 1
+		}
+	}
+	return n
+}

@@ -1,0 +1,116 @@
+package sessions
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// A session's secret is in a cookie that scripts cannot read. The cookie counts only for a request that names the session, since
+// the buyers' page has the same origin, and only for one from the origin that signed in. The cookie's name has the session's id
+// too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
+//
+// A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. hostOnly
+// would send the secret to every path of the host, such as those of an application that embeds Usher.
+
+// Header names the session of a request. It is not among the headers that CORS allows.
+const Header = "Usher-Session"
+
+const (
+	protocolPrefix = "usher.session." // a websocket cannot have headers, so it offers this and the id as a subprotocol
+	cookiePrefix   = "usher_"
+	cookiePath     = "/v1"
+	hostOnly       = "__Host-" // no other host name can set a cookie with this prefix. It needs HTTPS and the path /
+)
+
+// Named returns the id of the session that a request names, "" if it names none.
+func Named(r *http.Request, isSocket bool) string {
+	if named := r.Header[Header]; named != nil {
+		return named[0]
+	}
+	if isSocket {
+		for _, offered := range websocket.Subprotocols(r) {
+			if id, ok := strings.CutPrefix(offered, protocolPrefix); ok {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+// Secret returns the secret of the session that a request has named.
+func Secret(h request.Header, id string) (string, error) {
+	secret, signedInAt, _ := strings.Cut(cookieValue(h, cookiePrefix+id), "|")
+	site, origin := header(h, "Sec-Fetch-Site"), header(h, "Origin")
+	isSocket := h.Values(Header) == nil // CORS does not protect it, but browsers always send its origin
+	switch {
+	case site != "" && site != "same-origin", secret != "" && origin != "" && origin != signedInAt, isSocket && origin == "":
+		return "", fmt.Errorf("%w: only the pages of the origin that signed in may use a session", access.ErrUnauthenticated)
+	case !isSecretOf(id, secret):
+		return "", access.ErrSessionEnded // the browser has dropped the cookie
+	}
+	return secret, nil
+}
+
+// isSecretOf reports whether a secret can be that of this session. Package access finds the session "ses_ID" by "uss_ID_…".
+func isSecretOf(id, secret string) bool {
+	return access.IsSessionID(id) && strings.HasPrefix(secret, "uss_"+strings.TrimPrefix(id, "ses_")+"_")
+}
+
+func cookieValue(h request.Header, name string) string {
+	r := http.Request{Header: http.Header{"Cookie": h.Values("Cookie")}} // unlike ParseCookie, it skips malformed cookies of others
+	if cookie, err := r.Cookie(name); err == nil {
+		return cookie.Value
+	}
+	return ""
+}
+
+// checkOwnPage rejects a request from a page of another origin, even one that may call the API. Sec-Fetch-Site also works behind a
+// proxy that does not pass the Host on, but browsers send it only over HTTPS and to loopback.
+func checkOwnPage(c *dispatch.Request) error {
+	site, origin := header(c.Header, "Sec-Fetch-Site"), header(c.Header, "Origin")
+	u, err := url.Parse(origin)
+	if site == "same-origin" || site == "" && (origin == "" || err == nil && u.Host != "" && strings.EqualFold(u.Host, HostOf(c))) {
+		return nil
+	}
+	return &problem.Problem{Kind: problem.OriginRefused, Detail: fmt.Sprintf("pages of %q may not sign in or out: only this server's own may", origin)}
+}
+
+// browser is the sender of a request to sign in or out.
+type browser struct {
+	origin  string
+	base    string // see proxy.BasePath
+	headers request.Header
+	set     http.Header // of the response
+}
+
+func (s *Service) readBrowser(c *dispatch.Request) browser {
+	c.Reject(checkOwnPage(c))
+	c.IdempotencyKey() // checked, but not used: a secret is never stored, so no response can be repeated
+	c.ResponseHeader().Set("Cache-Control", "no-store")
+	return browser{s.originOf(c), c.BasePath(), c.Header, c.ResponseHeader()}
+}
+
+func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
+
+// setCookie sets a cookie for life, or removes it if that is 0.
+func (b browser) setCookie(name, value string, life time.Duration) {
+	path := b.base + cookiePath
+	if strings.HasPrefix(name, hostOnly) {
+		path = "/"
+	}
+	b.set.Add("Set-Cookie", (&http.Cookie{
+		Name: name, Value: value, Path: path, MaxAge: cmp.Or(int((life+time.Second-1)/time.Second), -1),
+		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: b.secure(),
+	}).String())
+}

@@ -1,0 +1,167 @@
+// Package sessions has the routes by which people sign in and admins manage their sessions, and reads a session from a request.
+// Only nodes serve them: a gateway must never see a person's credentials.
+//
+//	sessions  the routes for admins: list, revoke, make a one-time link
+//	signin    the routes for browsers: sign in and out
+//	provider  signing in through an identity provider
+//	cookie    how a browser holds a session, and which requests may use it
+package sessions
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/identity"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// pagePath is the console's screen that takes a link's token, and the response of an identity provider.
+const pagePath = "/console/sign-in"
+
+// Service has what the routes need.
+type Service struct {
+	Access     *access.Access    // nil if an application authenticates the callers
+	Length     time.Duration     // of a session; 0: the default
+	Provider   identity.Provider // nil: none
+	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
+	RequireURL bool              // URL is never guessed
+	TLS        bool              // the main listener speaks HTTPS
+	// Keyless says what callers without a key may do: one of the constants below.
+	Keyless func() (string, error)
+}
+
+// What callers without a key may do.
+const (
+	Everything = "everything"
+	OnlyPublic = "public"
+	Nothing    = "nothing"
+)
+
+var errNoSessions = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no sessions: the application that embeds it authenticates callers"}
+
+// ifAvailable returns call, or one that fails if there are no sessions.
+func ifAvailable[In, Out any](s *Service, call func(context.Context, In) (Out, error)) func(context.Context, In) (Out, error) {
+	if s.Access == nil {
+		return func(context.Context, In) (none Out, _ error) { return none, errNoSessions }
+	}
+	return call
+}
+
+// AdminRoutes returns the routes for admins. consoleAt guesses Service.URL from a request, for the address of a link.
+func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispatch.Route {
+	list := func(ctx context.Context, _ dispatch.None) ([]access.Session, error) { return s.Access.Sessions(ctx) }
+	readLink := func(c *dispatch.Request) linkRequest { return s.readLink(c, consoleAt(c)) }
+	return []dispatch.Route{
+		dispatch.Define("GET", "/v1/sessions", access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
+		dispatch.Define("POST", "/v1/sessions", access.Govern, scope.None, readLink, ifAvailable(s, s.createLink), linkCreated).Long(),
+		dispatch.Define("DELETE", "/v1/sessions/{session_id}", access.Govern, scope.None, readSessionID, ifAvailable(s, dispatch.WithoutResult(s.Access.RevokeSession)), dispatch.NoContent),
+	}
+}
+
+// URLOf returns the origin and base path at which a request has reached the main listener.
+func (s *Service) URLOf(c *dispatch.Request) string { return s.originOf(c) + c.BasePath() }
+
+// originOf returns the origin at which a request has reached the main listener.
+func (s *Service) originOf(c *dispatch.Request) string {
+	if origin := header(c.Header, "Origin"); isOrigin(origin) && checkOwnPage(c) == nil {
+		return origin
+	}
+	if s.TLS || header(c.Header, "X-Forwarded-Proto") == "https" {
+		return "https://" + HostOf(c)
+	}
+	return "http://" + HostOf(c)
+}
+
+// HostOf returns the host that an HTTP request has asked for.
+func HostOf(c *dispatch.Request) string {
+	if conn, ok := c.Conn.(interface{ Host() string }); ok {
+		return conn.Host()
+	}
+	return ""
+}
+
+func header(h request.Header, name string) string { return request.First(h.Values(name)) }
+
+// maxOrigin is the length of a scheme, the longest domain and a port. It keeps a link within a QR code.
+const maxOrigin = 8 + 253 + 6
+
+func isOrigin(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && text == u.Scheme+"://"+u.Host && len(text) <= maxOrigin
+}
+
+// IsURL reports whether text is an origin, with or without a base path. The console's own path is a likely error, and is rejected.
+func IsURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && proxy.ValidBasePath(u.Path) && u.Path != "/console" && isOrigin(strings.TrimSuffix(text, u.Path))
+}
+
+type linkRequest struct {
+	access.NewLink
+	origin string
+}
+
+// readLink needs no idempotency key: a link that was made twice expires unused.
+func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
+	if s.RequireURL {
+		guessed = ""
+	}
+	body := c.Body()
+	r := linkRequest{origin: cmp.Or(strings.TrimSuffix(body.OptionalText("origin"), "/"), s.URL, guessed)}
+	r.Name, r.Role = body.Text("name"), access.Role(body.Text("role"))
+	if body.Has("venues") && !body.TakeEmptyList("venues") {
+		r.Venues = body.Texts("venues")
+	}
+	r.Validity = time.Duration(body.OptionalInteger("valid_seconds", 1, int64(access.MaxLinkValidity/time.Second))) * time.Second
+	r.Length = cmp.Or(time.Duration(body.OptionalInteger("session_seconds", 1, int64(access.MaxSessionLength/time.Second)))*time.Second, s.Length)
+	if s.RequireURL && r.origin == "" {
+		body.Refuse("origin", "is required, because this server has no console: give the address of one that has (usher console --console-url)")
+	} else if !IsURL(r.origin) {
+		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
+	}
+	c.IdempotencyKey()
+	return r
+}
+
+type link struct {
+	access.Link
+	URL string `json:"url"`
+	QR  string `json:"qr_svg"`
+}
+
+func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
+	r.By = engine.CallerFrom(ctx).Identity
+	made, err := s.Access.CreateLink(ctx, r.NewLink)
+	if err != nil {
+		return link{}, err
+	}
+	address := r.origin + pagePath + "#" + made.Token // browsers send a fragment to no server, so it is in no log
+	code, err := response.NewQRCode(address)
+	if err != nil {
+		return link{}, err
+	}
+	return link{made, address, string(code.SVG())}, nil
+}
+
+// linkCreated has the token, so it must not be cached, whatever an application's middleware has set.
+func linkCreated(l link) dispatch.Response {
+	res := dispatch.Created("/v1/sessions/"+l.SessionID, l)
+	res.Header = http.Header{"Cache-Control": {"no-store"}}
+	return res
+}
+
+func readSessionID(c *dispatch.Request) string {
+	c.IdempotencyKey() // checked, but not used: revoking twice changes nothing
+	return c.Path("session_id")
+}
