@@ -28,8 +28,8 @@ var mechanisms = []struct {
 		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
 	},
 	{"engine/internal/*/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
-	{"transport/*.go", engineAssertion, nil, "call backend.Method, which also looks behind wrappers"},
-	{"transport/internal/*/*.go", engineAssertion, []string{"backend.go"}, "call backend.Method, which also looks behind wrappers"},
+	{"transport/*.go", engineAssertion, nil, "add the method to backend.Optional, which also looks behind wrappers"},
+	{"transport/internal/*/*.go", engineAssertion, []string{"backend.go", "unwrap.go"}, "add the method to backend.Optional, which also looks behind wrappers"},
 }
 
 // engineAssertion matches a type assertion on an engine.

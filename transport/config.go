@@ -77,6 +77,8 @@ type Config struct {
 	TracerProvider trace.TracerProvider
 	// Limits bounds what clients may use. Zero fields have the values of DefaultLimits.
 	Limits Limits
+	// Upstream takes the place of Engine in a gateway. Only package gateway sets it.
+	Upstream *upstream.Config
 }
 
 // Limits bounds what clients may use. Zero means the default. Negative values are refused, except in Callers.
@@ -156,33 +158,26 @@ func (c Config) withDefaults() Config {
 	if files := c.Limits.OpenFiles; files > 0 { // HTTP calls need files too
 		d.Connections = min(d.Connections, files-files/8)
 	}
-	c.Limits.Connections = or(c.Limits.Connections, d.Connections)
-	c.Limits.Subscriptions = or(c.Limits.Subscriptions, d.Subscriptions)
-	c.Limits.QueueBytes = or(c.Limits.QueueBytes, d.QueueBytes)
-	c.Limits.Tick = or(c.Limits.Tick, d.Tick)
-	c.Limits.LiveFrames = or(c.Limits.LiveFrames, d.LiveFrames)
-	c.Limits.CacheBytes = or(c.Limits.CacheBytes, d.CacheBytes)
-	c.Limits.RequestBytes = or(c.Limits.RequestBytes, d.RequestBytes)
-	c.Limits.ResponseBytes = or(c.Limits.ResponseBytes, d.ResponseBytes)
-	c.Limits.ChartUploads = or(c.Limits.ChartUploads, d.ChartUploads)
-	c.Limits.Exports = or(c.Limits.Exports, d.Exports)
-	c.Limits.FeedWaits = or(c.Limits.FeedWaits, d.FeedWaits)
-	c.Limits.Drain = or(c.Limits.Drain, d.Drain)
-	c.Limits.VersionWait = or(c.Limits.VersionWait, d.VersionWait)
-	if c.SlowRequest = or(c.SlowRequest, time.Second); c.SlowRequest < 0 {
+	c.Limits.Connections = cmp.Or(c.Limits.Connections, d.Connections)
+	c.Limits.Subscriptions = cmp.Or(c.Limits.Subscriptions, d.Subscriptions)
+	c.Limits.QueueBytes = cmp.Or(c.Limits.QueueBytes, d.QueueBytes)
+	c.Limits.Tick = cmp.Or(c.Limits.Tick, d.Tick)
+	c.Limits.LiveFrames = cmp.Or(c.Limits.LiveFrames, d.LiveFrames)
+	c.Limits.CacheBytes = cmp.Or(c.Limits.CacheBytes, d.CacheBytes)
+	c.Limits.RequestBytes = cmp.Or(c.Limits.RequestBytes, d.RequestBytes)
+	c.Limits.ResponseBytes = cmp.Or(c.Limits.ResponseBytes, d.ResponseBytes)
+	c.Limits.ChartUploads = cmp.Or(c.Limits.ChartUploads, d.ChartUploads)
+	c.Limits.Exports = cmp.Or(c.Limits.Exports, d.Exports)
+	c.Limits.FeedWaits = cmp.Or(c.Limits.FeedWaits, d.FeedWaits)
+	c.Limits.Drain = cmp.Or(c.Limits.Drain, d.Drain)
+	c.Limits.VersionWait = cmp.Or(c.Limits.VersionWait, d.VersionWait)
+	if c.SlowRequest = cmp.Or(c.SlowRequest, time.Second); c.SlowRequest < 0 {
 		c.SlowRequest = math.MaxInt64
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	return c
-}
-
-func or[T int | time.Duration](v, fallback T) T {
-	if v == 0 {
-		return fallback
-	}
-	return v
 }
 
 func checkOrigin(field, origin string) error {
@@ -204,13 +199,13 @@ func (c Config) Validate() error {
 
 // resolve validates c, and returns its engine. A gateway has none.
 func (c Config) resolve() (*backend.Backend, error) {
+	if c.Upstream != nil {
+		return nil, cmp.Or(c.Upstream.Validate(), c.validateOptions())
+	}
 	if c.Engine == nil || c.Engine == View(nil) {
 		return nil, errors.New("transport: Config.Engine is missing")
 	}
-	if _, isGateway := upstream.ConfigOf(c.Engine); isGateway {
-		return nil, c.validateOptions()
-	}
-	b := backend.Resolve(c.Engine, streams{c.Engine}, c.Callers != nil)
+	b := backend.Resolve(c.Engine, c.Callers != nil)
 	if c.Callers == nil {
 		if err := b.CheckKeys(); err != nil {
 			return nil, fmt.Errorf("transport: %w", err)

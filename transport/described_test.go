@@ -58,7 +58,7 @@ func allSeen(code int) {
 
 // routes returns those of a node that are made with dispatch.Define.
 func (s *Server) routes() []dispatch.Route {
-	return slices.Concat(s.answers.Routes(), s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(nil))
+	return slices.Concat(s.api.Routes(), s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(nil))
 }
 
 // TestEveryRouteIsDescribed checks that the description has the calls that the server serves, and no others.

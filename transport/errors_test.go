@@ -117,7 +117,7 @@ func TestSaleOver(t *testing.T) {
 }
 
 // crowded is an engine that rejects calls for reasons that take too long to bring about.
-type crowded struct{ view }
+type crowded struct{ Engine }
 
 func (crowded) ChangeEvent(context.Context, engine.EventChange) (engine.Event, error) {
 	return engine.Event{}, engine.ErrTooManyChanges
@@ -140,7 +140,7 @@ func (crowded) MoveBooking(context.Context, engine.MoveRequest) (engine.Booking,
 }
 
 func TestRareErrorsOfTheBoxOffice(t *testing.T) {
-	h := newServer(t, wrapped(func(e Engine) Engine { return crowded{e.(view)} }))
+	h := newServer(t, wrapped(func(e Engine) Engine { return crowded{e} }))
 	h.patch(testEvent, `{"name":"x"}`).fails(409, "too_many_changes")
 	h.post(testEvent+"/waitlist", `{"holder_id":"ada","quantity":1}`).fails(409, "waitlist_full")
 	h.post(testEvent+"/vouchers", `{"count":1,"percent":5}`).fails(409, "too_many_vouchers")

@@ -62,7 +62,7 @@ func fromAddress(address string) string { return "X-Forwarded-For: " + address }
 
 func TestGatewayHasEveryRoute(t *testing.T) {
 	same := func(a, b api.Route) bool { return a.Method == b.Method && a.Pattern == b.Pattern }
-	if node := newServer(t).server.answers.Routes(); !slices.EqualFunc(node, api.Table(), same) {
+	if node := newServer(t).server.api.Routes(); !slices.EqualFunc(node, api.Table(), same) {
 		t.Errorf("a node has %d routes, and api.Table %d", len(node), len(api.Table()))
 	}
 }
@@ -70,7 +70,7 @@ func TestGatewayHasEveryRoute(t *testing.T) {
 func TestGatewayKeyReadsOnlyPublicData(t *testing.T) {
 	n := newKeyedNode(t)
 	wildcard := regexp.MustCompile(`\{\w+\}`)
-	for _, route := range n.server.answers.Routes() {
+	for _, route := range n.server.api.Routes() {
 		if !route.FromServers && !access.Nobody.May(route.Needs) {
 			n.call(route.Method, wildcard.ReplaceAllString(route.Pattern, "x"), "", n.relay).fails(403, "forbidden")
 		}

@@ -115,7 +115,7 @@ func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config
 	unlimited.Limiter, unlimited.Budget = nil, limits.Budget{}
 	keys := dispatch.New(unlimited)
-	keys.Add(s.answers.KeyRoutes()...)
+	keys.Add(s.api.KeyRoutes()...)
 	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
 	operator := func(r *http.Request) (context.Context, error) { // forOperators has authenticated the caller
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {

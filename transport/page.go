@@ -75,11 +75,11 @@ const nearEvents = 10
 // has not ended, otherwise the first one.
 func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 	if id := r.URL.Query().Get("event"); id != "" {
-		ev, err := s.engine.Event(r.Context(), id)
+		ev, err := s.reader.Event(r.Context(), id)
 		return ev, err == nil
 	}
 	now := time.Now()
-	near, err := s.engine.Events(r.Context(), engine.EventFilter{From: now.UTC().AddDate(0, 0, -2).Format(time.DateOnly), Limit: nearEvents})
+	near, err := s.reader.Events(r.Context(), engine.EventFilter{From: now.UTC().AddDate(0, 0, -2).Format(time.DateOnly), Limit: nearEvents})
 	if err != nil {
 		return ev, false
 	}
@@ -91,7 +91,7 @@ func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 	if near.Next != "" {
 		return ev, false
 	}
-	all, err := s.engine.Events(r.Context(), engine.EventFilter{Limit: 1})
+	all, err := s.reader.Events(r.Context(), engine.EventFilter{Limit: 1})
 	if err != nil || len(all.Items) == 0 {
 		return ev, false
 	}

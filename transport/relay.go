@@ -30,7 +30,7 @@ import (
 
 // forwarder returns what serves a gateway's routes.
 func (s *Server) forwarder() *upstream.Forwarder {
-	own := s.answers.Routes()
+	own := s.api.Routes()
 	return &upstream.Forwarder{
 		Mirrors: s.mirrors, Budget: s.pipeline.Budget,
 		Seats: own[slices.IndexFunc(own, func(t dispatch.Route) bool { return t.Pattern == api.SeatsPath })],
@@ -77,7 +77,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 	if callers.gateway = callers.checkGateway; cfg.NoCalls {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
-	c := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Engine: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
+	c := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if m := s.mirrors; m != nil {
 		c.Lines, c.CatchUp = m.Lines, func(ctx context.Context) error {
 			defer m.Upstream.Writes.Invalidate()
@@ -85,7 +85,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
-		c.Batches = s.answers
+		c.Batches = s.api
 	}
 	return relay.New(c)
 }

@@ -21,7 +21,7 @@ const livePath = "/v1/live"
 
 // addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
 func (s *Server) addRoutes(page, console http.Handler) {
-	routes := s.answers.Routes()
+	routes := s.api.Routes()
 	if s.mirrors != nil {
 		routes = api.Table()
 	}

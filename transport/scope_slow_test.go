@@ -33,7 +33,7 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		t.Cleanup(s.Close)
 		return s
 	}
-	for _, route := range serve(enginetest.Open(t)).answers.Routes() {
+	for _, route := range serve(enginetest.Open(t)).api.Routes() {
 		if access.Nobody.May(route.Needs) || route.FromServers || route.Needs == access.Govern {
 			continue // these belong to no venue
 		}

@@ -33,7 +33,7 @@ import (
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	engine   backend.Engine
+	reader   backend.Reader
 	mirrors  *upstream.Mirrors // nil on a node
 	relay    *relay.Server
 	limits   Limits
@@ -45,7 +45,7 @@ type Server struct {
 	origins  *origins
 	callers  *callers
 	sessions *sessions.Service
-	answers  *api.API
+	api      *api.API
 	places   places
 	conns    *listener.Tracker
 	files    *listener.FileLimit // nil without Limits.OpenFiles
@@ -114,15 +114,15 @@ func New(cfg Config) (*Server, error) {
 
 // assemble makes the server's parts. The only errors are the Registerer's.
 func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
-	if c, isGateway := upstream.ConfigOf(cfg.Engine); isGateway {
-		u, err := upstream.New(c, s.log, cfg.Registerer)
+	if cfg.Upstream != nil {
+		u, err := upstream.New(*cfg.Upstream, s.log, cfg.Registerer)
 		if err != nil {
 			return err
 		}
 		s.mirrors = upstream.NewMirrors(u, s.limits.CacheBytes, s.log)
 		b = s.mirrors.Backend()
 	}
-	s.engine, s.origins = b.Engine, newOrigins(cfg.AllowedOrigins, b.Integrations)
+	s.reader, s.origins = b.Reader, newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers)
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
@@ -142,18 +142,18 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	onSockets := socketCallers{s.callers, limiter}
 	s.pipeline = dispatch.New(dispatch.Config{
-		Engine: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
+		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
 	})
-	s.answers = api.New(api.Config{
-		Engine: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
+	s.api = api.New(api.Config{
+		Backend: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
 		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers,
 
 		CacheBytes:  s.limits.CacheBytes,
 		VersionWait: s.limits.VersionWait,
 	})
 	if !cfg.NoCalls {
-		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.answers, Resumed: onSockets.resumed}
+		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed}
 	}
 	ofEngine := s.guard
 	if s.mirrors != nil || cfg.Engine == View(b.Core) {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -21,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/apidocs"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // traced is the usual decorator: it embeds the interface, and so hides all methods that the interface lacks.
@@ -237,6 +239,57 @@ func TestWrapperSeesCallsOfEveryTransport(t *testing.T) {
 	}
 	if holds, vouchers := wrapper.holds.Load(), wrapper.vouchers.Load(); holds != 3 || vouchers != 3 {
 		t.Errorf("the wrapper saw %d of 3 holds, and %d of 3 requests for vouchers", holds, vouchers)
+	}
+}
+
+// overridesNewer embeds *engine.Engine, and overrides a method that transport.Engine lacks.
+type overridesNewer struct{ embedsEngine }
+
+func (overridesNewer) ListVouchers(context.Context, engine.VoucherQuery) (engine.VoucherPage, error) {
+	return engine.VoucherPage{Next: "overridden"}, nil
+}
+
+// otherSignature has a method whose name the engine has too, by chance.
+type otherSignature struct{ transport.Engine }
+
+func (otherSignature) ListVouchers() {}
+
+// ownWithKeys is an application's own implementation that uses an engine's API keys.
+type ownWithKeys struct {
+	ownEngine
+	keys *access.Access
+}
+
+func (o ownWithKeys) Access() *access.Access { return o.keys }
+
+func TestNewerMethodsKeepAuthentication(t *testing.T) {
+	e := enginetest.Open(t)
+	call, admin := "GET /v1/events/"+enginetest.Hall(t, e)+"/vouchers", adminKey(t, e)
+	for _, c := range []struct {
+		engine transport.Engine
+		want   string
+	}{
+		{traced{transport.View(e)}, `"items":[]`},
+		{otherSignature{transport.View(e)}, `"items":[]`},
+		{overridesNewer{embedsEngine{e, transport.View(e)}}, "overridden"},
+		{ownWithKeys{keys: e.Access()}, `"items":[]`},
+	} {
+		h := serverFor(t, transport.Config{Engine: c.engine}).Handler()
+		if got := sendTo(h, call, "", "").Code; got != 401 {
+			t.Errorf("%T without a key: %d", c.engine, got)
+		}
+		if res := sendTo(h, call, "", admin); res.Code != 200 || !strings.Contains(res.Body.String(), c.want) {
+			t.Errorf("%T: %d %s, want %s", c.engine, res.Code, res.Body, c.want)
+		}
+	}
+}
+
+func TestEngineHasEveryOptionalMethod(t *testing.T) {
+	b := backend.Resolve(transport.View(new(engine.Engine)), false)
+	for field, method := range reflect.ValueOf(b.Optional).Fields() {
+		if method.IsNil() {
+			t.Errorf("Optional.%s is not bound: compare it with the engine's method, and run go generate", field.Name)
+		}
 	}
 }
 

@@ -46,26 +46,32 @@ func New(c Config) (*transport.Server, error) {
 
 // Validate returns an error that names an invalid field, or nil if all are valid.
 func (c Config) Validate() error {
-	for _, name := range []string{"Engine", "Callers", "TrustCallers", "ClosedWithoutKeys", "People", "Checkup"} {
-		if !reflect.ValueOf(c.Server).FieldByName(name).IsZero() {
-			return fmt.Errorf("gateway: Config.Server.%s is set, but a gateway leaves that to the nodes", name)
-		}
-	}
-	if err := c.upstream().Validate(); err != nil {
-		return err
+	if name := nodeOnlyField(&c.Server); name != "" {
+		return fmt.Errorf("gateway: Config.Server.%s is set, but a gateway leaves that to the nodes", name)
 	}
 	return c.server().Validate()
 }
 
-func (c Config) upstream() *upstream.Config {
-	return &upstream.Config{URLs: c.Upstreams, Key: c.Key, TLS: c.UpstreamTLS, Dial: c.Dial}
+// nodeOnlyField returns the name of a field that is set although it belongs to nodes, or "".
+func nodeOnlyField(c *transport.Config) string {
+	switch {
+	case c.Engine != nil:
+		return "Engine"
+	case c.Callers != nil:
+		return "Callers"
+	case c.TrustCallers:
+		return "TrustCallers"
+	case c.ClosedWithoutKeys:
+		return "ClosedWithoutKeys"
+	case !reflect.ValueOf(c.People).IsZero():
+		return "People"
+	case c.Checkup != nil:
+		return "Checkup"
+	}
+	return ""
 }
 
-// server returns Server with the upstreams in place of an engine; see [upstream.ConfigOf].
 func (c Config) server() transport.Config {
-	c.Server.Engine = struct {
-		transport.Engine
-		*upstream.Config
-	}{Config: c.upstream()}
+	c.Server.Upstream = &upstream.Config{URLs: c.Upstreams, Key: c.Key, TLS: c.UpstreamTLS, Dial: c.Dial}
 	return c.Server
 }

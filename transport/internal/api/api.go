@@ -28,6 +28,7 @@ type (
 // API has the routes for one engine. They may be served from many goroutines at once.
 type API struct {
 	Config
+	Engine backend.Engine // that of Backend
 	routes []Route
 
 	bodies *response.Cache
@@ -40,7 +41,7 @@ type API struct {
 
 // Config has what the routes need. All numbers must be positive.
 type Config struct {
-	Engine  *backend.Backend
+	Backend *backend.Backend
 	Log     *slog.Logger
 	Limiter *limits.Limiter
 	People  *botcheck.Checker

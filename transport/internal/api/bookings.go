@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -16,18 +15,15 @@ import (
 )
 
 func (a *API) bookingRoutes() []Route {
-	e := a.Engine
-	payOut := backend.Method(e, "PayOut", e.Core.PayOut)
-	correct, refund := backend.Method(e, "CorrectTender", e.Core.CorrectTender), backend.Method(e, "RefundKept", e.Core.RefundKept)
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly(),
-		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, revisionReply),
-		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, payOut, bookingReply).If(payOut != nil),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, correct, bookingReply).If(correct != nil),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, refund, bookingReply).If(refund != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply),
+		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Backend.PayOut, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Backend.CorrectTender, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Backend.RefundKept, bookingReply),
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/history"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -20,22 +19,20 @@ import (
 // maxActions is how many audit entries about one booking are read, from the newest.
 const maxActions = 1000
 
-// historyRoutes returns the route. It needs the permission Read, because buyers are not told the names of staff.
+// historyRoutes returns a route that needs the permission Read, because buyers are not told the names of staff.
 func (a *API) historyRoutes() []Route {
-	e := a.Engine
-	facts := backend.Method(e, "BookingHistory", e.Core.BookingHistory)
 	read := func(ctx context.Context, bookingID string) (history.History, error) {
-		h, err := facts(ctx, bookingID)
-		if err != nil || e.Keys == nil || len(h.Items) == 0 {
+		h, err := a.Backend.BookingHistory(ctx, bookingID)
+		if err != nil || a.Backend.Keys == nil || len(h.Items) == 0 {
 			return h, err
 		}
-		log, err := e.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
+		log, err := a.Backend.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
 		slices.Reverse(log.Items)
 		h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
 		return h, err
 	}
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, read, dispatch.OK).Costly().If(facts != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, read, dispatch.OK).Costly().If(a.Backend.BookingHistory != nil),
 	}
 }
 

@@ -80,7 +80,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 		name, begin = "ledger", exports.Ledgers
 	}
 	r.query.Scan = new(engine.BookingScan)
-	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Engine.Event(ctx, id) }}
+	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Backend.Event(ctx, id) }}
 	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
 	if r.Readable {
 		begin := (*exports.Names).Ledgers
@@ -88,7 +88,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 			name, begin = "orders", (*exports.Names).Orders
 		}
 		open = func(w io.Writer) (exports.Writer[engine.Booking], error) {
-			return begin(exports.NewNames(ctx, a.Engine), r.Format, w, r.query.EventID)
+			return begin(exports.NewNames(ctx, a.Backend), r.Format, w, r.query.EventID)
 		}
 	}
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {

@@ -63,7 +63,7 @@ func (a *API) eventState(ctx context.Context, eventID string, level engine.Consi
 	if level != engine.Stale {
 		ctx = engine.WithConsistency(ctx, level)
 	}
-	at, err := a.Engine.SeatVersion(ctx, eventID)
+	at, err := a.Backend.SeatVersion(ctx, eventID)
 	if err != nil {
 		return response.State{}, err
 	}
@@ -73,6 +73,6 @@ func (a *API) eventState(ctx context.Context, eventID string, level engine.Consi
 // withStale adds to an event's state whether this node may be behind.
 func (a *API) withStale(ctx context.Context, eventID string, at response.State) (response.State, error) {
 	var err error
-	at.Stale, err = a.Engine.Stale(ctx, eventID)
+	at.Stale, err = a.Backend.Stale(ctx, eventID)
 	return at, err
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -23,15 +22,13 @@ import (
 )
 
 func (a *API) chartRoutes() []Route {
-	remove := dispatch.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
-	list := backend.Method(a.Engine, "Charts", a.Engine.Core.Charts)
-	versions := backend.Method(a.Engine, "ChartVersions", a.Engine.Core.ChartVersions)
+	remove := dispatch.WithoutResult(a.Backend.DeleteChart)
 	return []Route{
-		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, a.Backend.Charts, dispatch.OK).Costly(),
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
 		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, dispatch.NoContent).Costly(),
-		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, versions, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, a.Backend.ChartVersions, dispatch.OK).Costly(),
 	}
 }
 
@@ -187,7 +184,7 @@ type moveProblem struct {
 }
 
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
-	try := backend.Method(a.Engine, "PreviewUpload", a.Engine.Core.PreviewUpload)
+	try := a.Backend.PreviewUpload
 	if try == nil {
 		return nil, problem.BadField("event_id", "is not supported by this server")
 	}
@@ -230,7 +227,7 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 	if err != nil {
 		return without, false, err
 	}
-	stored, err := a.Engine.FindChart(ctx, r.chartID, "")
+	stored, err := a.Backend.FindChart(ctx, r.chartID, "")
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
 		return stored, false, err
 	}
@@ -251,7 +248,7 @@ var errConditionLost = errors.New("usher: the chart was stored without checking 
 
 // putChartIf calls the PutChart of the application's engine or wrapper, with a condition unless that is empty.
 func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (engine.ChartInfo, bool, error) {
-	if ifSHA256 != "" && a.Engine.Core == nil && !a.Engine.Owns("ChartVersions") { // nothing shows that Usher's engine is behind it
+	if ifSHA256 != "" && a.Backend.ChartVersions == nil { // nothing shows that Usher's engine is behind it
 		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
 	}
 	ctx, arrived := engine.WithChartCondition(ctx, ifSHA256)
@@ -313,7 +310,7 @@ func (a *API) wantChart(c *Request) *response.Wanted {
 		Codings: asJSON,
 		Long:    true,
 		Now: func(ctx context.Context) (response.State, error) {
-			info, err := a.Engine.FindChart(ctx, id, sum)
+			info, err := a.Backend.FindChart(ctx, id, sum)
 			return response.State{Name: info.SHA256, Private: info.Private}, err
 		},
 		Read: func(ctx context.Context) ([]byte, response.State, error) {

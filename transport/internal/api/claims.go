@@ -69,7 +69,7 @@ func auditLongHold(c *Request, ttl time.Duration) {
 
 // auditReservedTypes has a request recorded in the audit log if staff take tickets that not every buyer may have.
 func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) {
-	if core := c.Engine.Core; len(tickets) > 0 && core != nil && c.Caller.Identity.IsStaffOf(eventID) && core.HasReservedType(c.Context(), eventID, tickets) {
+	if core := c.Backend.Core; len(tickets) > 0 && core != nil && c.Caller.Identity.IsStaffOf(eventID) && core.HasReservedType(c.Context(), eventID, tickets) {
 		c.Uses(dispatch.StaffTicket)
 	}
 }
@@ -231,9 +231,9 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, rs []eng
 		done(all[k].index, &rs[k], res)
 	}
 	if callers == nil {
-		a.Engine.HoldAsync(ctx, rs[:len(all)], decided)
+		a.Backend.HoldAsync(ctx, rs[:len(all)], decided)
 	} else {
-		a.Engine.Core.HoldAsyncFor(ctx, callers[:len(all)], rs[:len(all)], decided)
+		a.Backend.Core.HoldAsyncFor(ctx, callers[:len(all)], rs[:len(all)], decided)
 	}
 }
 

@@ -4,18 +4,15 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 func (a *API) disputeRoutes() []Route {
-	e := a.Engine
-	record, list := backend.Method(e, "RecordDispute", e.Core.RecordDispute), backend.Method(e, "Disputes", e.Core.Disputes)
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, record, bookingReply),
-		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, dispatch.OK).Costly(),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, a.Backend.RecordDispute, bookingReply),
+		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, a.Backend.Disputes, dispatch.OK).Costly(),
 	}
 }
 

@@ -9,58 +9,36 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// door has the engine's methods that the routes of this file call themselves.
-type door struct {
-	*API
-	ticketByText func(context.Context, string) (engine.SignedTicket, error)
-	checkinByID  func(context.Context, string) (engine.Checkin, error)
-	guests       func(context.Context, engine.GuestQuery) (engine.GuestPage, error)
-}
-
 // doorRoutes returns the routes for signed tickets and check-ins.
 func (a *API) doorRoutes() []Route {
-	e := a.Engine
-	d := door{
-		API:          a,
-		ticketByText: backend.Method(e, "TicketByText", e.Core.TicketByText),
-		checkinByID:  backend.Method(e, "CheckinByID", e.Core.CheckinByID),
-		guests:       backend.Method(e, "Guests", e.Core.Guests),
-	}
-	if d.ticketByText == nil || d.checkinByID == nil || d.guests == nil {
+	if a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
 		return nil
 	}
-	tickets := backend.Method(e, "SignedTickets", e.Core.SignedTickets)
-	keys := backend.Method(e, "TicketKeys", e.Core.TicketKeys)
-	counts := backend.Method(e, "Checkins", e.Core.Checkins)
-	list := backend.Method(e, "DoorList", e.Core.DoorList)
-	checkIn := backend.Method(e, "CheckIn", e.Core.CheckIn)
-	undo := backend.Method(e, "UndoCheckin", e.Core.UndoCheckin)
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, tickets, dispatch.Items).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), keys, ticketKeys),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.Backend.SignedTickets, dispatch.Items).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Backend.TicketKeys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
-		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, dispatch.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, dispatch.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, list, dispatch.OK).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), counts, dispatch.OK),
-		dispatch.Define("POST", "/v1/checkins", access.CheckIn, d.ticketInScope, readCheckin, checkIn, checkinCreated),
-		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, dispatch.ReadID("checkin_id"), d.checkinByID, checkinReply),
-		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, dispatch.ReadID("checkin_id"), undo, checkinReply),
+		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, a.listGuests, dispatch.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.DoorList, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Backend.Checkins, dispatch.OK),
+		dispatch.Define("POST", "/v1/checkins", access.CheckIn, a.ticketInScope, readCheckin, a.Backend.CheckIn, checkinCreated),
+		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.CheckinByID, checkinReply),
+		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.UndoCheckin, checkinReply),
 	}
 }
 
-func (d door) ticketInScope(c *Request, r engine.CheckinRequest) error {
+func (a *API) ticketInScope(c *Request, r engine.CheckinRequest) error {
 	if !c.Caller.Identity.Limited() {
 		return nil
 	}
-	t, err := d.ticketByText(c.Context(), r.Ticket)
+	t, err := a.Backend.TicketByText(c.Context(), r.Ticket)
 	switch {
 	case errors.Is(err, engine.ErrTicketEnded): // this node may not know the booking yet
 		return nil
@@ -70,11 +48,11 @@ func (d door) ticketInScope(c *Request, r engine.CheckinRequest) error {
 	return err
 }
 
-func (d door) checkinInScope(c *Request, checkinID string) error {
+func (a *API) checkinInScope(c *Request, checkinID string) error {
 	if !c.Caller.Identity.Limited() {
 		return nil
 	}
-	found, err := d.checkinByID(c.Context(), checkinID)
+	found, err := a.Backend.CheckinByID(c.Context(), checkinID)
 	if err == nil && !c.Caller.Identity.Reaches(found.EventID) {
 		return engine.ErrUnknownCheckin
 	}
@@ -125,8 +103,8 @@ func readCodeRequest(c *Request) codeRequest {
 }
 
 // drawCode draws the QR code of a ticket.
-func (d door) drawCode(ctx context.Context, r codeRequest) (Response, error) {
-	t, err := d.ticketByText(ctx, r.ticket)
+func (a *API) drawCode(ctx context.Context, r codeRequest) (Response, error) {
+	t, err := a.Backend.TicketByText(ctx, r.ticket)
 	if err != nil {
 		return Response{}, err
 	}
@@ -168,31 +146,31 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 }
 
 // listGuests responds with a page of an event's valid tickets as JSON, or with all of them in another format.
-func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
+func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
 	kind, header := r.Media+"; charset=utf-8", attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
 	case response.TypeJSON:
-		page, err := d.guests(ctx, r.query)
+		page, err := a.Backend.Guests(ctx, r.query)
 		return dispatch.OK(page), err
 	case response.TypeNDJSON, response.TypeXLSX:
 		kind = r.Media
 	case response.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.GuestsPolicy}}
 	}
-	event, err := d.Engine.Event(ctx, r.query.EventID)
+	event, err := a.Backend.Event(ctx, r.query.EventID)
 	if err != nil {
 		return Response{}, err
 	}
 	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
 		if r.Readable {
-			return exports.NewNames(ctx, d.Engine).Guests(r.Format, w)
+			return exports.NewNames(ctx, a.Backend).Guests(r.Format, w)
 		}
 		return exports.Guests(r.Format, w, &event)
 	}
-	return d.download("tickets", kind, header, func(w io.Writer) error {
+	return a.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After, r.query.Limit = after, 1000
-			page, err := d.guests(ctx, r.query)
+			page, err := a.Backend.Guests(ctx, r.query)
 			return page.Items, page.Next, err
 		})
 	}), nil

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/draft"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -20,15 +19,13 @@ const (
 	draftTimeout = 2 * time.Minute                                       // for it to arrive
 )
 
-// draftRoutes returns the routes. Even reads need the permission Make, because a draft is not published.
+// draftRoutes returns no routes for an engine without drafts. Even reads need the permission Make, because a draft is not published.
 func (a *API) draftRoutes() []Route {
-	e := a.Engine
-	service := backend.Method(e, "Drafts", e.Core.Drafts)
-	if service == nil {
+	if a.Backend.Drafts == nil {
 		return nil
 	}
 	const path = "/v1/charts/{chart_id}/draft"
-	s := service()
+	s := a.Backend.Drafts()
 	read := func(c *Request) draft.Save { return readDraftSave(c, s) }
 	return []Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, s.List, dispatch.OK).Costly(),

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/preview"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -19,19 +18,15 @@ import (
 )
 
 func (a *API) eventRoutes() []Route {
-	e := a.Engine
-	change := backend.Method(e, "ChangeEvent", e.Core.ChangeEvent)
-	changeChart, cancel := chartChanger(e), canceller(e)
-	venues := backend.Method(e, "Venues", e.Core.Venues)
-	remove := dispatch.WithoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
+	remove := dispatch.WithoutResult(a.Backend.DeleteEvent)
 	return []Route{
-		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, venues, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, a.Backend.Venues, dispatch.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent).Then(currentForKnownCallers),
-		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated).Costly(),
-		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
-		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, dispatch.AsIs).Costly(),
-		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, dispatch.AsIs),
+		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, a.Engine.CreateEvent, eventCreated).Costly(),
+		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, a.Backend.ChangeEvent, eventChanged),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, a.changeChart, dispatch.AsIs).Costly().If(a.Backend.ChangeChart != nil),
+		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, a.cancelEvent, dispatch.AsIs).If(a.Backend.CancelEvent != nil),
 		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, dispatch.NoContent).Costly(),
 	}
 }
@@ -117,8 +112,8 @@ type previewedEvent struct {
 	Warnings     []chart.Problem       `json:"warnings,omitzero"`
 }
 
-func previewed(ctx context.Context, e *backend.Backend, eventID string, p previewedEvent) (Response, error) {
-	event, err := e.Event(ctx, eventID)
+func (a *API) previewed(ctx context.Context, eventID string, p previewedEvent) (Response, error) {
+	event, err := a.Backend.Event(ctx, eventID)
 	p.Event, p.DryRun = response.Event(event), true
 	return dispatch.OK(p), err
 }
@@ -148,26 +143,20 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
 
-// chartChanger returns the call that moves an event to a chart, or previews that; nil if the engine cannot.
-func chartChanger(e *backend.Backend) func(context.Context, dryRunnable[engine.ChartChange]) (Response, error) {
-	change, try := backend.Method(e, "ChangeChart", e.Core.ChangeChart), backend.Method(e, "PreviewChartChange", e.Core.PreviewChartChange)
-	if change == nil {
-		return nil
+// changeChart moves an event to a chart, or previews that.
+func (a *API) changeChart(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
+	if !r.dryRun {
+		event, err := a.Backend.ChangeChart(ctx, r.request)
+		return dispatch.OK(withWarnings(event)), err
 	}
-	return func(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
-		if !r.dryRun {
-			event, err := change(ctx, r.request)
-			return dispatch.OK(withWarnings(event)), err
-		}
-		if try == nil {
-			return Response{}, errNoDryRun
-		}
-		move, err := try(ctx, r.request)
-		if err != nil {
-			return Response{}, err
-		}
-		return previewed(ctx, e, r.request.EventID, previewedEvent{ChartMove: &move, Warnings: response.NeverNull(move.Warnings)})
+	if a.Backend.PreviewChartChange == nil {
+		return Response{}, errNoDryRun
 	}
+	move, err := a.Backend.PreviewChartChange(ctx, r.request)
+	if err != nil {
+		return Response{}, err
+	}
+	return a.previewed(ctx, r.request.EventID, previewedEvent{ChartMove: &move, Warnings: response.NeverNull(move.Warnings)})
 }
 
 func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
@@ -181,26 +170,20 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 	return dryRunnable[engine.EventCancellation]{r, dryRun}
 }
 
-// canceller returns the call that cancels an event, or previews that; nil if the engine cannot. A cancellation responds with 202,
+// cancelEvent cancels an event, or previews that. A cancellation responds with 202,
 // because the refunds are still in flight.
-func canceller(e *backend.Backend) func(context.Context, dryRunnable[engine.EventCancellation]) (Response, error) {
-	cancel, try := backend.Method(e, "CancelEvent", e.Core.CancelEvent), backend.Method(e, "PreviewCancellation", e.Core.PreviewCancellation)
-	if cancel == nil {
-		return nil
-	}
-	return func(ctx context.Context, r dryRunnable[engine.EventCancellation]) (_ Response, err error) {
-		would := preview.Cancellation{Refunds: []preview.Refunds{}}
-		switch {
-		case !r.dryRun:
-			event, err := cancel(ctx, r.request)
-			return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
-		case try == nil:
-			return Response{}, errNoDryRun
-		case !r.request.KeepBookings:
-			if would, err = try(ctx, r.request.EventID); err != nil {
-				return Response{}, err
-			}
+func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (_ Response, err error) {
+	would := preview.Cancellation{Refunds: []preview.Refunds{}}
+	switch {
+	case !r.dryRun:
+		event, err := a.Backend.CancelEvent(ctx, r.request)
+		return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
+	case a.Backend.PreviewCancellation == nil:
+		return Response{}, errNoDryRun
+	case !r.request.KeepBookings:
+		if would, err = a.Backend.PreviewCancellation(ctx, r.request.EventID); err != nil {
+			return Response{}, err
 		}
-		return previewed(ctx, e, r.request.EventID, previewedEvent{Cancellation: &would})
 	}
+	return a.previewed(ctx, r.request.EventID, previewedEvent{Cancellation: &would})
 }

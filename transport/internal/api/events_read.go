@@ -38,11 +38,11 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	// The index has no names, statuses or charts.
 	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.ChartID+filter.ChartSHA256 != "" || filter.Limit > cheapEvents
 	want.Now = func(ctx context.Context) (response.State, error) {
-		page, err := a.Engine.Events(engine.WithConsistency(ctx, level), filter)
+		page, err := a.Backend.Events(engine.WithConsistency(ctx, level), filter)
 		return pageState(&page, filter.Own), err
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		page, err := a.Engine.Events(ctx, filter)
+		page, err := a.Backend.Events(ctx, filter)
 		if err != nil {
 			return nil, response.State{}, err
 		}
@@ -129,14 +129,14 @@ func (a *API) wantEvent(c *Request) *response.Wanted {
 		if level != engine.Stale {
 			ctx = engine.WithConsistency(ctx, level)
 		}
-		e, err := a.Engine.Event(ctx, eventID)
+		e, err := a.Backend.Event(ctx, eventID)
 		if err != nil {
 			return response.State{}, err
 		}
 		return a.withStale(ctx, eventID, stateOf(&e))
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		e, err := a.Engine.Event(ctx, eventID)
+		e, err := a.Backend.Event(ctx, eventID)
 		if err != nil {
 			return nil, response.State{}, err
 		}

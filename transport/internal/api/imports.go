@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/bookinglist"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -22,10 +21,9 @@ import (
 
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
-	importer := importer(backend.Method(a.Engine, "ImportBookings", a.Engine.Core.ImportBookings))
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, dispatch.Items).If(importer != nil),
-		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, dispatch.OK).Long().If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, a.importAll, dispatch.Items).If(a.Backend.ImportBookings != nil),
+		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, a.importFile, dispatch.OK).Long().If(a.Backend.ImportBookings != nil),
 	}
 }
 
@@ -99,12 +97,9 @@ func importInScope(c *Request, r engine.ImportRequest) error {
 	return nil
 }
 
-// importer is the engine's ImportBookings.
-type importer func(context.Context, engine.ImportRequest) ([]engine.ImportResult, error)
-
 // importAll returns a result for each item, in their order.
-func (do importer) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
-	results, err := do(ctx, r)
+func (a *API) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
+	results, err := a.Backend.ImportBookings(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +148,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 		return r
 	}
 	o.Charset, o.Sheet, o.Columns = about.Charset, about.Sheet, about.Columns
-	lookUp := bookinglist.EventsOf(c.Context(), a.Engine)
+	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
 	o.Event = func(id string) (engine.Event, *chart.Chart, error) {
 		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
 			return engine.Event{}, nil, err
@@ -212,7 +207,7 @@ type importedLine struct {
 	importedItem
 }
 
-func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
+func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
 	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), response.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedLine, 0, len(r.Bookings))}
 	for _, q := range r.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
@@ -222,7 +217,7 @@ func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile
 		for i := range some {
 			call.Items[i] = some[i].ImportItem
 		}
-		results, err := do.importAll(ctx, call)
+		results, err := a.importAll(ctx, call)
 		if err != nil {
 			p := *problem.Of(err)
 			p.Partial = len(out.Items) > 0 && !r.dryRun

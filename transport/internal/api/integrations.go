@@ -16,7 +16,7 @@ import (
 // changing them, because URLs often contain tokens.
 func (a *API) integrationRoutes() []Route {
 	const all, one, origins = "/v1/venues/{venue_id}/webhooks", "/v1/venues/{venue_id}/webhooks/{webhook_id}", "/v1/venues/{venue_id}/origins"
-	s := a.Engine.Integrations
+	s := a.Backend.Integrations
 	if s == nil {
 		return nil
 	}
@@ -120,7 +120,7 @@ func readWebhookPatch(c *Request) webhookPatch {
 
 // changeWebhook needs a key for all venues whose bookings the webhook gets afterwards, since the key can choose its URL.
 func (a *API) changeWebhook(ctx context.Context, p webhookPatch) (integration.Webhook, error) {
-	return a.Engine.Integrations.ChangeWebhook(ctx, p.Ref, func(s *integration.Settings) error {
+	return a.Backend.Integrations.ChangeWebhook(ctx, p.Ref, func(s *integration.Settings) error {
 		p.apply(s)
 		return scope.CheckVenues(scope.Of(ctx), s.OtherVenues...)
 	})

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -16,27 +15,12 @@ import (
 
 // invitationRoutes returns the routes for the invitations to a waiting room.
 func (a *API) invitationRoutes() []Route {
-	e := a.Engine
-	v := invites{
-		API:    a,
-		add:    backend.Method(e, "Invite", e.Core.Invite),
-		page:   backend.Method(e, "Invitations", e.Core.Invitations),
-		remove: backend.Method(e, "WithdrawInvitation", e.Core.WithdrawInvitation),
-	}
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{
-		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, v.invite, dispatch.OK).Long().If(v.add != nil),
-		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, v.list, dispatch.AsIs).Long().Costly().If(v.page != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, v.withdraw, dispatch.NoContent).If(v.remove != nil),
+		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, a.invite, dispatch.OK).Long().If(a.Backend.Invite != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, a.listInvitations, dispatch.AsIs).Long().Costly().If(a.Backend.Invitations != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, a.withdrawInvitation, dispatch.NoContent).If(a.Backend.WithdrawInvitation != nil),
 	}
-}
-
-// invites has the engine's methods for invitations.
-type invites struct {
-	*API
-	add    func(context.Context, engine.InviteRequest) (engine.Invited, error)
-	page   func(context.Context, engine.InvitationQuery) (engine.InvitationPage, error)
-	remove func(ctx context.Context, eventID, code string) error
 }
 
 // invitationOf names an invitation to an event's waiting room.
@@ -47,8 +31,8 @@ func readInvitation(c *Request) invitationOf {
 	return invitationOf{c.Path("event_id"), c.Path("code")}
 }
 
-func (v invites) withdraw(ctx context.Context, r invitationOf) (dispatch.None, error) {
-	return dispatch.None{}, v.remove(ctx, r.event, r.code)
+func (a *API) withdrawInvitation(ctx context.Context, r invitationOf) (dispatch.None, error) {
+	return dispatch.None{}, a.Backend.WithdrawInvitation(ctx, r.event, r.code)
 }
 
 func readInvitations(c *Request) codeListUpload[engine.Invitation] {
@@ -68,8 +52,8 @@ type invited struct {
 }
 
 // invite adds invitations, with the list's codes or with generated ones.
-func (v invites) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
-	got, err := v.add(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+func (a *API) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
+	got, err := a.Backend.Invite(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	return invited{got, r.Reading, r.Warnings}, r.Explain(err)
 }
 
@@ -79,15 +63,15 @@ func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
 	return r
 }
 
-// list responds with a page of invitations as JSON, or with all of them as CSV.
-func (v invites) list(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
+// listInvitations responds with a page of invitations as JSON, or with all of them as CSV.
+func (a *API) listInvitations(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
-		page, err := v.page(ctx, r.query)
+		page, err := a.Backend.Invitations(ctx, r.query)
 		return dispatch.OK(page), err
 	}
-	return downloadCodes(v.API, "invitations", r.query.EventID, codelist.NewInvitationWriter, func(after string) ([]engine.Invitation, string, error) {
+	return downloadCodes(a, "invitations", r.query.EventID, codelist.NewInvitationWriter, func(after string) ([]engine.Invitation, string, error) {
 		r.query.After, r.query.Limit = after, 1000
-		page, err := v.page(ctx, r.query)
+		page, err := a.Backend.Invitations(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil
 }

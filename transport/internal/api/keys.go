@@ -24,10 +24,10 @@ func (a *API) KeyRoutes() []Route {
 
 // keys returns the keys of the engine. The engine of an embedder may have none.
 func (a *API) keys() (*access.Access, error) {
-	if a.Engine.Keys == nil {
+	if a.Backend.Keys == nil {
 		return nil, &problem.Problem{Kind: problem.NotFound, Detail: "this server has no API keys: the application that embeds it authenticates callers"}
 	}
-	return a.Engine.Keys, nil
+	return a.Backend.Keys, nil
 }
 
 func (a *API) listKeys(ctx context.Context, _ dispatch.None) ([]access.Key, error) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -15,9 +14,8 @@ import (
 )
 
 func (a *API) moveRoutes() []Route {
-	moveBooking := backend.Method(a.Engine, "MoveBooking", a.Engine.Core.MoveBooking)
 	move := func(ctx context.Context, r engine.MoveRequest) (moved, error) {
-		b, err := moveBooking(ctx, r)
+		b, err := a.Backend.MoveBooking(ctx, r)
 		pending, paying := errors.AsType[*engine.PaymentPendingError](err)
 		if !paying {
 			return moved{Booking: response.Booking(b)}, err
@@ -25,14 +23,11 @@ func (a *API) moveRoutes() []Route {
 		b, err = a.Engine.BookingByID(ctx, r.BookingID)
 		return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
-	reissue := backend.Method(a.Engine, "ReissueTickets", a.Engine.Core.ReissueTickets)
-	previewMove := backend.Method(a.Engine, "PreviewMove", a.Engine.Core.PreviewMove)
-	previewCancel := backend.Method(a.Engine, "PreviewCancel", a.Engine.Core.PreviewCancel)
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), previewMove, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), previewCancel, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, reissue, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), a.Backend.PreviewMove, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Backend.PreviewCancel, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(a.Backend.MoveBooking != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.ReissueTickets, bookingReply),
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -14,13 +13,10 @@ import (
 
 // orderRoutes returns the routes for what shops store with their orders, and for erasing it.
 func (a *API) orderRoutes() []Route {
-	e := a.Engine
-	change := backend.Method(e, "ChangeBooking", e.Core.ChangeBooking)
-	erase, erasure := backend.Method(e, "Erase", e.Core.Erase), backend.Method(e, "Erasure", e.Core.Erasure)
 	return []Route{
-		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, change, bookingReply),
-		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, erase, erasureReply), // the engine limits both to the caller
-		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), erasure, dispatch.OK),
+		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, a.Backend.ChangeBooking, bookingReply),
+		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, a.Backend.Erase, erasureReply), // the engine limits both to the caller
+		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), a.Backend.Erasure, dispatch.OK),
 	}
 }
 

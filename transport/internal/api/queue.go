@@ -171,7 +171,7 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 		return nil
 	}
 	level := min(engine.ConsistencyFrom(ctx), engine.Stale) // the allowed URLs never change
-	event, err := a.Engine.Event(engine.WithConsistency(ctx, level), eventID)
+	event, err := a.Backend.Event(engine.WithConsistency(ctx, level), eventID)
 	if err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 		}
 		sent, callers, rs = append(sent, pending{i, r.returnURL}), append(callers, c.Context()), append(rs, r.JoinRequest)
 	}
-	a.Engine.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
+	a.Backend.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
 		var res Response
 		if err == nil {
 			res = joinReply(placed{p, sent[k].returnURL})
@@ -63,7 +63,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 
 // isPublicHere reports whether this replica shows an event to everybody. It may wait for the event to be loaded.
 func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
-	_, err := a.Engine.SeatVersion(engine.WithConsistency(engine.WithCaller(ctx, engine.BuyerCaller("")), engine.Local), eventID)
+	_, err := a.Backend.SeatVersion(engine.WithConsistency(engine.WithCaller(ctx, engine.BuyerCaller("")), engine.Local), eventID)
 	return err == nil
 }
 
@@ -110,7 +110,7 @@ func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
 		}
 		indexes, tickets, returnURLs = append(indexes, i), append(tickets, r.ticket), append(returnURLs, r.returnURL)
 	}
-	a.Engine.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
+	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		var res Response
 		if err == nil {
 			if a.checkPlace(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/quota"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -15,7 +14,7 @@ import (
 func (a *API) quotaRoutes() []Route {
 	var usage func(context.Context, string) (quota.Usage, error)
 	var set func(context.Context, quota.Change) (quota.Usage, error)
-	if quotas := backend.Method(a.Engine, "Quotas", a.Engine.Core.Quotas); quotas != nil {
+	if quotas := a.Backend.Quotas; quotas != nil {
 		usage, set = quotas().Usage, quotas().Set
 	}
 	return []Route{

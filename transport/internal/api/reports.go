@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/report"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -16,12 +15,10 @@ import (
 
 // reportRoutes returns no routes if the engine has no reports.
 func (a *API) reportRoutes() []Route {
-	e := a.Engine
-	service := backend.Method(e, "Reports", e.Core.Reports)
-	if service == nil {
+	if a.Backend.Reports == nil {
 		return nil
 	}
-	s := service()
+	s := a.Backend.Reports()
 	return []Route{
 		dispatch.Define("GET", "/v1/events/{event_id}/report", access.Read, scope.Event, readEventSales,
 			respondWithReport(a, s.Event, exports.Report), dispatch.AsIs).Costly(),

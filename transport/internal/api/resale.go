@@ -3,22 +3,17 @@ package api
 import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // resaleRoutes returns the routes by which buyers give tickets back for resale.
 func (a *API) resaleRoutes() []Route {
-	e := a.Engine
-	giveBack := backend.Method(e, "GiveBack", e.Core.GiveBack)
-	resale := backend.Method(e, "Resale", e.Core.Resale)
-	takeBack := backend.Method(e, "TakeBack", e.Core.TakeBack)
 	const path = "/v1/bookings/{booking_id}/resale"
 	return []Route{
-		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, giveBack, dispatch.OK),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, resale, dispatch.OK),
-		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, takeBack, dispatch.OK),
+		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, a.Backend.GiveBack, dispatch.OK),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, a.Backend.Resale, dispatch.OK),
+		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, a.Backend.TakeBack, dispatch.OK),
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -17,17 +16,14 @@ import (
 
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
-	holds := holdLister(backend.Method(a.Engine, "Holds", a.Engine.Core.Holds))
-	quote := backend.Method(a.Engine, "Quote", a.Engine.Core.Quote)
-	change := backend.Method(a.Engine, "ChangeHold", a.Engine.Core.ChangeHold)
 	return []Route{
-		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), dispatch.OK).If(quote != nil),
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).If(a.Backend.Quote != nil),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
-		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.guardHoldChange(change), holdReply).If(change != nil),
-		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.guardQuote(quote), dispatch.OK).Unaudited().If(quote != nil),
-		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, dispatch.OK).Costly().If(holds != nil),
+		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil),
+		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited().If(a.Backend.Quote != nil),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().If(a.Backend.Holds != nil),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply),
-		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.guardHoldChange(change), holdReply).If(change != nil),
+		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil),
 		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
@@ -49,16 +45,13 @@ func holdsInScope(c *Request, q engine.HoldQuery) error {
 	return cmp.Or(scope.CheckHolder(c.Caller.Identity, q.HolderID), scope.CheckFilter(c.Caller.Identity, q.EventID))
 }
 
-// holdLister is the engine's Holds.
-type holdLister func(context.Context, engine.HoldQuery) (engine.HoldPage, error)
-
-func (holds holdLister) list(ctx context.Context, q engine.HoldQuery) (page engine.HoldPage, err error) {
+func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.HoldPage, err error) {
 	q.Scope = scope.Of(ctx)
 	list := scope.List[engine.Hold]{
 		Covers: func(h *engine.Hold) bool { return scope.Covers(q.Scope, h.HolderID, h.EventID, h.Items) },
 		Read: func(after string, limit int) ([]engine.Hold, string, error) {
 			q.After, q.Limit = after, limit
-			part, err := holds(ctx, q)
+			part, err := a.Backend.Holds(ctx, q)
 			page.Incomplete = page.Incomplete || part.Incomplete
 			return part.Items, part.Next, err
 		},
@@ -141,20 +134,18 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 	return claimInScope(c, engine.HoldRequest{EventID: r.EventID, HolderID: r.HolderID})
 }
 
-// guardQuote gives a quote a claim's bot check and limit on guesses, so that it is no cheaper way to try vouchers and keys.
-func (a *API) guardQuote(quote func(context.Context, engine.QuoteRequest) (engine.Quote, error)) func(context.Context, engine.QuoteRequest) (engine.Quote, error) {
-	return func(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
-		if r.NeedsAdmission() {
-			if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
-				return q, err
-			}
+// quote gives a quote a claim's bot check and limit on guesses, so that it is no cheaper way to try vouchers and keys.
+func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
+	if r.NeedsAdmission() {
+		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
+			return q, err
 		}
-		err = a.countGuess(ctx, r.Voucher, r.ChannelKey, func() (err error) {
-			q, err = quote(ctx, r)
-			return err
-		})
-		return q, err
 	}
+	err = a.countGuess(ctx, r.Voucher, r.ChannelKey, func() (err error) {
+		q, err = a.Backend.Quote(ctx, r)
+		return err
+	})
+	return q, err
 }
 
 // countGuess runs a call under a claim's limit on wrong vouchers and channel keys.
@@ -182,7 +173,7 @@ func readHoldChange(c *Request) engine.HoldChange {
 	if i != nil && i.Role == access.Buyer {
 		return r // a buyer can do nothing that is audited
 	}
-	if h, err := c.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
+	if h, err := c.Backend.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
 		auditReservedTypes(c, h.EventID, r.Tickets)
 		if i.May(access.Run) {
 			auditLongHold(c, h.ExpiresAt.Sub(h.ServerTime))
@@ -191,27 +182,25 @@ func readHoldChange(c *Request) engine.HoldChange {
 	return r
 }
 
-// guardHoldChange gives a change a claim's bot check and limit on guesses. The new hold counts as the old one did.
-func (a *API) guardHoldChange(change func(context.Context, engine.HoldChange) (engine.Hold, error)) func(context.Context, engine.HoldChange) (engine.Hold, error) {
-	return func(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
-		if h, err = a.Engine.HoldByID(ctx, r.HoldID); err == nil {
-			err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
-		}
-		if err == nil && h.IsOffer() { // as in guardChange: the shop gets a message
-			err = a.Limiter.Join(engine.CallerFrom(ctx))
-		}
-		if err != nil {
-			return engine.Hold{}, err
-		}
-		err = a.countGuess(ctx, *cmp.Or(r.Voucher, new("")), r.ChannelKey, func() (err error) {
-			h, err = change(ctx, r)
-			return err
-		})
-		if err == nil {
-			a.Limiter.Replaced(r.HoldID, h.HoldID)
-		}
-		return h, err
+// changeHold gives a change a claim's bot check and limit on guesses. The new hold counts as the old one did.
+func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
+	if h, err = a.Engine.HoldByID(ctx, r.HoldID); err == nil {
+		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
+	if err == nil && h.IsOffer() { // as in changeEntry: the shop gets a message
+		err = a.Limiter.Join(engine.CallerFrom(ctx))
+	}
+	if err != nil {
+		return engine.Hold{}, err
+	}
+	err = a.countGuess(ctx, *cmp.Or(r.Voucher, new("")), r.ChannelKey, func() (err error) {
+		h, err = a.Backend.ChangeHold(ctx, r)
+		return err
+	})
+	if err == nil {
+		a.Limiter.Replaced(r.HoldID, h.HoldID)
+	}
+	return h, err
 }
 
 func readExtend(c *Request) engine.ExtendRequest {

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/progress"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -29,18 +28,14 @@ func (a *API) roomRoutes() []Route {
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
 		dispatch.Define("GET", path+"/draw", access.See, scope.None, dispatch.ReadID("event_id"), a.Engine.DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, dispatch.ReadEventOnly, a.entrants, dispatch.AsIs).Long(),
+		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK).If(a.Backend.OnSale != nil),
+		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.SaleSummary, dispatch.OK).Costly(),
 	}
-	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
+	if read := a.Backend.Progress; read != nil {
 		routes = append(routes, a.cached(path+"/progress", func(c *Request) *response.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
 	}
-	if read := backend.Method(a.Engine, "DrawChunk", a.Engine.Core.DrawChunk); read != nil {
+	if read := a.Backend.DrawChunk; read != nil {
 		routes = append(routes, drawChunkRoute(read))
-	}
-	if read := backend.Method(a.Engine, "OnSale", a.Engine.Core.OnSale); read != nil {
-		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.withStaleness(read), dispatch.OK))
-	}
-	if read := backend.Method(a.Engine, "SaleSummary", a.Engine.Core.SaleSummary); read != nil {
-		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, read, dispatch.OK).Costly())
 	}
 	return routes
 }
@@ -56,19 +51,17 @@ type onSale struct {
 	StaleSeconds int `json:"stale_seconds,omitempty"` // rounded up
 }
 
-// withStaleness adds to a sale's figures whether they may be old.
-func (a *API) withStaleness(read func(context.Context, string) (engine.OnSale, error)) func(context.Context, string) (onSale, error) {
-	return func(ctx context.Context, eventID string) (onSale, error) {
-		sale, err := read(ctx, eventID)
-		if err != nil {
-			return onSale{}, err
-		}
-		if sale.Room != nil {
-			sale.Room = new(response.Room(*sale.Room))
-		}
-		stale, err := a.Engine.Stale(ctx, eventID)
-		return onSale{sale, int(math.Ceil(stale.Seconds()))}, err
+// onSale adds to a sale's figures whether they may be old.
+func (a *API) onSale(ctx context.Context, eventID string) (onSale, error) {
+	sale, err := a.Backend.OnSale(ctx, eventID)
+	if err != nil {
+		return onSale{}, err
 	}
+	if sale.Room != nil {
+		sale.Room = new(response.Room(*sale.Room))
+	}
+	stale, err := a.Backend.Stale(ctx, eventID)
+	return onSale{sale, int(math.Ceil(stale.Seconds()))}, err
 }
 
 func roomReply(room engine.Room) Response { return dispatch.OK(response.Room(room)) }

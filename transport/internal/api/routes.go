@@ -12,27 +12,50 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// New returns the API of an engine.
+// New returns the API of a backend. That of a gateway has only the route for seats.
 func New(c Config) *API {
 	a := &API{
 		Config: c,
+		Engine: c.Backend.Engine,
 		bodies: response.NewCache(c.CacheBytes),
 
 		alternatives: rate.NewLimiter(alternativesPerSecond, alternativesAtOnce),
 	}
-	a.routes = slices.DeleteFunc(slices.Concat(
-		a.chartRoutes(), a.draftRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
-		a.reportRoutes(),
-		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.historyRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
-		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
-		a.counterRoutes(),
-		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
-		ops.Routes(c.Engine, c.Log, c.Checkup, c.TrustsCallers),
-	), func(t Route) bool { return !t.Served() })
-	for i, t := range a.routes {
-		a.routes[i] = a.guardUnpublished(t)
+	all := a.seatRoutes()
+	if a.Engine != nil {
+		all = slices.Concat(a.coreRoutes(), a.boxOfficeRoutes(), a.adminRoutes())
+	}
+	for _, t := range all {
+		if t.Served() {
+			a.routes = append(a.routes, a.guardUnpublished(t))
+		}
 	}
 	return a
+}
+
+// coreRoutes returns the routes for seats, holds, bookings and waiting rooms.
+func (a *API) coreRoutes() []Route {
+	return slices.Concat(
+		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
+		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.feedRoutes(),
+		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(),
+	)
+}
+
+// boxOfficeRoutes returns the routes for what happens before and after a sale.
+func (a *API) boxOfficeRoutes() []Route {
+	return slices.Concat(
+		a.draftRoutes(), a.voucherRoutes(), a.importRoutes(), a.counterRoutes(), a.webhookRoutes(),
+		a.orderRoutes(), a.moveRoutes(), a.disputeRoutes(), a.historyRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
+		a.doorRoutes(), a.reportRoutes(),
+	)
+}
+
+func (a *API) adminRoutes() []Route {
+	return slices.Concat(
+		a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
+		ops.Routes(a.Backend, a.Log, a.Checkup, a.TrustsCallers),
+	)
 }
 
 // Routes returns the routes under /v1 that the engine supports, except those for websockets and batches.
@@ -40,6 +63,7 @@ func (a *API) Routes() []Route { return a.routes }
 
 // Table returns the routes of a node with Usher's own engine, for [dispatch.Route.Relayed]. They cannot be called.
 func Table() []Route {
-	e := new(engine.Engine)
-	return New(Config{Engine: &backend.Backend{Engine: e, Core: e, Integrations: new(integration.Service), WaitlistEntry: e.WaitlistEntry}}).routes
+	b := backend.Resolve(backend.View(new(engine.Engine)), false)
+	b.Integrations = new(integration.Service) // an engine that is not open has none
+	return New(Config{Backend: b}).routes
 }

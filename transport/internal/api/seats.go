@@ -117,7 +117,7 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 	if err != nil || at.Version >= req.minVersion {
 		return at, err
 	}
-	m, err := a.Engine.SeatMap(within, req.eventID, req.minVersion)
+	m, err := a.Backend.SeatMap(within, req.eventID, req.minVersion)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return at, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",
 			req.minVersion, a.VersionWait, at.Version), Cause: err}
@@ -130,9 +130,9 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 
 // readSeats reads this replica's memory, and makes the response's body.
 func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, response.State, error) {
-	read := a.Engine.SeatMap
+	read := a.Backend.SeatMap
 	if req.versions {
-		read = a.Engine.SeatVersions
+		read = a.Backend.SeatVersions
 	}
 	m, err := read(ctx, req.eventID, 0)
 	if err != nil {

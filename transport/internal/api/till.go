@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/till"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -27,12 +26,10 @@ type tills struct {
 // tillRoutes returns no routes for an engine without reports or an audit log. They need no scope of their own, because the service
 // reads only the caller's events.
 func (a *API) tillRoutes() []Route {
-	e := a.Engine
-	reports := backend.Method(e, "Reports", e.Core.Reports)
-	if reports == nil || backend.Method(e, "Access", e.Core.Access) == nil {
+	if a.Backend.Reports == nil || a.Backend.Access == nil {
 		return nil
 	}
-	t := tills{till.New(reports(), e.Keys), a}
+	t := tills{till.New(a.Backend.Reports(), a.Backend.Keys), a}
 	return []Route{
 		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readTillReport, t.report, dispatch.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readTillClosings, t.closings, dispatch.AsIs).Costly(),

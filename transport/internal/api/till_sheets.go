@@ -17,7 +17,7 @@ func (t tills) reportSheet(ctx context.Context, q tillQuery, r *till.Report) (Re
 	return t.api.downloadSheet("till-"+r.To.In(zone).Format(time.DateOnly), q.Format, func(w io.Writer) error {
 		switch {
 		case q.Readable && q.entries:
-			return exports.NewNames(ctx, t.api.Engine).TillEntries(q.Format, w, r)
+			return exports.NewNames(ctx, t.api.Backend).TillEntries(q.Format, w, r)
 		case q.Readable:
 			return exports.ReadableTillItems(q.Format, w, r, zone)
 		case q.entries:
@@ -57,5 +57,5 @@ func (t tills) zoneOf(ctx context.Context, q tillQuery, span till.Span) (*time.L
 	if err != nil || len(r.Entries) == 0 {
 		return time.UTC, err
 	}
-	return exports.NewNames(ctx, t.api.Engine).Zone(r.Entries[0].EventID)
+	return exports.NewNames(ctx, t.api.Backend).Zone(r.Entries[0].EventID)
 }

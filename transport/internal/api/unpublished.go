@@ -15,7 +15,7 @@ func (a *API) guardUnpublished(t Route) Route {
 		return t
 	}
 	return t.Then(func(c *Request, res Response) (Response, error) {
-		published, err := a.Engine.Published(c.Context(), c.Path("event_id"))
+		published, err := a.Backend.Published(c.Context(), c.Path("event_id"))
 		if published || err != nil {
 			return res, err
 		}

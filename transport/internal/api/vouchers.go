@@ -6,7 +6,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -14,41 +13,13 @@ import (
 )
 
 func (a *API) voucherRoutes() []Route {
-	e := a.Engine
-	v := voucherCalls{
-		API:    a,
-		add:    backend.Method(e, "AddVouchers", e.Core.AddVouchers),
-		page:   backend.Method(e, "ListVouchers", e.Core.ListVouchers),
-		remove: backend.Method(e, "WithdrawVouchers", e.Core.WithdrawVouchers),
-	}
-	if e.Owns("Vouchers") && !e.Owns("ListVouchers") { // the newer method would bypass the application's
-		v.page = asOnePage(backend.Method(e, "Vouchers", e.Core.Vouchers))
-	}
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{
 		// A voucher's code is worth money, so it takes more than the permission to read.
-		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, dispatch.AsIs).Costly().If(v.page != nil),
-		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, v.addAll, dispatch.OK).Long().If(v.add != nil),
-		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, dispatch.OK).Long().If(v.remove != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, dispatch.NoContent).If(v.remove != nil),
-	}
-}
-
-// voucherCalls has the engine's methods for vouchers.
-type voucherCalls struct {
-	*API
-	add    func(context.Context, engine.VoucherAddition) (engine.AddedVouchers, error)
-	page   func(context.Context, engine.VoucherQuery) (engine.VoucherPage, error)
-	remove func(context.Context, engine.VoucherWithdrawal) (int, error)
-}
-
-func asOnePage(all func(context.Context, string) ([]engine.VoucherUse, error)) func(context.Context, engine.VoucherQuery) (engine.VoucherPage, error) {
-	if all == nil {
-		return nil
-	}
-	return func(ctx context.Context, q engine.VoucherQuery) (engine.VoucherPage, error) {
-		list, err := all(ctx, q.EventID)
-		return engine.VoucherPage{Items: response.NeverNull(list)}, err
+		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, a.listVouchers, dispatch.AsIs).Costly().If(a.Backend.ListVouchers != nil),
+		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, a.addVouchers, dispatch.OK).Long().If(a.Backend.AddVouchers != nil),
+		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, a.withdrawVouchers, dispatch.OK).Long().If(a.Backend.WithdrawVouchers != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, a.withdrawVoucher, dispatch.NoContent).If(a.Backend.WithdrawVouchers != nil),
 	}
 }
 
@@ -61,15 +32,15 @@ func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 	return r
 }
 
-// list responds with a page of vouchers as JSON, or with all of them as CSV.
-func (v voucherCalls) list(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
+// listVouchers responds with a page of vouchers as JSON, or with all of them as CSV.
+func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
-		page, err := v.page(ctx, r.query)
+		page, err := a.Backend.ListVouchers(ctx, r.query)
 		return dispatch.OK(page), err
 	}
-	return downloadCodes(v.API, "vouchers", r.query.EventID, codelist.NewVoucherWriter, func(after string) ([]engine.VoucherUse, string, error) {
+	return downloadCodes(a, "vouchers", r.query.EventID, codelist.NewVoucherWriter, func(after string) ([]engine.VoucherUse, string, error) {
 		r.query.After = after
-		page, err := v.page(ctx, r.query)
+		page, err := a.Backend.ListVouchers(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil
 }
@@ -91,7 +62,7 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		var event engine.Event
 		err := scope.CheckEvents(c.Caller.Identity, c.Path("event_id"))
 		if err == nil {
-			event, err = a.Engine.Event(c.Context(), c.Path("event_id"))
+			event, err = a.Backend.Event(c.Context(), c.Path("event_id"))
 		}
 		c.Reject(err)
 		return event.Currency()
@@ -116,9 +87,9 @@ type addedVouchers struct {
 // maxPreview is how many vouchers a dry run shows.
 const maxPreview = 5
 
-func (v voucherCalls) addAll(ctx context.Context, r newVouchers) (addedVouchers, error) {
+func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, error) {
 	if r.dryRun {
-		_, err := v.Engine.Event(ctx, r.EventID)
+		_, err := a.Backend.Event(ctx, r.EventID)
 		none := engine.AddedVouchers{Made: []engine.CodedVoucher{}, Warnings: response.NeverNull(r.Warnings)}
 		without := 0
 		for i := range r.Items {
@@ -128,7 +99,7 @@ func (v voucherCalls) addAll(ctx context.Context, r newVouchers) (addedVouchers,
 		}
 		return addedVouchers{none, r.Reading, len(r.Items), without, r.Items[:min(len(r.Items), maxPreview)]}, err
 	}
-	got, err := v.add(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	got, err := a.Backend.AddVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	got.Warnings = append(got.Warnings, r.Warnings...)
 	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
 }
@@ -140,12 +111,12 @@ type withdrawn struct {
 	Warnings  []chart.Problem `json:"warnings,omitempty"`
 }
 
-func (v voucherCalls) withdrawAll(ctx context.Context, r voucherList) (withdrawn, error) {
+func (a *API) withdrawVouchers(ctx context.Context, r voucherList) (withdrawn, error) {
 	codes := make([]string, len(r.Items))
 	for i := range codes {
 		codes[i] = r.Items[i].Code
 	}
-	n, err := v.remove(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
+	n, err := a.Backend.WithdrawVouchers(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
 	return withdrawn{n, len(codes) - n, r.Warnings}, err
 }
 
@@ -153,8 +124,8 @@ func readVoucherCode(c *Request) engine.VoucherWithdrawal {
 	return engine.VoucherWithdrawal{EventID: c.Path("event_id"), Codes: []string{c.Path("code")}, IdempotencyKey: c.IdempotencyKey()}
 }
 
-func (v voucherCalls) withdraw(ctx context.Context, r engine.VoucherWithdrawal) (dispatch.None, error) {
-	n, err := v.remove(ctx, r)
+func (a *API) withdrawVoucher(ctx context.Context, r engine.VoucherWithdrawal) (dispatch.None, error) {
+	n, err := a.Backend.WithdrawVouchers(ctx, r)
 	if err == nil && n == 0 {
 		err = engine.ErrUnknownVoucher
 	}

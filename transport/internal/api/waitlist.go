@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -14,22 +13,16 @@ import (
 )
 
 func (a *API) waitlistRoutes() []Route {
-	e := a.Engine
-	if e.WaitlistEntry == nil {
+	if a.Backend.WaitlistEntry == nil {
 		return nil
 	}
-	join := backend.Method(e, "JoinWaitlist", e.Core.JoinWaitlist)
-	list := backend.Method(e, "Waitlist", e.Core.Waitlist)
-	own := backend.Method(e, "WaitlistEntries", e.Core.WaitlistEntries)
-	leave := backend.Method(e, "LeaveWaitlist", e.Core.LeaveWaitlist)
-	change := backend.Method(e, "ChangeWaitlistEntry", e.Core.ChangeWaitlistEntry)
 	return []Route{
-		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.guardWait(join), waitReply),
-		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, dispatch.OK).Costly(),
-		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, dispatch.Items).If(own != nil),
-		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, dispatch.OK),
-		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), dispatch.OK).If(change != nil),
-		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, dispatch.WithoutResult(leave), dispatch.NoContent),
+		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.joinWaitlist, waitReply).If(a.Backend.JoinWaitlist != nil),
+		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, a.Backend.Waitlist, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, a.Backend.WaitlistEntries, dispatch.Items),
+		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, a.Backend.WaitlistEntry, dispatch.OK),
+		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.changeEntry, dispatch.OK).If(a.Backend.ChangeWaitlistEntry != nil),
+		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, dispatch.WithoutResult(a.Backend.LeaveWaitlist), dispatch.NoContent),
 	}
 }
 
@@ -75,23 +68,19 @@ func readEntryChange(c *Request) engine.EntryChange {
 	c.ActFor(c.Body().OptionalText("holder_id"))
 	r := engine.EntryChange{EntryID: c.Path("entry_id"), OfferTickets: readOfferTickets(c), IdempotencyKey: c.IdempotencyKey()}
 	if len(r.Types) > 0 {
-		if w, err := c.Engine.WaitlistEntry(c.Context(), r.EntryID); err == nil { // the scope check reports an error
+		if w, err := c.Backend.WaitlistEntry(c.Context(), r.EntryID); err == nil { // the scope check reports an error
 			auditOffer(c, w.EventID, &r.OfferTickets)
 		}
 	}
 	return r
 }
 
-type changeEntry = func(context.Context, engine.EntryChange) (engine.WaitlistEntry, error)
-
-// guardChange counts a change as a join, because each one can make a hold and a message for the shop.
-func (a *API) guardChange(change changeEntry) changeEntry {
-	return func(ctx context.Context, r engine.EntryChange) (engine.WaitlistEntry, error) {
-		if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
-			return engine.WaitlistEntry{}, err
-		}
-		return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return change(ctx, r) })
+// changeEntry counts a change as a join, because each one can make a hold and a message for the shop.
+func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.WaitlistEntry, error) {
+	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
+		return engine.WaitlistEntry{}, err
 	}
+	return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return a.Backend.ChangeWaitlistEntry(ctx, r) })
 }
 
 // guessOffer applies a claim's limit on wrong vouchers to a call with these tickets, which may be nil.
@@ -103,20 +92,16 @@ func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func(
 	return w, err
 }
 
-type joinWaitlist = func(context.Context, engine.WaitRequest) (engine.WaitlistEntry, error)
-
-// guardWait puts the checks of the queue before a waiting list. An offer is a hold, so a bot check for holds applies too.
-func (a *API) guardWait(join joinWaitlist) joinWaitlist {
-	return func(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
-		action := botcheck.Join
-		if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
-			action = botcheck.Hold
-		}
-		if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
-			return engine.WaitlistEntry{}, err
-		}
-		return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return join(ctx, r) })
+// joinWaitlist puts the checks of the queue before a waiting list. An offer is a hold, so a bot check for holds applies too.
+func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
+	action := botcheck.Join
+	if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
+		action = botcheck.Hold
 	}
+	if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
+		return engine.WaitlistEntry{}, err
+	}
+	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Backend.JoinWaitlist(ctx, r) })
 }
 
 func waitReply(w engine.WaitlistEntry) Response {

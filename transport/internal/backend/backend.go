@@ -1,21 +1,24 @@
 // Package backend resolves what an application has passed as Config.Engine: Usher's engine, a wrapper around it, or an
-// implementation of its own. No other package examines an engine's type.
+// implementation of its own. No other package examines an engine's type. Start at [Resolve].
 package backend
 
 import (
 	"context"
 	"errors"
-	"reflect"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Backend is a resolved engine. Its methods are safe for concurrent use.
+// Backend is what a server serves from: a node's resolved engine, or a gateway's mirrors. It is safe for concurrent use.
 type Backend struct {
-	Engine
-	Streams
+	Reader
+	// Optional has the methods of the outermost wrapper where it has them, and otherwise those of Core. Published is never nil.
+	Optional
+	// Engine is Config.Engine. It is nil on a gateway, which passes upstream whatever Reader cannot serve.
+	Engine Engine
 	// Core is the engine behind all wrappers. It is nil if there is none, more than one, or one that must not be
 	// called directly: see [Resolve].
 	Core *engine.Engine
@@ -23,14 +26,8 @@ type Backend struct {
 	Keys *access.Access
 	// Integrations has the webhooks and origins of venues. It is nil for an engine without them.
 	Integrations *integration.Service
-	// WaitlistEntry is nil for an engine without waiting lists.
-	WaitlistEntry func(ctx context.Context, entryID string) (engine.WaitlistEntry, error)
-	// Published is [engine.Engine.Published].
-	Published func(ctx context.Context, eventID string) (bool, error)
 	// Settings returns an event's settings as this server has them: only their revision, unless they are newer than known.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
-	// WatchHolders is nil for an engine without it.
-	WatchHolders func(eventID string) *engine.HolderWatcher
 
 	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would
 	// bypass a wrapper's own Hold, Chart or Ready.
@@ -43,90 +40,78 @@ type Backend struct {
 	several []*engine.Engine // if it is not known whose keys count
 }
 
-// These methods are on hot paths, and a call through [Method] allocates.
+// The methods that Resolve looks for besides those of Optional.
 type (
 	batcher interface {
 		HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
 	}
-	publisher interface {
-		Published(ctx context.Context, eventID string) (bool, error)
-	}
 	chartFinder interface {
 		FindChart(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
 	}
+	unwrapper  interface{ Unwrap() *engine.Engine }
+	integrator interface{ Integrations() *integration.Service }
+	voter      interface{ Voting() error }
 )
 
-// Resolve examines e. streams has its remaining methods.
+// Resolve finds the engine behind e, and all methods that routes may call.
 //
 // ownAuth means that the application authenticates callers itself. Its wrapper may then be what restricts them, so the
 // engine behind it is used only if the wrapper hands it over, with a method Unwrap.
-func Resolve(e Engine, streams Streams, ownAuth bool) *Backend {
-	b := &Backend{Engine: e, Streams: streams}
-	declared := ownOr[func() *engine.Engine](e, "Unwrap", nil)
-	if declared != nil {
-		b.Core = declared()
+func Resolve(e Engine, ownAuth bool) *Backend {
+	b := &Backend{Reader: e, Engine: e}
+	wrapper, hasUnwrap := e.(unwrapper)
+	if hasUnwrap {
+		b.Core = wrapper.Unwrap()
 	}
 	var cores []*engine.Engine
 	if b.Core == nil && !ownAuth {
-		if cores = unwrap(e); len(cores) == 1 && declared == nil {
+		if cores = unwrap(e); len(cores) == 1 && !hasUnwrap {
 			b.Core = cores[0]
 		}
 	}
-	if keys := Method(b, "Access", b.Core.Access); keys != nil {
-		b.Keys = keys()
+	b.bindMethods(e)
+	if b.Access != nil {
+		b.Keys = b.Access()
 	} else {
 		b.several = cores
 	}
-	if integrations := Method(b, "Integrations", b.Core.Integrations); integrations != nil {
-		b.Integrations = integrations()
-	}
-	b.WaitlistEntry = Method(b, "WaitlistEntry", b.Core.WaitlistEntry)
-	b.Settings = b.settingsReader(Method(b, "EventRevision", b.Core.EventRevision))
-	b.WatchHolders = Method(b, "WatchHolders", b.Core.WatchHolders)
-	if own, ok := e.(batcher); ok {
-		b.HoldAsync = own.HoldAsync
-	}
-	b.FindChart = b.findByReading
-	if own, ok := e.(chartFinder); ok {
-		b.FindChart = own.FindChart
-	}
-	b.Published = b.publishedByReading
-	if own, ok := e.(publisher); ok {
-		b.Published = own.Published
+	if own, ok := e.(integrator); ok {
+		b.Integrations = own.Integrations()
 	} else if b.Core != nil {
-		b.Published = b.Core.Published
+		b.Integrations = b.Core.Integrations()
 	}
-	b.Voting = ownOr(e, "Voting", b.readyAndVoting)
 	return b
 }
 
-// Method returns an engine method that transport.Engine does not list: that of the application's engine or outermost wrapper
-// if it has one, or else core, which must be b.Core's method of that name. It returns nil if there is neither.
-func Method[F any](b *Backend, name string, core F) F {
-	if m := reflect.ValueOf(b.Core).MethodByName(name); !m.IsValid() || m.Type() != reflect.TypeFor[F]() {
-		panic("backend: engine.Engine has no such method " + name)
+// bindMethods sets the functions of b. A method of e replaces that of Core, which replaces a fallback.
+func (b *Backend) bindMethods(e Engine) {
+	b.Published, b.Settings, b.FindChart, b.Voting = b.publishedByReading, b.readSettings, b.findByReading, b.readyAndVoting
+	if b.Core != nil {
+		b.bind(b.Core)
 	}
-	if b.Core == nil {
-		core = *new(F)
+	b.bind(e)
+	var ofWrapper Optional
+	if ofWrapper.bind(e); ofWrapper.Vouchers != nil && ofWrapper.ListVouchers == nil {
+		b.ListVouchers = b.vouchersAsOnePage // Core's newer method would bypass the wrapper's
 	}
-	return ownOr(b.Engine, name, core)
+	if own, ok := e.(batcher); ok {
+		b.HoldAsync = own.HoldAsync
+	}
+	if own, ok := e.(chartFinder); ok {
+		b.FindChart = own.FindChart
+	}
+	if own, ok := e.(voter); ok {
+		b.Voting = own.Voting
+	}
 }
 
-// Owns reports whether the application's engine or outermost wrapper has a method of this name.
-func (b *Backend) Owns(name string) bool {
-	return reflect.ValueOf(b.Engine).MethodByName(name).IsValid()
-}
-
-// ownOr returns e's method of this name and type, or else fallback.
-func ownOr[F any](e Engine, name string, fallback F) F {
-	if m := reflect.ValueOf(e).MethodByName(name); m.IsValid() && m.Type() == reflect.TypeFor[F]() {
-		return m.Interface().(F)
-	}
-	return fallback
+func (b *Backend) vouchersAsOnePage(ctx context.Context, q engine.VoucherQuery) (engine.VoucherPage, error) {
+	list, err := b.Vouchers(ctx, q.EventID)
+	return engine.VoucherPage{Items: response.NeverNull(list)}, err
 }
 
 func (b *Backend) findByReading(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error) {
-	_, info, err := b.Chart(ctx, chartID, sha256)
+	_, info, err := b.Engine.Chart(ctx, chartID, sha256)
 	return info, err
 }
 

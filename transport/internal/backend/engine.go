@@ -10,23 +10,18 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// Engine and Streams together are transport.Engine, which is frozen: applications implement it. Newer methods are found
-// by [Method].
+// Engine is transport.Engine. It is frozen, because applications implement it, so newer methods go into [Optional]. Its methods are
+// called from many goroutines at once.
 type Engine interface {
+	Reader
+
 	PutChart(ctx context.Context, chartID string, c *chart.Chart) (engine.ChartInfo, bool, error)
 	Chart(ctx context.Context, chartID, sha256 string) ([]byte, engine.ChartInfo, error)
 
 	CreateEvent(ctx context.Context, spec engine.EventSpec) (engine.Event, error)
-	Event(ctx context.Context, eventID string) (engine.Event, error)
-	Events(ctx context.Context, f engine.EventFilter) (engine.EventPage, error)
 
-	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
-	SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
-	SeatVersion(ctx context.Context, eventID string) (engine.Cursor, error)
-	Changes(ctx context.Context, eventID string, since ...uint64) (engine.Changes, error)
 	Block(ctx context.Context, r engine.BlockRequest) (engine.BlockResult, error)
 	Blocks(ctx context.Context, eventID string) (engine.BlockList, error)
-	Stale(ctx context.Context, eventID string) (time.Duration, error)
 
 	Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error)
 	Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error)
@@ -63,26 +58,36 @@ type Engine interface {
 	EndedPayments(ctx context.Context, q engine.PaymentQuery) (engine.EndedPaymentPage, error)
 	EndPayment(ctx context.Context, r engine.EndPaymentRequest) (engine.Payment, error)
 
+	Backup(ctx context.Context, w io.Writer) error
+}
+
+// Reader is the part of an [Engine] that a gateway has too, in its mirrors: what hubs, the route for seats, the page and probes read.
+type Reader interface {
+	Event(ctx context.Context, eventID string) (engine.Event, error)
+	Events(ctx context.Context, f engine.EventFilter) (engine.EventPage, error)
+
+	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
+	SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
+	SeatVersion(ctx context.Context, eventID string) (engine.Cursor, error)
+	Changes(ctx context.Context, eventID string, since ...uint64) (engine.Changes, error)
+	Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error)
+	Stale(ctx context.Context, eventID string) (time.Duration, error)
+
+	HeatViewer(ctx context.Context, eventID string) (HeatViewer, error)
+	HeatFrames(ctx context.Context, eventID string) (HeatFrames, error)
+	Line(ctx context.Context, ticket string) (Line, uint32, error)
+
 	Ready() error
 	Done() <-chan struct{}
 	Err() error
 	Status() []engine.GroupStatus
-	Backup(ctx context.Context, w io.Writer) error
-}
-
-// Streams has the methods of transport.Engine that return interfaces. Package transport declares its own, where users look
-// for them, and converts.
-type Streams interface {
-	Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error)
-	HeatViewer(ctx context.Context, eventID string) (HeatViewer, error)
-	HeatFrames(ctx context.Context, eventID string) (HeatFrames, error)
-	Line(ctx context.Context, ticket string) (Line, uint32, error)
 }
 
 // Watcher signals that an event has changed. The hub then reads the changes.
 type Watcher interface {
 	// Signal returns a channel that gets a value after each change of the event. Several changes may share one value.
 	Signal() <-chan struct{}
+	// Close ends the signals. It is called once.
 	Close()
 }
 

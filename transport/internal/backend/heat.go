@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// ErrHeatPending is the error of Streams.HeatFrames on a gateway that has not received the event's heat yet. The event's watchers are
+// ErrHeatPending is the error of Reader.HeatFrames on a gateway that has not received the event's heat yet. The event's watchers are
 // signalled when it arrives.
 var ErrHeatPending = errors.New("usher: the event's heat has been requested from the upstream")
 

@@ -28,33 +28,31 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
 }
 
-// settingsReader returns Backend.Settings. Without revision, which is cheap, each call reads the whole event.
-func (b *Backend) settingsReader(revision func(context.Context, string) (engine.EventRevision, error)) func(context.Context, string, engine.EventRevision) (Settings, error) {
-	return func(ctx context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
-		asStaff := engine.WithCaller(ctx, engine.Caller{})
-		if revision != nil {
-			if s.Revision, err = revision(asStaff, eventID); err != nil || !s.Newer(known) {
-				return s, err
-			}
-		}
-		e, err := b.Event(asStaff, eventID)
-		if s.Private = e.Audience != ""; err == nil && s.Private {
-			var public engine.Event
-			public, err = b.Event(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
-			if errors.Is(err, engine.ErrUnknownEvent) {
-				return Settings{Revision: revisionOf(&e), Private: true}, nil
-			}
-			e = public
-		}
-		e = response.Event(e)
-		if s.Revision = revisionOf(&e); err != nil || e.Unpublished || !s.Newer(known) {
+// readSettings is Backend.Settings on a node. Without EventRevision, which is cheap, each call reads the whole event.
+func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
+	asStaff := engine.WithCaller(ctx, engine.Caller{})
+	if b.EventRevision != nil {
+		if s.Revision, err = b.EventRevision(asStaff, eventID); err != nil || !s.Newer(known) {
 			return s, err
 		}
-		if s.Event, err = json.Marshal(e); len(s.Event) > maxSettings {
-			s.Event = nil
+	}
+	e, err := b.Event(asStaff, eventID)
+	if s.Private = e.Audience != ""; err == nil && s.Private {
+		var public engine.Event
+		public, err = b.Event(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
+		if errors.Is(err, engine.ErrUnknownEvent) {
+			return Settings{Revision: revisionOf(&e), Private: true}, nil
 		}
+		e = public
+	}
+	e = response.Event(e)
+	if s.Revision = revisionOf(&e); err != nil || e.Unpublished || !s.Newer(known) {
 		return s, err
 	}
+	if s.Event, err = json.Marshal(e); len(s.Event) > maxSettings {
+		s.Event = nil
+	}
+	return s, err
 }
 
 func revisionOf(e *engine.Event) engine.EventRevision {

@@ -11,9 +11,15 @@ import (
 
 // A wrapper that embeds transport.Engine hides Access, like all methods that the interface lacks. A server that took such a
 // wrapper for an engine without keys would let everybody in, so it searches for the engines behind it.
+//
+// The search must read the wrapper's fields, by reflection: a wrapper may override every method through which its engine could be
+// asked. It runs only when a server is configured, and only for wrappers.
 
 // unwrap returns the distinct engines that e is or wraps.
 func unwrap(e Engine) []*engine.Engine {
+	if v, ok := e.(view); ok {
+		return []*engine.Engine{v.Engine}
+	}
 	s := search{seen: map[reference]bool{}}
 	s.walk(reflect.ValueOf(e))
 	if len(s.found) == 0 {

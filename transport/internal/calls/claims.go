@@ -20,7 +20,7 @@ import (
 
 // IsClaim reports whether a call is for Decide. All others are for Do.
 func (s *Server) IsClaim(c *Call) bool {
-	return c.err == nil && s.API.Engine.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
+	return c.err == nil && s.API.Backend.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.

@@ -60,10 +60,10 @@ func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, 
 }
 
 func serverOf(e backend.Engine) *Server {
-	b, log := backend.Resolve(e, nil, false), slog.New(slog.DiscardHandler)
+	b, log := backend.Resolve(e, false), slog.New(slog.DiscardHandler)
 	s := &Server{
-		Pipeline: dispatch.New(dispatch.Config{Engine: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
-		API:      api.New(api.Config{Engine: b, Log: log, CacheBytes: 1 << 20}),
+		Pipeline: dispatch.New(dispatch.Config{Backend: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
+		API:      api.New(api.Config{Backend: b, Log: log, CacheBytes: 1 << 20}),
 		Resumed:  func(context.Context) {},
 	}
 	s.Pipeline.Add(s.API.Routes()...)

@@ -60,7 +60,7 @@ func (r *Request) beginAudit() (uint32, error) {
 	if !r.audited {
 		return 0, nil
 	}
-	return BeginAudit(r.Context(), r.Engine.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: r.reason, Privilege: r.privilege})
+	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: r.reason, Privilege: r.privilege})
 }
 
 // failAudit records that the action of an entry has failed with err, and with this response status.

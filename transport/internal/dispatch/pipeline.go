@@ -21,7 +21,7 @@ import (
 
 // Config has what a pipeline needs besides its routes.
 type Config struct {
-	Engine   *backend.Backend
+	Backend  *backend.Backend
 	Latency  *prometheus.HistogramVec
 	Observer *observe.Observer
 	Limiter  *limits.Limiter // nil for no rate limits
@@ -69,7 +69,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 		}
 	}
 	if t.FromServers && !r.Nested {
-		r.ctx, r.Engine = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Engine // the route verifies a signature instead
+		r.ctx, r.Backend = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Backend // the route verifies a signature instead
 	} else if err := p.admit(r, t.Needs, t.always); err != nil {
 		return Response{}, err
 	}
@@ -97,7 +97,7 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error { return p.admit(
 func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed bool) error {
 	ctx, rejected := r.Conn.Authenticate()
 	r.pipeline = p
-	r.ctx, r.Caller, r.Engine, r.Limiter = ctx, engine.CallerFrom(ctx), p.Engine, p.Limiter
+	r.ctx, r.Caller, r.Backend, r.Limiter = ctx, engine.CallerFrom(ctx), p.Backend, p.Limiter
 	if rejected != nil { // whoever tries tokens is limited like a caller without one
 		r.Caller, r.acting = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}, true
 	}

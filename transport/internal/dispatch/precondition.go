@@ -43,7 +43,7 @@ func (r *Request) checkIfMatch() error {
 	if get := r.Resource.route(http.MethodGet); get != nil && get.etag != nil {
 		current, err := get.etag(&Request{
 			Conn: r.Conn, Method: http.MethodGet, URL: url.URL{Path: r.URL.Path}, Header: r.Header, Resource: r.Resource, params: r.params,
-			Caller: r.Caller, Engine: r.Engine, pipeline: r.pipeline, ctx: engine.WithConsistency(r.Context(), engine.Leader),
+			Caller: r.Caller, Backend: r.Backend, pipeline: r.pipeline, ctx: engine.WithConsistency(r.Context(), engine.Leader),
 		})
 		if err != nil && problem.Of(err).Status != http.StatusNotFound {
 			return err

@@ -64,7 +64,7 @@ type Request struct {
 
 	Resource *Resource
 	Caller   engine.Caller
-	Engine   *backend.Backend // for scope checks
+	Backend  *backend.Backend // for scope checks
 	Limiter  *limits.Limiter  // likewise
 	Response Response
 	Failure  error // that Response describes; nil after a success

@@ -73,13 +73,13 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		}
 		if err != nil {
 			if entry != 0 {
-				failAudit(r.Engine.Keys, entry, problem.Of(err).Status, err)
+				failAudit(r.Backend.Keys, entry, problem.Of(err).Status, err)
 			}
 			return Response{}, err
 		}
 		r.applied = true
 		res := reply(out)
-		r.Engine.Keys.End(entry, res.Status, res.Location)
+		r.Backend.Keys.End(entry, res.Status, res.Location)
 		return res, nil
 	}
 	return t.If(call != nil)

@@ -19,12 +19,12 @@ type newcomers struct {
 // The snapshot is read before the changes. The changes since the snapshot's version are then read too, so a newcomer
 // misses nothing that happens in between and is sent nothing twice.
 func (h *hub) advance() error {
-	cursor, err := h.server.engine.SeatVersion(h.ctx, h.eventID)
+	cursor, err := h.server.backend.SeatVersion(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}
 	if cursor.Epoch != h.epoch {
-		w, err := h.server.engine.Watch(h.ctx, h.eventID, cursor) // the id may be a new event's, after a deletion
+		w, err := h.server.backend.Watch(h.ctx, h.eventID, cursor) // the id may be a new event's, after a deletion
 		if err != nil {
 			return err
 		}
@@ -45,12 +45,12 @@ func (h *hub) advance() error {
 	asks := append([]uint64{h.version}, n.versions...)
 	var snapshot *engine.SeatMap
 	if len(n.fresh) > 0 || len(n.versions) > 0 && h.areas == nil {
-		if snapshot, err = h.server.engine.SeatMap(h.ctx, h.eventID, 0); err != nil {
+		if snapshot, err = h.server.backend.SeatMap(h.ctx, h.eventID, 0); err != nil {
 			return err
 		}
 		asks = append(asks, snapshot.Version)
 	}
-	changes, err := h.server.engine.Changes(h.ctx, h.eventID, asks...)
+	changes, err := h.server.backend.Changes(h.ctx, h.eventID, asks...)
 	if err != nil {
 		return err
 	}

@@ -139,7 +139,7 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.Hold{}, err
 	}
-	h, err := c.server.engine.HoldByID(ctx, holdID)
+	h, err := c.server.backend.Engine.HoldByID(ctx, holdID)
 	if err == nil && !scope.Covers(scope.Of(ctx), h.HolderID, h.EventID, h.Items) {
 		err = engine.ErrUnknownHold
 	}

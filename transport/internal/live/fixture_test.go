@@ -16,26 +16,6 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// hubEngine makes a real engine a [backend.Streams].
-type hubEngine struct{ *engine.Engine }
-
-func (e hubEngine) Watch(ctx context.Context, eventID string, from engine.Cursor) (backend.Watcher, error) {
-	return e.Engine.Watch(ctx, eventID, from)
-}
-
-func (e hubEngine) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
-	return e.Engine.HeatViewer(ctx, eventID)
-}
-
-func (e hubEngine) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
-	return e.Engine.HeatFrames(ctx, eventID)
-}
-
-func (e hubEngine) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
-	l, n, err := e.Engine.Line(ctx, ticket)
-	return hubLine{l}, n, err
-}
-
 type hubLine struct{ *engine.Line }
 
 func (l hubLine) View(fn func(backend.LineView)) error {
@@ -62,7 +42,7 @@ func (trustAll) Count(engine.Caller) (func(), error)              { return func(
 // serve returns a Server without any websocket.
 func serve(t testing.TB, e *engine.Engine, queueBytes int) *Server {
 	t.Helper()
-	l, err := New(backend.Resolve(e, hubEngine{e}, false), nil, trustAll{}, Limits{Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond, Frames: 1 << 30}, slog.New(slog.DiscardHandler), nil, nil)
+	l, err := New(backend.Resolve(backend.View(e), false), nil, trustAll{}, Limits{Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond, Frames: 1 << 30}, slog.New(slog.DiscardHandler), nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

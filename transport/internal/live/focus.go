@@ -67,7 +67,7 @@ func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, 
 	if len(c.viewers) >= c.server.limits.Subscriptions {
 		return nil, &problem.Problem{Kind: tooManySubscriptions, Detail: fmt.Sprintf("a websocket may have a focus in %d events", c.server.limits.Subscriptions)}
 	}
-	return c.server.engine.HeatViewer(ctx, eventID)
+	return c.server.backend.HeatViewer(ctx, eventID)
 }
 
 // unfocus ends the connection's focus on an event, if there is one.

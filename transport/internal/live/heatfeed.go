@@ -198,7 +198,7 @@ func (v seatHeats) send(eventID string, deferred bool) bool {
 
 // start begins to read the event's heat, for the first follower.
 func (f *heatFeed) start(h *hub) error {
-	frames, err := h.server.engine.HeatFrames(h.ctx, h.eventID)
+	frames, err := h.server.backend.HeatFrames(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ const (
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
 	// Without calls, a proxy decides which lists a client may read, and it cannot see subscriptions.
-	if c.server.calls == nil || c.server.engine.WatchHolders == nil && c.server.Tunnels == nil {
+	if c.server.calls == nil || c.server.backend.WatchHolders == nil && c.server.Tunnels == nil {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
@@ -56,7 +56,7 @@ func (f *holderFeed) C() <-chan time.Time {
 // add makes the next poll answer a subscription. The holder's other followers get the same frame, which does no harm.
 func (f *holderFeed) add(h *hub, s *sub) {
 	if f.watcher == nil {
-		*f = holderFeed{watcher: h.server.engine.WatchHolders(h.eventID), subs: map[string][]*sub{}, due: true}
+		*f = holderFeed{watcher: h.server.backend.WatchHolders(h.eventID), subs: map[string][]*sub{}, due: true}
 	}
 	f.subs[s.holderID] = append(f.subs[s.holderID], s)
 	f.watcher.Follow(s.holderID)

@@ -50,12 +50,12 @@ func (w *holdSweep) remove(s *sub) {
 
 // sweep reads up to holdsPerTick of the holds that are marked. If more are left it calls again, which wakes the hub.
 // After an error the next call starts with the hold that failed.
-func (w *holdSweep) sweep(ctx context.Context, e *backend.Backend, again func()) error {
+func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, again func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
 			w.next = 0
 		}
-		if err := w.read(ctx, e, w.subs[w.next]); err != nil {
+		if err := w.read(ctx, b, w.subs[w.next]); err != nil {
 			return err
 		}
 		w.next++
@@ -67,13 +67,13 @@ func (w *holdSweep) sweep(ctx context.Context, e *backend.Backend, again func())
 	return nil
 }
 
-func (w *holdSweep) read(ctx context.Context, e *backend.Backend, s *sub) error {
+func (w *holdSweep) read(ctx context.Context, b *backend.Backend, s *sub) error {
 	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
 	defer cancel()
 	if s.entryID != "" {
-		return readEntry(ctx, e, s)
+		return readEntry(ctx, b, s)
 	}
-	h, err := e.HoldByID(ctx, s.holdID)
+	h, err := b.Engine.HoldByID(ctx, s.holdID)
 	if errors.Is(err, engine.ErrUnknownHold) {
 		return nil // the hold ended so long ago that the engine forgot it; its client was told the end
 	}

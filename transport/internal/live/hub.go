@@ -111,7 +111,7 @@ func (h *hub) run() {
 		select {
 		case <-h.ctx.Done():
 			return
-		case <-h.server.engine.Done():
+		case <-h.server.backend.Done():
 			h.closeAll(reasonClosing)
 			return
 		case <-h.watcher.Signal():
@@ -176,7 +176,7 @@ func (h *hub) tick() error {
 	if err := h.advance(); err != nil {
 		return err
 	}
-	if err := h.holds.sweep(h.ctx, h.server.engine, h.ring); err != nil {
+	if err := h.holds.sweep(h.ctx, h.server.backend, h.ring); err != nil {
 		return err
 	}
 	if err := h.settings.sendUpdates(h); err != nil {

@@ -75,7 +75,7 @@ const (
 
 // Server has all websockets, and the hubs of the events and waiting rooms that they follow.
 type Server struct {
-	engine  *backend.Backend
+	backend *backend.Backend
 	calls   *calls.Server
 	callers Callers
 	limits  Limits
@@ -127,7 +127,7 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 	}
 	l := &Server{
 		guard:   g,
-		engine:  e,
+		backend: e,
 		calls:   answers,
 		callers: callers,
 		limits:  limits,
@@ -315,7 +315,7 @@ func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
 	if h := l.join(eventID, nil); h != nil {
 		return h, nil
 	}
-	w, err := l.engine.Watch(l.ctx, eventID, cursor)
+	w, err := l.backend.Watch(l.ctx, eventID, cursor)
 	if err != nil {
 		return nil, err
 	}

@@ -30,7 +30,7 @@ func releaseTicket(line backend.Line, n uint32) {
 
 // peekTicket returns the place of a queue ticket and its number in its waiting room, without following it.
 func (l *Server) peekTicket(ctx context.Context, ticket string) (engine.Place, uint32, error) {
-	line, n, err := l.engine.Line(ctx, ticket)
+	line, n, err := l.backend.Line(ctx, ticket)
 	if err != nil {
 		return engine.Place{}, 0, err
 	}
@@ -52,7 +52,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.server.callers.May(c.ctx, access.Buy); err != nil {
 		return err
 	}
-	line, n, err := c.server.engine.Line(ctx, req.ticket)
+	line, n, err := c.server.backend.Line(ctx, req.ticket)
 	if err != nil {
 		return err
 	}

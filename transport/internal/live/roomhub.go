@@ -71,7 +71,7 @@ func (h *roomHub) run() {
 		select {
 		case <-h.ctx.Done():
 			return
-		case <-h.server.engine.Done():
+		case <-h.server.backend.Done():
 			h.closeAll(reasonClosing)
 			return
 		case <-h.admissions:

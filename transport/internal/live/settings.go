@@ -26,7 +26,7 @@ func (l *Server) mirroredRevision(ctx context.Context, eventID string) (*engine.
 	if l.Tunnels == nil {
 		return nil, nil
 	}
-	s, err := l.engine.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
+	s, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
 	if err == nil && s.Revision.Epoch == "" {
 		err = problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
 	}
@@ -62,7 +62,7 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	if len(f.pending) == 0 && (!f.due || len(f.subs) == 0) {
 		return nil
 	}
-	now, err := h.server.engine.Settings(h.ctx, h.eventID, f.revision)
+	now, err := h.server.backend.Settings(h.ctx, h.eventID, f.revision)
 	if err != nil {
 		return err
 	}

@@ -228,7 +228,7 @@ func (c *conn) subscribe(req clientFrame) error {
 	if s.isSwept() {
 		ctx = engine.WithCaller(ctx, engine.Caller{}) // buyers keep their holds when an event is unpublished
 	}
-	cursor, err := c.server.engine.SeatVersion(ctx, eventID)
+	cursor, err := c.server.backend.SeatVersion(ctx, eventID)
 	if c.mayExistUpstream(ctx, eventID, err) {
 		return c.subscribeUpstream(ctx, req)
 	}

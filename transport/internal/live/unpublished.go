@@ -10,12 +10,12 @@ import (
 // dropOutsiders ends the subscriptions to an unpublished event of all clients who may not see it. The event may have been
 // published when they subscribed, or their keys may have been valid.
 func (h *hub) dropOutsiders() error {
-	if published, err := h.server.engine.Published(h.ctx, h.eventID); published || err != nil {
+	if published, err := h.server.backend.Published(h.ctx, h.eventID); published || err != nil {
 		return err
 	}
 	for _, s := range slices.Concat(h.pending, h.turns.all(), h.settings.all()) {
 		ctx, _ := h.server.callers.Now(s.caller) // with an error, it has a caller without a key
-		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
+		_, err := h.server.backend.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
 			var sent engine.Cursor
 			if s.inLane != nil {

@@ -19,10 +19,10 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
-	if c.server.engine.WaitlistEntry == nil {
+	if c.server.backend.WaitlistEntry == nil {
 		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
 	}
-	w, err := c.server.engine.WaitlistEntry(ctx, entryID)
+	w, err := c.server.backend.WaitlistEntry(ctx, entryID)
 	if err == nil && !scope.Covers(scope.Of(ctx), w.HolderID, w.EventID, nil) {
 		err = engine.ErrUnknownEntry
 	}

@@ -33,7 +33,7 @@ func (c *conn) startWriter() {
 }
 
 func (c *conn) sendPing() {
-	if e := c.server.engine.Core; e != nil && errors.Is(e.Ready(), engine.ErrOtherCluster) { // its subscriptions would stay silent
+	if e := c.server.backend.Core; e != nil && errors.Is(e.Ready(), engine.ErrOtherCluster) { // its subscriptions would stay silent
 		c.close(CloseRestart, reasonClosing)
 	}
 	c.mu.Lock()

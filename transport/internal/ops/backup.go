@@ -14,21 +14,21 @@ const backupType = "application/octet-stream"
 // connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 	body := response.NewStream(w, backupType, nil)
-	body.Allowed = func() error { return o.engine.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }
+	body.Allowed = func() error { return o.backend.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }
 	entry, err := o.beginAudit(r, "")
 	if err == nil {
-		err = o.engine.Backup(r.Context(), body)
+		err = o.backend.Engine.Backup(r.Context(), body)
 	}
 	switch {
 	case err == nil:
-		o.engine.Keys.End(entry, http.StatusOK, "")
+		o.backend.Keys.End(entry, http.StatusOK, "")
 		o.log.Info("usher: a backup was made", "bytes", body.Bytes)
 	case body.Bytes > 0:
 		body.BreakOff(o.log, r, "usher: a backup was not completed", err)
 	default:
 		o.log.Warn("usher: a backup failed", "err", err)
 		p := problem.Unavailable(err)
-		o.engine.Keys.End(entry, p.Status, "")
+		o.backend.Keys.End(entry, p.Status, "")
 		p.Detail = problem.Trimmed(err) // operators may see every error
 		p.Write(w, "")
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -17,18 +16,18 @@ const clusterWait = 4 * time.Minute
 
 // clusterRoutes adds the routes for nodes and leaders.
 func (o *Ops) clusterRoutes(mux *http.ServeMux) {
-	e := o.engine
-	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return e.ClusterStatus(ctx) }))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(e.AddNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(e.DrainNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(e.RemoveNode))
+	b := o.backend
+	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return b.Engine.ClusterStatus(ctx) }))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(b.Engine.AddNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(b.Engine.DrainNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(b.Engine.RemoveNode))
 	mux.HandleFunc("POST /cluster/transfer", o.write(writeTimeout, o.transfer))
-	if spread := backend.Method(e, "SpreadLeads", e.Core.SpreadLeads); spread != nil {
+	if spread := b.SpreadLeads; spread != nil {
 		mux.HandleFunc("POST /cluster/spread", o.write(clusterWait, func(http.ResponseWriter, *http.Request) (action, error) {
 			return action{do: func(ctx context.Context) (any, error) { return spread(ctx) }}, nil
 		}))
 	}
-	if skip := backend.Method(e, "SkipCommand", e.Core.SkipCommand); skip != nil {
+	if skip := b.SkipCommand; skip != nil {
 		mux.HandleFunc("POST /cluster/skip", o.skip(skip))
 	}
 }
@@ -72,7 +71,7 @@ func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err er
 		}
 	}
 	return action{do: func(ctx context.Context) (any, error) {
-		moved, err := o.engine.TransferLead(ctx, group, q.Get("from"), q.Get("to"))
+		moved, err := o.backend.Engine.TransferLead(ctx, group, q.Get("from"), q.Get("to"))
 		return map[string][]int{"groups": response.NeverNull(moved)}, err
 	}}, nil
 }

@@ -90,14 +90,14 @@ func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *htt
 			if err != nil {
 				status = problemOf(err).Status
 			}
-			o.engine.Keys.End(entry, status, "")
+			o.backend.Keys.End(entry, status, "")
 			return result, err
 		})(w, r)
 	}
 }
 
 func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err error) {
-	return dispatch.BeginAudit(r.Context(), o.engine.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: reason})
+	return dispatch.BeginAudit(r.Context(), o.backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: reason})
 }
 
 // jsonBody returns the JSON object of a request without a query. Its Done returns any error.

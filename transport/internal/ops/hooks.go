@@ -5,22 +5,18 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // hookRoutes adds the routes for dead-lettered webhook messages. An application's own engine may have none.
 func (o *Ops) hookRoutes(mux *http.ServeMux) {
-	e := o.engine
-	failed := backend.Method(e, "FailedMessages", e.Core.FailedMessages)
-	retry := backend.Method(e, "RetryMessages", e.Core.RetryMessages)
-	drop := backend.Method(e, "DropMessages", e.Core.DropMessages)
-	if failed == nil || retry == nil || drop == nil {
+	b := o.backend
+	if b.FailedMessages == nil || b.RetryMessages == nil || b.DropMessages == nil {
 		return
 	}
-	mux.HandleFunc("GET /hooks/failed", list(failed))
-	mux.HandleFunc("POST /hooks/retry", o.changeMessages(retry))
-	mux.HandleFunc("POST /hooks/drop", o.changeMessages(drop))
+	mux.HandleFunc("GET /hooks/failed", list(b.FailedMessages))
+	mux.HandleFunc("POST /hooks/retry", o.changeMessages(b.RetryMessages))
+	mux.HandleFunc("POST /hooks/drop", o.changeMessages(b.DropMessages))
 }
 
 // messageChange is RetryMessages or DropMessages.

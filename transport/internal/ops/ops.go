@@ -20,16 +20,14 @@ import (
 
 // Ops serves the operators of one node.
 type Ops struct {
-	engine   *backend.Backend
+	backend  *backend.Backend
 	log      *slog.Logger
 	stopping <-chan struct{}
-	warnings func() []string          // nil if the engine has none
-	seen     func() []engine.SeenNode // nil if the engine does not know the other nodes
 }
 
 // New returns an Ops. Once stopping is closed, the node is not ready.
-func New(e *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
-	return &Ops{e, log, stopping, backend.Method(e, "Warnings", e.Core.Warnings), backend.Method(e, "Seen", e.Core.Seen)}
+func New(b *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
+	return &Ops{b, log, stopping}
 }
 
 // Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
@@ -57,7 +55,7 @@ func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *http.ServeMux {
 
 // livez responds with 200 while the process should live, and 503 once the engine had to stop.
 func (o *Ops) livez(w http.ResponseWriter, _ *http.Request) {
-	if err := o.engine.Err(); err != nil {
+	if err := o.backend.Err(); err != nil {
 		http.Error(w, fmt.Sprintf("the engine has stopped: %v", err), http.StatusServiceUnavailable)
 		return
 	}
@@ -88,7 +86,7 @@ func (o *Ops) NotReady() error {
 		return errStopping
 	default:
 	}
-	return o.engine.Voting()
+	return o.backend.Voting()
 }
 
 // readyz responds with 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group,
@@ -99,9 +97,9 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 		status, state.Status = http.StatusServiceUnavailable, err.Error()
 	}
 	if r.URL.Query().Has("verbose") {
-		state.Groups = o.engine.Status()
-		if o.warnings != nil && o.seen != nil {
-			state.Warnings, state.Nodes = o.warnings(), o.seen()
+		state.Groups = o.backend.Status()
+		if o.backend.Warnings != nil && o.backend.Seen != nil {
+			state.Warnings, state.Nodes = o.backend.Warnings(), o.backend.Seen()
 		}
 	}
 	_ = response.JSON(w, status, state) // strings and numbers cannot fail
@@ -123,7 +121,7 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 // so it is audited like a write.
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
 	return action{do: func(ctx context.Context) (any, error) {
-		keys, err := o.engine.RoomKeys(ctx, r.PathValue("event_id"))
+		keys, err := o.backend.Engine.RoomKeys(ctx, r.PathValue("event_id"))
 		return response.NeverNull(keys), err
 	}}, nil
 }

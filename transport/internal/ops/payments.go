@@ -7,16 +7,15 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // paymentRoutes adds the routes for open, ended and mismatched payments.
 func (o *Ops) paymentRoutes(mux *http.ServeMux) {
-	mux.HandleFunc("GET /payments/open", list(o.engine.OpenPayments))
-	mux.HandleFunc("GET /payments/ended", list(o.engine.EndedPayments))
+	mux.HandleFunc("GET /payments/open", list(o.backend.Engine.OpenPayments))
+	mux.HandleFunc("GET /payments/ended", list(o.backend.Engine.EndedPayments))
 	mux.HandleFunc("POST /payments/end", o.write(writeTimeout, o.endPayment))
-	if mismatches := backend.Method(o.engine, "PaymentMismatches", o.engine.Core.PaymentMismatches); mismatches != nil {
+	if mismatches := o.backend.PaymentMismatches; mismatches != nil {
 		mux.HandleFunc("GET /payments/mismatches", read(writeTimeout, func(ctx context.Context, r *http.Request) (any, error) {
 			q, err := mismatchQuery(r)
 			if err != nil {
@@ -44,5 +43,5 @@ func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
 	end := endPaymentIn(body)
-	return action{func(ctx context.Context) (any, error) { return o.engine.EndPayment(ctx, end) }, end.Reason}, body.Done()
+	return action{func(ctx context.Context) (any, error) { return o.backend.Engine.EndPayment(ctx, end) }, end.Reason}, body.Done()
 }

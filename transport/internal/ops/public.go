@@ -16,9 +16,8 @@ import (
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
 // left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
 // callers without a key have full access.
-func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) any, trustsCallers bool) []dispatch.Route {
-	o := &Ops{engine: e, log: log}
-	backupStatus := backend.Method(e, "BackupStatus", e.Core.BackupStatus)
+func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) any, trustsCallers bool) []dispatch.Route {
+	o := &Ops{backend: b, log: log}
 	return []dispatch.Route{
 		forAdmins("GET", "/doctor", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (any, error) {
 			if checkup == nil {
@@ -29,17 +28,17 @@ func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 		forAdmins("GET", "/cluster", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (*engine.ClusterView, error) {
 			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 			defer cancel()
-			return e.ClusterStatus(ctx)
+			return b.Engine.ClusterStatus(ctx)
 		}),
 		forAdmins("GET", "/backup/status", dispatch.ReadNothing, func(context.Context, dispatch.None) (engine.BackupStatus, error) {
-			return backupStatus(), nil
-		}).If(backupStatus != nil),
+			return b.BackupStatus(), nil
+		}).If(b.BackupStatus != nil),
 		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), dispatch.ReadNothing, o.streamBackup, dispatch.AsIs).Long(),
-		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], e.OpenPayments).Costly(),
-		forAdmins("POST", "/payments/end", readEndPayment, e.EndPayment),
-		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], backend.Method(e, "FailedMessages", e.Core.FailedMessages)).Costly(),
-		forAdmins("POST", "/hooks/retry", readMessageChoice, counted(backend.Method(e, "RetryMessages", e.Core.RetryMessages))),
-		forAdmins("POST", "/hooks/drop", readMessageChoice, counted(backend.Method(e, "DropMessages", e.Core.DropMessages))),
+		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], b.Engine.OpenPayments).Costly(),
+		forAdmins("POST", "/payments/end", readEndPayment, b.Engine.EndPayment),
+		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.FailedMessages).Costly(),
+		forAdmins("POST", "/hooks/retry", readMessageChoice, counted(b.RetryMessages)),
+		forAdmins("POST", "/hooks/drop", readMessageChoice, counted(b.DropMessages)),
 	}
 }
 

@@ -43,7 +43,7 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
 	}
-	h, err := r.Engine.HoldByID(r.Context(), holdID)
+	h, err := r.Backend.Engine.HoldByID(r.Context(), holdID)
 	if err == nil && !Covers(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
 		return engine.ErrUnknownHold
 	}
@@ -58,7 +58,7 @@ func Booking[In any](r *dispatch.Request, _ In) error {
 	if Unlimited(r.Caller.Identity) && r.Caller.Holder == "" {
 		return nil
 	}
-	b, err := r.Engine.BookingByID(r.Context(), r.Path("booking_id"))
+	b, err := r.Backend.Engine.BookingByID(r.Context(), r.Path("booking_id"))
 	if err == nil && !(actsFor(r, b.HolderID) && Covers(r.Caller.Identity, b.HolderID, b.EventID, b.Items)) {
 		return engine.ErrUnknownBooking
 	}
@@ -67,7 +67,7 @@ func Booking[In any](r *dispatch.Request, _ In) error {
 
 // WaitlistEntry checks {entry_id}, as Booking does.
 func WaitlistEntry[In any](r *dispatch.Request, _ In) error {
-	w, err := r.Engine.WaitlistEntry(r.Context(), r.Path("entry_id"))
+	w, err := r.Backend.WaitlistEntry(r.Context(), r.Path("entry_id"))
 	if err == nil && !(actsFor(r, w.HolderID) && Covers(r.Caller.Identity, w.HolderID, w.EventID, nil)) {
 		return engine.ErrUnknownEntry
 	}
@@ -79,7 +79,7 @@ func QueueTicket[In any](r *dispatch.Request, _ In) error {
 	if !r.Caller.Identity.Limited() {
 		return nil
 	}
-	p, err := r.Engine.QueuePlace(r.Context(), r.Path("ticket"))
+	p, err := r.Backend.Engine.QueuePlace(r.Context(), r.Path("ticket"))
 	if err == nil && !r.Caller.Identity.Reaches(p.EventID) {
 		return engine.ErrUnknownTicket
 	}

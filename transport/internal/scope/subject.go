@@ -16,25 +16,25 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		if err := CheckEvents(r.Caller.Identity, id); err != nil {
 			return err
 		}
-		_, err := r.Engine.SeatVersion(r.Context(), id)
+		_, err := r.Backend.SeatVersion(r.Context(), id)
 		return err
 	},
 	"venue_id": func(r *dispatch.Request, id string) error { return CheckVenues(r.Caller.Identity, id) },
 	"webhook_id": func(r *dispatch.Request, id string) error {
-		return r.Engine.Integrations.CheckWebhook(r.Context(), integration.Ref{VenueID: r.Path("venue_id"), WebhookID: id})
+		return r.Backend.Integrations.CheckWebhook(r.Context(), integration.Ref{VenueID: r.Path("venue_id"), WebhookID: id})
 	},
 	"hold_id": func(r *dispatch.Request, id string) error {
 		if !Unlimited(r.Caller.Identity) {
 			return HoldByID(r, id)
 		}
-		_, err := r.Engine.HoldByID(r.Context(), id)
+		_, err := r.Backend.Engine.HoldByID(r.Context(), id)
 		return err
 	},
 	"booking_id": func(r *dispatch.Request, id string) error {
 		if !Unlimited(r.Caller.Identity) {
 			return Booking(r, id)
 		}
-		_, err := r.Engine.BookingByID(r.Context(), id)
+		_, err := r.Backend.Engine.BookingByID(r.Context(), id)
 		return err
 	},
 	"entry_id": func(r *dispatch.Request, _ string) error { return WaitlistEntry(r, struct{}{}) },

@@ -16,11 +16,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// codeField is the field of codes. It must be the first of a Kind's layout.
-const codeField = 0
+// colCode is the field of codes. It must be the first of a Kind's layout.
+const colCode = 0
 
 // hasCode is the IsHeader of such a layout.
-func hasCode(has []bool, _ int) bool { return has[codeField] }
+func hasCode(has []bool, _ int) bool { return has[colCode] }
 
 // commonRisks are the extra columns that concern any code. Usher has no field for them, so lines that they exclude must be deleted.
 var commonRisks = []spreadsheet.Risk{
@@ -88,7 +88,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	if err != nil {
 		return l, spreadsheet.Explain(err)
 	}
-	if !s.Has(codeField) {
+	if !s.Has(colCode) {
 		s.Ask(max(1, s.Header.Number), "column", "", `the list has no column "code". A line above the codes must name the columns. If that column has another name, choose %s for it`,
 			spreadsheet.Choice("code"))
 		l.Reading = readingOf(s.Likely(o.Columns))
@@ -125,7 +125,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 }
 
 func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (item T, _ error) {
-	switch code := s.Text(row, codeField); {
+	switch code := s.Text(row, colCode); {
 	case row.Flaw != "":
 		return item, errors.New(row.Flaw)
 	case code == "":

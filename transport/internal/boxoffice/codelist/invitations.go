@@ -45,12 +45,12 @@ var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
 var invitationLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
-		codeField: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
+		colCode: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
 		colSeats: {Name: "seats", Weak: "seat count, seat limit, num seats, ticket count, ticket limit, num tickets",
 			Words: "places, tickets, quantity, qty, max seats, max tickets, number of seats, number of tickets, Plätze, Anzahl, Karten, quantité, asientos, entradas, cantidad"},
 	},
 	IsHeader: hasCode,
-	Keys:     []int{codeField},
+	Keys:     []int{colCode},
 	Presets:  []spreadsheet.Preset{{When: invitationHeader, Columns: map[string]string{"holder_id": spreadsheet.Ignore, "holder_seats": spreadsheet.Ignore}}},
 	Harmless: "holder_seats",
 	Risks: append([]spreadsheet.Risk{{

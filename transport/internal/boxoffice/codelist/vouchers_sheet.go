@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The fields of a list, after codeField.
+// The fields of a list, after colCode.
 const (
 	colPercent = iota + 1
 	colAmount
@@ -32,7 +32,7 @@ var exported = voucherHeader[:6]
 
 var voucherLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
-		codeField:   {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
+		colCode:     {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
 		colPercent:  {Name: "percent", Weak: "discount percentage, discount pct", Words: "percentage, percent off, discount percent, Prozent, pourcentage, porcentaje"},
 		colAmount:   {Name: "amount", Money: true, Weak: "voucher amount, coupon amount, gift amount", Words: "amount off, discount amount, Betrag, montant, importe"},
 		colCurrency: {Name: "currency", Weak: "currency code", Words: "Währung, devise, moneda"},
@@ -43,7 +43,7 @@ var voucherLayout = &spreadsheet.Layout{
 		colTicketsPerUse: {Name: "tickets_per_use", Words: "tickets per order, max tickets per order"},
 	},
 	IsHeader: hasCode,
-	Keys:     []int{codeField},
+	Keys:     []int{colCode},
 	Presets:  []spreadsheet.Preset{{When: exported, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
 	Risks: append([]spreadsheet.Risk{{
 		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +

@@ -14,22 +14,22 @@ import (
 
 // Names looks up what a readable sheet shows in place of ids. It serves one file. It keeps its first error, which ends the file.
 type Names struct {
-	ctx    context.Context
-	engine *backend.Backend
-	fees   func(context.Context, string) (map[string]int64, error) // nil for an engine without reports
-	events map[string]*namedEvent
-	charts map[string]chartNames // by hash
-	orders map[string]namedOrder
-	err    error
+	ctx     context.Context
+	backend *backend.Backend
+	fees    func(context.Context, string) (map[string]int64, error) // nil for an engine without reports
+	events  map[string]*namedEvent
+	charts  map[string]chartNames // by hash
+	orders  map[string]namedOrder
+	err     error
 }
 
 // NewNames returns the names for a request. It reads locally, since the list itself has waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	n := &Names{
-		ctx: engine.WithConsistency(ctx, engine.Local), engine: e,
+		ctx: engine.WithConsistency(ctx, engine.Local), backend: e,
 		events: map[string]*namedEvent{}, charts: map[string]chartNames{}, orders: map[string]namedOrder{},
 	}
-	if reports := backend.Method(e, "Reports", e.Core.Reports); reports != nil {
+	if reports := e.Reports; reports != nil {
 		n.fees = reports().Fees
 	}
 	return n
@@ -67,7 +67,7 @@ type namedEvent struct {
 
 func (n *Names) event(id string) *namedEvent {
 	return remember(n.events, id, func() *namedEvent {
-		e, err := n.engine.Event(n.ctx, id)
+		e, err := n.backend.Event(n.ctx, id)
 		if !n.found(err) {
 			return &namedEvent{name: id, zone: time.UTC}
 		}
@@ -114,7 +114,7 @@ var placeHeadings = []string{"Section", "Row", "Seat", "Category", "Ticket type"
 func (n *Names) place(t *engine.Ticket) []any {
 	e := n.event(t.EventID)
 	c := remember(n.charts, e.chart, func() chartNames {
-		if m, err := n.engine.SeatMap(n.ctx, t.EventID, 0); n.found(err) {
+		if m, err := n.backend.SeatMap(n.ctx, t.EventID, 0); n.found(err) {
 			return namesOfChart(m.Chart.Chart())
 		}
 		return chartNames{}
@@ -129,7 +129,7 @@ type namedOrder struct{ code, buyer string }
 
 func (n *Names) order(bookingID string) namedOrder {
 	return remember(n.orders, bookingID, func() namedOrder {
-		b, err := n.engine.BookingByID(n.ctx, bookingID)
+		b, err := n.backend.Engine.BookingByID(n.ctx, bookingID)
 		n.found(err)
 		return namedOrder{b.Code, b.BuyerName}
 	})

@@ -66,7 +66,7 @@ type node struct {
 
 func newNode(t testing.TB) *node {
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1}))
-	n := &node{e, t, &backend.Backend{Engine: e, Streams: nodeStreams{e: e}, Published: e.Published}}
+	n := &node{e, t, &backend.Backend{Reader: backend.View(e), Optional: backend.Optional{Published: e.Published}}}
 	n.putChart("hall", 301)
 	n.create("hall")
 	return n
@@ -106,23 +106,6 @@ func (n *node) checkCopy(g *gateway) {
 	equal(n.t, "seat map", got, want)
 }
 
-type nodeStreams struct {
-	backend.Streams
-	e *engine.Engine
-}
-
-func (s nodeStreams) Watch(ctx context.Context, id string, from engine.Cursor) (backend.Watcher, error) {
-	return s.e.Watch(ctx, id, from)
-}
-
-func (s nodeStreams) HeatViewer(ctx context.Context, id string) (backend.HeatViewer, error) {
-	return s.e.HeatViewer(ctx, id)
-}
-
-func (s nodeStreams) HeatFrames(ctx context.Context, id string) (backend.HeatFrames, error) {
-	return s.e.HeatFrames(ctx, id)
-}
-
 // gateway is a mirror with its link. A call of any backend method that the mirror lacks panics.
 type gateway struct {
 	*Seats
@@ -132,16 +115,13 @@ type gateway struct {
 	b      *backend.Backend
 }
 
-type missing struct {
-	backend.Engine
-	backend.Streams
-}
+type missing struct{ backend.Reader }
 
 func newGateway(t testing.TB, upstream *backend.Backend) *gateway {
 	g := new(gateway)
 	g.link.connect(upstream)
 	g.Seats = NewSeats(&g.link, &g.writes, slog.New(slog.DiscardHandler))
-	g.b = &backend.Backend{Engine: g, Streams: g, Published: g.Published}
+	g.b = &backend.Backend{Reader: g, Optional: backend.Optional{Published: g.Published}}
 	t.Cleanup(func() {
 		g.Close()
 		g.link.connect(nil)

@@ -20,25 +20,8 @@ const onePoll = time.Second / pollsPerSecond
 
 func resultViaJSON[T any](v T, err error) (T, error) { return viaJSON(v), err }
 
-// engineLines has the one method of backend.Streams that a RoomSource calls.
-type engineLines struct {
-	backend.Streams
-	core *engine.Engine
-}
-
-func (s engineLines) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
-	l, n, err := s.core.Line(ctx, ticket)
-	return engineLine{l}, n, err
-}
-
-type engineLine struct{ *engine.Line }
-
-func (l engineLine) View(fn func(backend.LineView)) error {
-	return l.Line.View(func(v engine.LineView) { fn(&v) })
-}
-
 func sourceOf(e *engine.Engine) RoomSource {
-	return NewRoomSource(backend.Resolve(e, engineLines{core: e}, false))
+	return NewRoomSource(backend.Resolve(backend.View(e), false))
 }
 
 // roomLink carries calls to an upstream that can be replaced, and counts them.

@@ -86,7 +86,7 @@ func (l *session) identify(r link.Record) {
 
 // catchUp is a node's CatchUp. The list of events waits for every group that has any.
 func (s *Server) catchUp(ctx context.Context) error {
-	_, err := s.Engine.Events(engine.WithConsistency(ctx, engine.Linearizable), engine.EventFilter{Limit: 1})
+	_, err := s.Backend.Events(engine.WithConsistency(ctx, engine.Linearizable), engine.EventFilter{Limit: 1})
 	return err
 }
 

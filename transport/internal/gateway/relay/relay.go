@@ -49,7 +49,7 @@ type Config struct {
 	Callers  Callers
 	// Batches serves calls together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
 	Batches *api.API
-	Engine  *backend.Backend
+	Backend *backend.Backend
 	// Lines and CatchUp are nil on a node, whose Engine has both.
 	Lines   mirror.RoomSource
 	CatchUp func(context.Context) error
@@ -75,7 +75,7 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
 	if s.Lines == nil {
-		s.Lines, s.CatchUp = mirror.NewRoomSource(c.Engine), s.catchUp
+		s.Lines, s.CatchUp = mirror.NewRoomSource(c.Backend), s.catchUp
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	return s
@@ -126,12 +126,12 @@ func (s *Server) list(g *engine.Gateway, connected bool) {
 		s.gateways = append(s.gateways, g)
 	}
 	s.Links.Set(float64(len(s.gateways)))
-	if s.Engine.Core != nil {
+	if s.Backend.Core != nil {
 		listed := make([]engine.Gateway, min(len(s.gateways), maxListed))
 		for i := range listed {
 			listed[i] = *s.gateways[i]
 		}
-		s.Engine.Core.SetGateways(listed)
+		s.Backend.Core.SetGateways(listed)
 	}
 }
 

@@ -40,7 +40,7 @@ type session struct {
 // serve returns why the link has ended.
 func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
-	seats := mirror.NewSeatSource(s.Engine, s.Tick)
+	seats := mirror.NewSeatSource(s.Backend, s.Tick)
 	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()

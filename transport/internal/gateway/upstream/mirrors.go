@@ -42,19 +42,19 @@ func (m *Mirrors) Close() {
 
 // Backend returns what hubs, the route for seats, the page and probes use in place of an engine.
 func (m *Mirrors) Backend() *backend.Backend {
-	e := &mirrored{Seats: m.seats, all: m}
-	return &backend.Backend{Engine: e, Streams: e, Published: m.seats.Published, Settings: m.seats.Settings, Voting: m.Upstream.Ready}
+	return &backend.Backend{
+		Reader:   &mirrored{m.seats, m},
+		Optional: backend.Optional{Published: m.seats.Published},
+		Settings: m.seats.Settings,
+		Voting:   m.Upstream.Ready,
+	}
 }
 
-// mirrored is the part of an engine that a gateway has.
+// mirrored is a gateway's [backend.Reader].
 type mirrored struct {
 	*mirror.Seats
-	forwarded
 	all *Mirrors
 }
-
-// forwarded has the remaining methods, which are nil: only routes call them, and a gateway's routes go upstream.
-type forwarded struct{ backend.Engine }
 
 func (e *mirrored) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
 	return e.all.Lines.Line(ctx, ticket)

@@ -56,16 +56,6 @@ type Config struct {
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
-// ConfigOf returns the Config that is embedded in a value. That is how package gateway passes it as transport.Config.Engine.
-func ConfigOf(v any) (_ Config, ok bool) {
-	if has, ok := v.(interface{ config() Config }); ok {
-		return has.config(), true
-	}
-	return Config{}, false
-}
-
-func (c *Config) config() Config { return *c }
-
 // Validate returns an error that names an invalid field of gateway.Config.
 func (c *Config) Validate() error {
 	if len(c.URLs) == 0 {

@@ -1,15 +1,9 @@
-package transport
+package backend
 
 import (
 	"context"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
-)
-
-var (
-	_ Engine  = view{}
-	_ Watcher = (*engine.Watcher)(nil)
 )
 
 // View creates an [Engine] from an [engine.Engine].
@@ -60,34 +54,4 @@ func (l engineLine) View(fn func(LineView)) error {
 
 func (l engineLine) Place(ctx context.Context, n uint32) (engine.Place, error) {
 	return l.line.Place(ctx, n)
-}
-
-// streams converts an Engine to a backend.Streams. The two differ only in the interfaces that their methods return. Those
-// of Engine are defined in this package, where users look for them.
-type streams struct{ Engine }
-
-func (e streams) Watch(ctx context.Context, eventID string, from engine.Cursor) (backend.Watcher, error) {
-	return e.Engine.Watch(ctx, eventID, from)
-}
-
-func (e streams) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
-	return e.Engine.HeatViewer(ctx, eventID)
-}
-
-func (e streams) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
-	return e.Engine.HeatFrames(ctx, eventID)
-}
-
-func (e streams) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
-	line, n, err := e.Engine.Line(ctx, ticket)
-	if err != nil {
-		return nil, 0, err
-	}
-	return backendLine{line}, n, nil
-}
-
-type backendLine struct{ Line }
-
-func (l backendLine) View(fn func(backend.LineView)) error {
-	return l.Line.View(func(v LineView) { fn(v) })
 }
