@@ -63,11 +63,12 @@ func (r *Request) beginAudit() (uint32, error) {
 	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: r.reason, Privilege: r.privilege})
 }
 
-// failAudit records that the action of an entry has failed with err, and with this response status.
-func failAudit(audit *access.Access, entry uint32, status int, err error) {
+// failAudit records that the action of an entry has failed with err.
+func (r *Request) failAudit(entry uint32, err error) {
 	if entry == 0 {
 		return
 	}
+	audit, status := r.Backend.Keys, problem.Of(err).Status
 	if Outcome(http.MethodPost, false, status, err) == engine.OutcomeNotApplied {
 		audit.Reject(entry, status)
 	} else {
@@ -75,7 +76,7 @@ func failAudit(audit *access.Access, entry uint32, status int, err error) {
 	}
 }
 
-// BeginAudit records what the caller is about to do, and returns the entry's number for [access.Access.End] or [failAudit]. If e
+// BeginAudit records what the caller is about to do, and returns the entry's number for [access.Access.End]. If e
 // has no reason, it gets the header's. Nothing is recorded, and the number is 0, if audit is nil.
 func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e access.AuditEntry) (_ uint32, err error) {
 	if audit == nil {

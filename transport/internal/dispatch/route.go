@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // Route is one call that clients can make. Only Define, Public and Relayed make routes.
@@ -36,53 +35,70 @@ const Signed access.Right = "signed"
 //   - reply makes the response.
 //
 // A write that needs an operator's permission is recorded in the audit log. Define panics if permission or scope is missing.
+//
+//go:noinline
 func Define[In, Out any](method, pattern string, permission access.Right, scope func(*Request, In) error,
 	read func(*Request) In, call func(context.Context, In) (Out, error), reply func(Out) Response) Route {
-	if scope == nil || permission != Signed && len(access.RolesWith(permission)) == 0 {
-		panic("dispatch: " + method + " " + pattern + " needs a permission and a scope")
-	}
-	t := Route{Method: method, Pattern: pattern, Needs: permission}
-	t.audited = method != http.MethodGet && needsOperator(permission)
-	if permission == Signed {
-		t.Needs, t.FromServers = "", true
-	}
-	t.handle = func(r *Request) (Response, error) {
+	// This function is compiled again for each route, so it has only the steps that need In or Out. Inlining would add a copy.
+	return newRoute(method, pattern, permission, scope != nil, call != nil, func(r *Request) (Response, error) {
 		r.conditional = method != http.MethodGet
 		in := read(r)
-		if err := r.Decoded(); err != nil && r.denied == nil {
-			return Response{}, err
-		}
-		r.endParsing()
-		entry, err := r.beginAudit() // before the scope check, so that the log has rejected attempts too
-		if err != nil {
-			return Response{}, err
-		}
-		var out Out
-		if err = r.denied; err == nil {
+		entry, err := r.afterRead()
+		if err == nil {
 			err = scope(r, in)
 		}
-		if err == nil && r.conditional {
-			err = r.checkIfMatch()
-			r.mayRepeat = err != nil && r.mayBeRetry()
-		}
 		if err == nil {
-			err = r.turnForCall()
+			err = r.beforeCall()
 		}
+		var out Out
 		if err == nil {
 			out, err = call(r.Context(), in)
 		}
 		if err != nil {
-			if entry != 0 {
-				failAudit(r.Backend.Keys, entry, problem.Of(err).Status, err)
-			}
+			r.failAudit(entry, err)
 			return Response{}, err
 		}
 		r.applied = true
 		res := reply(out)
 		r.Backend.Keys.End(entry, res.Status, res.Location)
 		return res, nil
+	})
+}
+
+func newRoute(method, pattern string, permission access.Right, hasScope, served bool, handle func(*Request) (Response, error)) Route {
+	if !hasScope || permission != Signed && len(access.RolesWith(permission)) == 0 {
+		panic("dispatch: " + method + " " + pattern + " needs a permission and a scope")
 	}
-	return t.If(call != nil)
+	t := Route{Method: method, Pattern: pattern, Needs: permission, handle: handle}
+	t.audited = method != http.MethodGet && needsOperator(permission)
+	if permission == Signed {
+		t.Needs, t.FromServers = "", true
+	}
+	return t.If(served)
+}
+
+// afterRead rejects a request that is invalid or denied, and returns its entry in the audit log, or 0. The entry is written before
+// the scope check, so that the log has rejected attempts too.
+func (r *Request) afterRead() (entry uint32, err error) {
+	if err := r.Decoded(); err != nil && r.denied == nil {
+		return 0, err
+	}
+	r.endParsing()
+	if entry, err = r.beginAudit(); err != nil {
+		return 0, err
+	}
+	return entry, r.denied
+}
+
+// beforeCall checks the request's If-Match header, and waits for its turn.
+func (r *Request) beforeCall() error {
+	if r.conditional {
+		err := r.checkIfMatch()
+		if r.mayRepeat = err != nil && r.mayBeRetry(); err != nil {
+			return err
+		}
+	}
+	return r.turnForCall()
 }
 
 // Public makes a GET route that is open to everybody, and so has no scope. It panics for a permission that needs a key.

@@ -27,7 +27,9 @@ func Venue[In any](r *dispatch.Request, _ In) error {
 }
 
 // Chart rejects a {chart_id} that cannot be the caller's. The engine decides about one that may also be another venue's.
-func Chart[In any](r *dispatch.Request, _ In) error {
+func Chart[In any](r *dispatch.Request, _ In) error { return checkChart(r) }
+
+func checkChart(r *dispatch.Request) error {
 	if i := r.Caller.Identity; !i.OwnsChart(r.Path("chart_id")) {
 		return fmt.Errorf("%w: the key may only manage charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
 	}
@@ -54,7 +56,9 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 }
 
 // Booking checks {booking_id}. A request that acts for a holder also finds only that holder's bookings.
-func Booking[In any](r *dispatch.Request, _ In) error {
+func Booking[In any](r *dispatch.Request, _ In) error { return checkBooking(r) }
+
+func checkBooking(r *dispatch.Request) error {
 	if Unlimited(r.Caller.Identity) && r.Caller.Holder == "" {
 		return nil
 	}
@@ -66,7 +70,9 @@ func Booking[In any](r *dispatch.Request, _ In) error {
 }
 
 // WaitlistEntry checks {entry_id}, as Booking does.
-func WaitlistEntry[In any](r *dispatch.Request, _ In) error {
+func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitlistEntry(r) }
+
+func checkWaitlistEntry(r *dispatch.Request) error {
 	w, err := r.Backend.WaitlistEntry(r.Context(), r.Path("entry_id"))
 	if err == nil && !(actsFor(r, w.HolderID) && Covers(r.Caller.Identity, w.HolderID, w.EventID, nil)) {
 		return engine.ErrUnknownEntry
