@@ -5,7 +5,7 @@
 // batches, with their callers' credentials and addresses. It holds no signing key, room key or event secret. Whoever controls it can
 // replay the credentials that pass through it, so staff should connect to nodes.
 //
-// docs/operations/gateways.md is the guide.
+// docs/operations/gateways.md is the guide, and package transport has an example.
 package gateway
 
 import (

@@ -1,4 +1,4 @@
-package gateway_test
+package transport_test
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/web"
 )
 
-func Example() {
+func Example_gateway() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	l, err := net.Listen("tcp", ":8080")
@@ -35,8 +35,8 @@ func Example() {
 	log.Print(g.Serve(ctx, l, nil))
 }
 
-// TestEmbedded has a node that an application serves under a prefix, with HTTPS.
-func TestEmbedded(t *testing.T) {
+// TestEmbeddedGateway has a node that an application serves under a prefix, with HTTPS.
+func TestEmbeddedGateway(t *testing.T) {
 	node, err := transport.New(transport.Config{Engine: transport.View(enginetest.Open(t))})
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestEmbedded(t *testing.T) {
 	}
 }
 
-func TestInvalidConfig(t *testing.T) {
+func TestInvalidGatewayConfig(t *testing.T) {
 	node := []string{"http://node1:8080"}
 	for want, c := range map[string]gateway.Config{
 		"Upstreams is empty":  {},
