@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // maxWarnings is how many warnings about a chart are listed, once they are grouped. Further ones are only counted.
@@ -57,6 +58,22 @@ func (d *draft) allWarnings() []chart.Problem {
 		w.list = append(w.list, chart.Problem{Where: d.name(chart.Place{}), Problem: fmt.Sprintf("has more warnings, not listed: %d", w.more)})
 	}
 	return w.list
+}
+
+// maxExamples is how many different texts of one kind are shown.
+const maxExamples = 3
+
+// Group shortens a list of problems for people. Of those that differ only in their names, numbers and locations, it keeps the first
+// three different texts, and adds to them how many more there are.
+func Group(problems []chart.Problem) (list []chart.Problem) {
+	groups := unclear.Groups{Examples: maxExamples}
+	for _, p := range problems {
+		groups.Add(unclear.Question{Where: p.Where, Problem: p.Problem})
+	}
+	for _, q := range groups.List() {
+		list = append(list, chart.Problem{Where: q.Where, Problem: q.Problem})
+	}
+	return list
 }
 
 // stage warns of a stage that is only drawn. It cannot become the focal point, because drawings have no effect on sales.

@@ -42,7 +42,7 @@ func TestWarningsAreGrouped(t *testing.T) {
 		t.Fatal(err)
 	}
 	// 990 seats repeat one of ten. The third warning stands for all but the first two of these.
-	if n := len(r.Warnings); n != 3 || !strings.Contains(r.Warnings[0].Problem, "; 98 more like it (line 22; line 32;") || !strings.Contains(r.Warnings[2].Problem, "; 791 more") {
+	if n := len(r.Warnings); n != 3 || !strings.Contains(r.Warnings[0].Problem, "; 98 more like it, in lines 22, 32,") || !strings.Contains(r.Warnings[2].Problem, "; 791 more") {
 		t.Errorf("%d warnings, the last %v", n, r.Warnings[n-1])
 	}
 }

@@ -2,7 +2,7 @@ package unclear
 
 import (
 	"fmt"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -12,9 +12,12 @@ const (
 	maxRanges = 50 // of the lines that a group names
 )
 
-// Groups merges the problems of lines that differ only in their values. The zero value is ready for use.
+// Groups merges the problems that differ only in their values and positions. The zero value is ready for use.
 type Groups struct {
-	byShape map[string]*group
+	// Examples is how many different texts of similar problems get a group each. The last group takes all further texts. 0 means 1.
+	Examples int
+
+	byShape map[string][]*group
 	listed  []member // the first maxSingle of each group
 }
 
@@ -25,38 +28,70 @@ type member struct {
 }
 
 type group struct {
+	text   string // of the first problem
 	count  int
 	ranges [][2]int // the lines after the first
 	cut    bool
 }
 
-// values matches what differs between similar problems: quoted cells, orders, and words with digits.
-var values = regexp.MustCompile(`\[".*"\]|"(?:[^"\\]|\\.)*"…?|\border \S+|[^\s"]*\d[^\s"]*`)
-
-// Add adds a problem whose Where ends with the number of its line.
+// Add adds a problem.
 func (g *Groups) Add(q Question) {
-	if g.byShape == nil {
-		g.byShape = map[string]*group{}
-	}
-	shape := values.ReplaceAllString(q.Problem, "")
-	to := g.byShape[shape]
-	if to == nil {
-		to = new(group)
-		g.byShape[shape] = to
-	}
+	to := g.groupOf(q)
 	if to.count++; to.count <= maxSingle {
 		g.listed = append(g.listed, member{q, to, to.count == 1})
 	}
-	line, err := strconv.Atoi(q.Where[strings.LastIndexByte(q.Where, ' ')+1:])
+	line, ok := lineOf(q.Where)
 	switch n := len(to.ranges); {
 	case to.count == 1:
-	case n > 0 && to.ranges[n-1][1] == line-1:
+	case n > 0 && (to.ranges[n-1][1] == line-1 || to.ranges[n-1][1] == line):
 		to.ranges[n-1][1] = line
-	case err == nil && n < maxRanges:
+	case ok && n < maxRanges:
 		to.ranges = append(to.ranges, [2]int{line, line})
 	default:
 		to.cut = true
 	}
+}
+
+func (g *Groups) groupOf(q Question) *group {
+	if g.byShape == nil {
+		g.byShape = map[string][]*group{}
+	}
+	shape := withoutValues(strings.ReplaceAll(q.Where, ".", " ") + " " + q.Problem) // a path in JSON keeps its last field
+	similar := g.byShape[shape]
+	if i := slices.IndexFunc(similar, func(to *group) bool { return to.text == q.Problem }); i >= 0 {
+		return similar[i]
+	}
+	if len(similar) < max(g.Examples, 1) {
+		similar = append(similar, &group{text: q.Problem})
+		g.byShape[shape] = similar
+	}
+	return similar[len(similar)-1]
+}
+
+// lineOf returns the number in "line 17" or "sheet Plan, row 17".
+func lineOf(where string) (line int, ok bool) {
+	line, err := strconv.Atoi(where[strings.LastIndexByte(where, ' ')+1:])
+	return line, err == nil && (strings.HasPrefix(where, "line ") || strings.HasPrefix(where, "sheet "))
+}
+
+// withoutValues removes what differs between similar problems: quoted cells, order references, and words with digits. A regular
+// expression would be too slow, since a chart can have 100,000 problems.
+func withoutValues(text string) string {
+	kept := make([]byte, 0, len(text))
+	for previous := ""; text != ""; text = strings.TrimLeft(text, " ,…") {
+		word, err := strconv.QuotedPrefix(text)
+		if err != nil {
+			word = text
+			if end := strings.IndexAny(text[1:], ` "`); end >= 0 {
+				word = text[:1+end]
+			}
+			if previous != "order" && !strings.ContainsAny(word, "0123456789") {
+				kept = append(kept, word...)
+			}
+		}
+		previous, text = word, text[len(word):]
+	}
+	return string(kept)
 }
 
 // List returns the problems in their order. Of more than three similar ones it has only the first, which names the others' lines.
@@ -66,7 +101,7 @@ func (g *Groups) List() (list []Question) {
 			if !m.first {
 				continue
 			}
-			m.Problem += fmt.Sprintf("; %d more like it, in lines %s", m.of.count-1, m.of.lines())
+			m.Problem += fmt.Sprintf("; %d more like it%s", m.of.count-1, m.of.lines())
 		}
 		list = append(list, m.Question)
 	}
@@ -74,6 +109,9 @@ func (g *Groups) List() (list []Question) {
 }
 
 func (g *group) lines() string {
+	if len(g.ranges) == 0 {
+		return ""
+	}
 	var parts []string
 	for _, r := range g.ranges {
 		text := strconv.Itoa(r[0])
@@ -85,5 +123,5 @@ func (g *group) lines() string {
 	if g.cut {
 		parts = append(parts, "…")
 	}
-	return strings.Join(parts, ", ")
+	return ", in lines " + strings.Join(parts, ", ")
 }
