@@ -67,7 +67,7 @@ const maxText = 1024
 // upgraded from a version without an audit log, it stores nothing and returns 0. It can return consensus errors, in
 // which case the action must not be taken.
 func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	version, err := a.replicas.Version(ctx, raftfsm.Version16)
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
@@ -123,7 +123,7 @@ func (a *service) shareOf(e record) uint64 {
 // End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
 // because the response does not depend on it. It does nothing for the number 0.
 func (acc *Access) End(number uint32, status int, made string) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if number == 0 {
 		return
 	}
@@ -137,7 +137,7 @@ func (acc *Access) End(number uint32, status int, made string) {
 // Reject is End for a call that changed nothing. Such entries are retained separately, so that they do not push out changes.
 // Unless the server is at fault, Reject waits for the record, so that a flood of calls cannot outrun its results.
 func (acc *Access) Reject(number uint32, status int) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if number == 0 {
 		return
 	}
@@ -171,7 +171,7 @@ func (a *service) end(number uint32, rejected bool, result record) {
 
 // AwaitEnds waits up to a second for pending End records to be stored. The engine calls it before it closes.
 func (acc *Access) AwaitEnds() {
-	for end := time.Now().Add(time.Second); acc.impl.(*service).ending.Load() > 0 && time.Now().Before(end); {
+	for end := time.Now().Add(time.Second); serviceOf(acc).ending.Load() > 0 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 }
@@ -206,7 +206,7 @@ const (
 
 // Audit returns the audit log, newest first. Errors: *[FieldError], read errors.
 func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	page := AuditPage{Items: []AuditEntry{}}
 	before, err := strconv.ParseUint("0"+q.After, 10, 32)
 	if err != nil {

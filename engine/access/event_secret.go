@@ -11,7 +11,7 @@ import (
 // EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for
 // each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
 func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	read := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {
 			own := p.Create.Secret // the same after a restore, so that printed tickets stay valid

@@ -17,7 +17,7 @@ const (
 // NoteKeyless records that a call without a key was accepted although there are keys. It writes at most once an hour, and does
 // not wait for that.
 func (acc *Access) NoteKeyless() {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	now, last := a.now().UnixMilli(), a.noted.Load()
 	if now-last < noteEvery.Milliseconds() || !a.noted.CompareAndSwap(last, now) {
 		return
@@ -38,7 +38,7 @@ func (acc *Access) NoteKeyless() {
 // FollowsKeyless reports whether a request with a key may be the retry of one without. This holds until all stored
 // responses to keyless calls have expired.
 func (acc *Access) FollowsKeyless() (bool, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	r, err := a.currentKeys()
 	if err != nil || len(r.keys) == 0 {
 		return false, err

@@ -51,6 +51,14 @@ type service struct {
 	ending      atomic.Int64 // how many calls of End still write
 }
 
+// serviceOf returns nil for a nil or zero Access, on which a method may still do what needs no state.
+func serviceOf(acc *Access) (s *service) {
+	if acc != nil {
+		s, _ = acc.impl.(*service)
+	}
+	return s
+}
+
 // cluster is what Access needs of the engine's replicas, a [replicas.Set].
 type cluster interface {
 	Alone() bool
@@ -74,7 +82,7 @@ func New(life context.Context, set cluster, ready func(context.Context) error, n
 
 // Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], consensus errors.
 func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
 		return Created{}, err
 	}
@@ -101,7 +109,7 @@ func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 // it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group,
 // and cluster version 16. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
 func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
 		return Key{}, err
 	}
@@ -132,7 +140,7 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 
 // Keys returns all keys in order of creation, revoked ones included.
 func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	var keys []*directory.Key
 	if err := a.viewFresh(ctx, func(d *directory.Directory) { keys = d.Keys() }); err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ const maxNote = 2048
 // Now returns the time by the engine's clock.
 //
 //go:noinline
-func (acc *Access) Now() time.Time { return acc.impl.(*service).now() }
+func (acc *Access) Now() time.Time { return serviceOf(acc).now() }
 
 // BeginNote is Begin for an entry with a Note. It waits until all nodes keep notes: an erasure by an older one would drop them.
 // Errors: *[FieldError] if the note is too long, consensus errors.
@@ -28,7 +28,7 @@ func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, 
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), maxNote)}
 	}
-	if err := acc.impl.(*service).replicas.AwaitVersion(ctx, raftfsm.Version16, "closings of tills"); err != nil {
+	if err := serviceOf(acc).replicas.AwaitVersion(ctx, raftfsm.Version16, "closings of tills"); err != nil {
 		return 0, err
 	}
 	return acc.Begin(ctx, e)
@@ -43,7 +43,7 @@ func (acc *Access) Notes(ctx context.Context, action string) ([]AuditEntry, erro
 // NotesOf is like Notes, for notes that are JSON objects. It selects those with this "seller", unless that is empty. With venues,
 // it leaves out those whose "venues" lists only others. It costs nothing for the notes that it does not select.
 func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	var noted []*directory.AuditEntry
 	if err := a.viewFresh(ctx, func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
 		return nil, err

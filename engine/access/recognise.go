@@ -12,7 +12,7 @@ import (
 
 // Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
 func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if !IsSecret(token) {
 		return a.buyer(ctx, token)
 	}
@@ -41,7 +41,7 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 // StillValid returns an error if the caller is no longer authenticated: its key or session is revoked or has expired. It is for
 // long-lived connections.
 func (acc *Access) StillValid(i *Identity) error {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if i == nil || i.KeyID == "" {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (acc *Access) StillValid(i *Identity) error {
 
 // CheckKey is StillValid for a key's id. It does not count as a use of the key.
 func (acc *Access) CheckKey(id string) error {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	k, err := a.existingKey(id)
 	if err != nil {
 		return err

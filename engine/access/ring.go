@@ -22,13 +22,13 @@ type ring struct {
 //
 //go:noinline
 func (acc *Access) HasKeys() (bool, error) {
-	r, err := acc.impl.(*service).currentKeys()
+	r, err := serviceOf(acc).currentKeys()
 	return err == nil && len(r.keys) > 0, err
 }
 
 // KnowsKeys returns an ErrStarting while the engine is starting, and may not have read all keys that are in its log.
 func (acc *Access) KnowsKeys() error {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if _, ready := a.replicas.Reader(0).Inherited(); ready {
 		return nil
 	}

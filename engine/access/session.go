@@ -127,7 +127,7 @@ var ErrSessionEnded = fmt.Errorf("%w: the session has ended: sign in again", Err
 // RecogniseSession authenticates a session's secret. [Access.Recognise] does not accept one, so that it cannot be sent as a bearer
 // token. Errors: [ErrUnauthenticated], read errors.
 func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identity, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	s, err := a.sessionWith(ctx, sessionSecretPrefix, secret)
 	if err != nil {
 		return nil, err

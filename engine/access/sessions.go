@@ -49,7 +49,7 @@ type Link struct {
 
 // CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], consensus errors.
 func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	s, err := n.session(a.now())
 	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
 		return Link{}, err
@@ -112,7 +112,7 @@ func (a *service) awaitSessions(ctx context.Context) error {
 // Errors: *[FieldError], [ErrTooManySessions], consensus errors.
 func (acc *Access) SignIn(ctx context.Context, p Person, length time.Duration) (Started, error) {
 	p.Subject = cmp.Or(p.Subject, p.Name) // each person has a limit of their own
-	return acc.impl.(*service).start(ctx, p, "", length)
+	return serviceOf(acc).start(ctx, p, "", length)
 }
 
 // SignInWithKey starts a session with the name, role and venues of a key. It ends no later than the key. Errors:
@@ -128,7 +128,7 @@ func (acc *Access) SignInWithKey(ctx context.Context, secret string, length time
 	if i.Role == Gateway {
 		return Started{}, fmt.Errorf("%w: a gateway's key cannot sign in", ErrForbidden)
 	}
-	return acc.impl.(*service).start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
+	return serviceOf(acc).start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
 }
 
 func (a *service) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
@@ -148,7 +148,7 @@ func (a *service) start(ctx context.Context, p Person, keyID string, length time
 // SignInWithLink starts the session of a link's token. That succeeds once, on whichever node. Errors: [ErrUnauthenticated],
 // consensus errors.
 func (acc *Access) SignInWithLink(ctx context.Context, token string) (Started, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
 		return Started{}, err
 	}
@@ -169,7 +169,7 @@ func (acc *Access) SignInWithLink(ctx context.Context, token string) (Started, e
 
 // SignOut revokes the session that has this secret. It does nothing if there is none. Errors: consensus errors.
 func (acc *Access) SignOut(ctx context.Context, secret string) error {
-	s, err := acc.impl.(*service).sessionWith(ctx, sessionSecretPrefix, secret)
+	s, err := serviceOf(acc).sessionWith(ctx, sessionSecretPrefix, secret)
 	if s == nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (acc *Access) SignOut(ctx context.Context, secret string) error {
 // RevokeSession ends a session or an unused link, with the guarantee of [Access.Revoke]. It is idempotent, so retry it after an
 // error. Errors: [ErrUnknownSession], consensus errors.
 func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	if !IsSessionID(sessionID) {
 		return ErrUnknownSession
 	}
@@ -222,7 +222,7 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 
 // Sessions returns the sessions and unused links that have not ended, newest first.
 func (acc *Access) Sessions(ctx context.Context) ([]Session, error) {
-	a := acc.impl.(*service)
+	a := serviceOf(acc)
 	var all []*directory.Session
 	if err := a.viewFresh(ctx, func(d *directory.Directory) { all = d.Sessions() }); err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ const (
 // engine calls it, before the first token.
 //
 //go:noinline
-func (acc *Access) RequireAudience(audience string) { acc.impl.(*service).audience = audience }
+func (acc *Access) RequireAudience(audience string) { serviceOf(acc).audience = audience }
 
 // tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
 // cheaper to verify again than to cache. It evicts the older half all at once.

@@ -31,6 +31,14 @@ type service struct {
 	key     keyFunc
 }
 
+// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+func serviceOf(svc *Service) (s *service) {
+	if svc != nil {
+		s, _ = svc.impl.(*service)
+	}
+	return s
+}
+
 // These keep internal types out of the package's documentation.
 type (
 	engineCatalog = *catalog.Catalog
@@ -46,7 +54,7 @@ func New(c engineCatalog, ready func(context.Context, ...error) error, venues fu
 // Save creates or replaces a draft. A retry succeeds as long as its save is the latest one. Errors: ErrChanged, *quota.Error,
 // *invalid.Error, consensus errors.
 func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	replaces, invalid := parseRevision(r.IfRevision)
 	if err := s.beginWrite(ctx, r.ChartID, invalid, r.check()); err != nil {
 		return Draft{}, err
@@ -74,7 +82,7 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 
 // Delete deletes a draft. Errors: ErrUnknown, ErrChanged, *invalid.Error, consensus errors.
 func (svc *Service) Delete(ctx context.Context, r Deletion) error {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	revision, invalid := parseRevision(r.IfRevision)
 	if err := s.beginWrite(ctx, r.ChartID, input.CheckID("chart_id", r.ChartID), invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
@@ -87,7 +95,7 @@ func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 // AwaitWritable waits as Save does until all nodes support drafts, and returns the errors of Save that do not depend on the draft. It
 // is for a server that should not hold a scarce resource during that wait.
 func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
-	return svc.impl.(*service).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
+	return serviceOf(svc).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
 }
 
 // beginWrite returns why a write cannot be proposed. The log knows only the venues that share the caller's quotas, and the origin of
@@ -110,7 +118,7 @@ func newRevision() uint64 {
 
 // Get returns the draft of a chart id. Errors: ErrUnknown, *invalid.Error, read errors.
 func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	if err := s.ready(ctx, input.CheckID("chart_id", chartID)); err != nil {
 		return WithDesign{}, err
 	}
@@ -133,7 +141,7 @@ func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error)
 
 // List lists the drafts that the caller's venues own, by chart id. Errors: *invalid.Error, read errors.
 func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	if err := s.ready(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
 		return Page{}, err
 	}

@@ -38,7 +38,7 @@ type DeadLetterPage struct {
 
 // DeadLetters lists a webhook's dead letters. Error: ErrUnknownWebhook.
 func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	w, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
 	if err != nil {
 		return DeadLetterPage{}, err
@@ -65,14 +65,14 @@ type Choice struct {
 //
 //go:noinline
 func (svc *Service) RetryDeadLetters(ctx context.Context, c Choice) (int, error) {
-	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideRetry)
+	return serviceOf(svc).changeDeadLetters(ctx, c, shard.AsideRetry)
 }
 
 // DropDeadLetters removes dead letters without sending them, and returns how many. Error: ErrUnknownWebhook.
 //
 //go:noinline
 func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) {
-	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideDrop)
+	return serviceOf(svc).changeDeadLetters(ctx, c, shard.AsideDrop)
 }
 
 func (s *service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {

@@ -28,6 +28,14 @@ type service struct {
 	origins atomic.Pointer[originIndex]
 }
 
+// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+func serviceOf(svc *Service) (s *service) {
+	if svc != nil {
+		s, _ = svc.impl.(*service)
+	}
+	return s
+}
+
 // engineOutbox keeps an internal type out of the package's documentation.
 type engineOutbox = *webhooks.Outbox
 

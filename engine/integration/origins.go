@@ -23,13 +23,13 @@ type Origins struct {
 
 // Origins returns a venue's origins.
 func (svc *Service) Origins(ctx context.Context, venueID string) (Origins, error) {
-	x, err := svc.impl.(*service).read(ctx, venueID)
+	x, err := serviceOf(svc).read(ctx, venueID)
 	return Origins{venueID, append([]string{}, x.OriginsOf(venueID)...)}, err
 }
 
 // SetOrigins replaces a venue's origins, and returns them as browsers send them. It is idempotent.
 func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	list, err := checkOrigins(o.Origins)
 	if err := s.ready(ctx, checkVenue("venue_id", o.VenueID), err); err != nil {
 		return Origins{}, err
@@ -93,14 +93,14 @@ type originIndex struct {
 //
 //go:noinline
 func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
-	x := svc.impl.(*service).originIndex()
+	x := serviceOf(svc).originIndex()
 	return x.venues[origin], len(x.venues) > 0
 }
 
 // AllOrigins returns the result of VenuesOf for every origin that a venue allows; the caller must not change it.
 //
 //go:noinline
-func (svc *Service) AllOrigins() map[string][]string { return svc.impl.(*service).originIndex().venues }
+func (svc *Service) AllOrigins() map[string][]string { return serviceOf(svc).originIndex().venues }
 
 func (s *service) originIndex() *originIndex {
 	old, applied := s.origins.Load(), s.outbox.Replicas.Reader(0).Applied()

@@ -72,7 +72,7 @@ type NewWebhook struct {
 // CreateWebhook adds a webhook, which receives the current state of all bookings that the venue has, and then their changes.
 // Errors: ErrWebhookExists, ErrTooManyWebhooks, engine.ErrIdempotencyMismatch.
 func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	request, err := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
@@ -92,7 +92,7 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 // meanwhile, change is called again. The webhook keeps its position and its dead letters, and its deliveries are retried at
 // once. Errors: ErrUnknownWebhook, ErrWebhookExists.
 func (svc *Service) ChangeWebhook(ctx context.Context, r Ref, change func(*Settings) error) (Webhook, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	w, err := s.update(ctx, r, func(w *directory.Webhook) (bool, error) {
 		next := settingsOf(w)
 		if err := change(&next); err != nil {
@@ -115,7 +115,7 @@ type Rotation struct {
 
 // RotateSecret gives a webhook a new secret. Error: ErrUnknownWebhook.
 func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	request, err := requestID("rotate secret", r.VenueID, r.IdempotencyKey)
 	if r.Overlap < 0 || r.Overlap > MaxOverlap {
 		err = input.Invalid("overlap_seconds", "is not between 0 and %d", MaxOverlap/time.Second)
@@ -134,7 +134,7 @@ func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, erro
 
 // DeleteWebhook deletes a webhook with its dead letters. A message that is being sent may still arrive. Error: ErrUnknownWebhook.
 func (svc *Service) DeleteWebhook(ctx context.Context, r Ref) error {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	w, err := s.find(ctx, r)
 	if err == nil {
 		_, err = s.outbox.Replicas.Commit(ctx, 0, &directory.DeleteWebhook{ID: w.ID, Venue: w.Venue})
@@ -144,7 +144,7 @@ func (svc *Service) DeleteWebhook(ctx context.Context, r Ref) error {
 
 // Webhook returns a webhook. Error: ErrUnknownWebhook.
 func (svc *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	w, err := s.find(ctx, r)
 	if err != nil {
 		return Webhook{}, err
@@ -156,13 +156,13 @@ func (svc *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
 //
 //go:noinline
 func (svc *Service) CheckWebhook(ctx context.Context, r Ref) error {
-	_, err := svc.impl.(*service).find(ctx, r)
+	_, err := serviceOf(svc).find(ctx, r)
 	return err
 }
 
 // Webhooks returns a venue's webhooks, the oldest first.
 func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	x, err := s.read(ctx, venueID)
 	if err != nil {
 		return nil, err

@@ -81,6 +81,14 @@ type service struct {
 	venues   func(context.Context) []string
 }
 
+// serviceOf returns nil for a nil or zero Quotas, on which a method may still do what needs no state.
+func serviceOf(quotas *Quotas) (s *service) {
+	if quotas != nil {
+		s, _ = quotas.impl.(*service)
+	}
+	return s
+}
+
 // New is for package engine. ready returns why the engine cannot serve a call, and venues the venues of a call's caller.
 func New(set cluster, ready func(context.Context, ...error) error, venues func(context.Context) []string) *Quotas {
 	return &Quotas{&service{set, ready, venues}}
@@ -104,7 +112,7 @@ type Use struct {
 // Usage returns what a venue uses. A venue needs no creation, so an unknown one uses nothing. Errors: *invalid.Error, read
 // errors.
 func (quotas *Quotas) Usage(ctx context.Context, venueID string) (Usage, error) {
-	q := quotas.impl.(*service)
+	q := serviceOf(quotas)
 	if err := q.ready(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return Usage{}, err
 	}
@@ -133,7 +141,7 @@ type Change struct {
 // Set changes a venue's limits, and returns its usage. What the venue already has stays, even above a new limit. Errors:
 // *invalid.Error, consensus errors.
 func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
-	q := quotas.impl.(*service)
+	q := serviceOf(quotas)
 	if err := q.ready(ctx, input.CheckID("venue_id", c.VenueID)); err != nil {
 		return Usage{}, err
 	}

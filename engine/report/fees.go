@@ -13,7 +13,7 @@ import (
 // Fees returns what a booking adds to Figures.Fees of each of its events, by event id and in minor units. Errors:
 // engine.ErrUnknownBooking, read errors.
 func (svc *Service) Fees(ctx context.Context, bookingID string) (map[string]int64, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	if err := s.ready(ctx); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ type Share struct {
 // Ledgers calls fn once for each selected ledger, by event, for sums that no report has. fn runs under no lock, and may keep its
 // argument. Bookings that are made meanwhile may be left out. Errors: *invalid.Error, read errors.
 func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) error {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	if err := s.ready(ctx, input.CheckOptionalID("venue_id", q.VenueID)); err != nil {
 		return err
 	}

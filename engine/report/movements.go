@@ -24,7 +24,7 @@ const movementsPerCell = 3
 // Movements returns an event's totals, and the movements that have led to them, in no order. The sequence can be read many times.
 // Errors: as for Event.
 func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter.Seq[Movement], error) {
-	t, err := svc.impl.(*service).ofEvent(ctx, EventQuery{EventID: eventID})
+	t, err := serviceOf(svc).ofEvent(ctx, EventQuery{EventID: eventID})
 	if err != nil {
 		return Report{}, nil, err
 	}

@@ -25,6 +25,14 @@ type service struct {
 	cache   cache
 }
 
+// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+func serviceOf(svc *Service) (s *service) {
+	if svc != nil {
+		s, _ = svc.impl.(*service)
+	}
+	return s
+}
+
 // engineCatalog is hidden from other programs, which get their Service from the engine.
 type engineCatalog = *catalog.Catalog
 
@@ -37,7 +45,7 @@ var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, By
 
 // Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *invalid.Error, read errors.
 func (svc *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	t, err := s.ofEvent(ctx, q, salesBy...)
 	if err != nil {
 		return Report{}, err
@@ -48,7 +56,7 @@ func (svc *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
 // Attendance returns how many of an event's valid tickets are checked in. q.By is ByDoor, ByTime, ByCategory, BySection,
 // ByTicketType or empty. Errors: as for Event.
 func (svc *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, error) {
-	t, err := svc.impl.(*service).ofEvent(ctx, q, ByDoor, ByTime, ByCategory, BySection, ByTicketType)
+	t, err := serviceOf(svc).ofEvent(ctx, q, ByDoor, ByTime, ByCategory, BySection, ByTicketType)
 	if err != nil {
 		return Attendance{}, err
 	}
@@ -58,7 +66,7 @@ func (svc *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, e
 // Venue returns the sales of a venue's events, each as they were at one moment. A venue needs no creation, so an unknown one has
 // sold nothing. Errors: *invalid.Error, read errors.
 func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
-	s := svc.impl.(*service)
+	s := serviceOf(svc)
 	invalid := cmp.Or(input.CheckID("venue_id", q.VenueID), checkDates(q.From, q.To), input.OneOf("by", q.By, append([]By{ByEvent}, salesBy...)...))
 	if err := s.ready(ctx, invalid); err != nil {
 		return Report{}, err
