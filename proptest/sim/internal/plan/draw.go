@@ -89,7 +89,10 @@ func byTime(a, b Fault) int { return cmp.Compare(a.At, b.At) }
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-// Draw returns the plan of a seed.
+// Draw returns the plan of a seed: 3 to 5 nodes with 3 or 5 voters, 1 to 3 groups, the log store, sizes, latencies and faults.
+// Wall clocks jump by up to ten minutes, and monotonic clocks differ in speed by up to 9 %, just within what the leader lease
+// allows. Every plan has real claims, standing places, multi-event holds, payments, moves and refunds. Each optional workload is
+// in two of five plans.
 func Draw(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 0))
 	const ms = time.Millisecond

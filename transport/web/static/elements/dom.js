@@ -9,7 +9,7 @@
  * @typedef {N extends keyof HTMLElementTagNameMap ? HTMLElementTagNameMap[N] : HTMLElement} ElementNamed
  */
 
-/** The classes that are also parts, which a page can style with ::part(). docs/reference/components.md lists them. */
+/** The classes that are also parts, which a page can style with ::part(). docs/reference/components-api.md lists them. */
 const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip head details foot toggle queue position basket chosen total voucher finder order payment confirmation ticket'.split(' '));
 
 /**

@@ -29,11 +29,15 @@ type OnsaleCmd struct {
 
 // Help explains what is simulated.
 func (*OnsaleCmd) Help() string {
-	return `The engine is real: its replicas, disks, and log. The crowd is a model; docs/internals/performance.md describes it with its numbers. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins complete.
+	return `The engine is real: its replicas, disks, and log. The crowd is a model. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins complete.
 
 Three nights of one series share one waiting room. 2.1, 1.8 and 1.6 million people prefer night 1, 2 and 3; 35 % would take any other night, 15 % one other. 65 % come in the 45 minutes before the opening, 15 % within seconds of it, 20 % later. The waiting room admits enough people a minute for the sale to take about half an hour. Then the same crowd comes to three nights without a waiting room: everybody tries to get seats at once, and tries again while the map shows free ones.
 
 hold p50 and p99 are real time, measured by at most 512 callers at once. Arrivals and admissions are counted in seconds and minutes of the sale's clock. The estimated waits (eta) are those that people saw a minute after they learned their place. They are compared with the real waits of a minute or more.
+
+The fast clock makes the waiting room look worse than it is. The leader admits every 50 ms of real time, and does not make up for admissions that are more than a second of the sale's clock overdue, so a short stall loses some. Estimated waits rest on the pace of the first minute, which is only seconds of real time. On an idle machine, "admitted in 60 s, most" is close to new_per_minute.
+
+"double allocations" are seats that were granted while the buyers' ledger had them as held or booked. "lost grants" are booked in only one of the ledger and the seat map. A positive median error means that the estimates were too long.
 
 The command fails if a seat was given twice, if the buyers' ledger differs from the seat map, if more people than max_active were inside, or if more than new_per_minute were admitted in any 60 s.`
 }

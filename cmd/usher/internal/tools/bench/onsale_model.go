@@ -8,16 +8,25 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file is the model of the crowd, which docs/internals/performance.md describes. All times are milliseconds of
-// log time since the opening, and negative before it.
+// This file is the model of the crowd. All times are milliseconds of log time since the opening, and negative before it. The
+// scale multiplies seats, people and admissions, but not durations.
+//
+// Waiting people check their estimate about once a minute, and may leave. They take the midpoint of eta_seconds, or an hour if
+// there is none. Above 500,000 people they check less often, with the same hazard rate.
+//
+// In the shop (onsale_shop.go), buyers choose the first wanted night with free seats after a median of 25 s. Half pick adjacent seats
+// on the map. The others ask for the best available, as do those who find nothing in 16 rows. Rejected buyers retry after a
+// median of 6 s, and then accept seats that are not adjacent. Buyers with a hold decide after a median of 75 s.
+//
+// Without a waiting room, those who came early click a mean of 3 s after the opening, and retry up to 20 times.
 
 const (
 	onsaleNights    = 3
 	onsaleSeats     = 90_000 // of a night, at scale 1
 	onsaleHolder    = 6      // seats that a holder may have
 	holdSeconds     = 480
-	firstUseSeconds = 120 // seconds
-	sessionSeconds  = 600 // seconds
+	firstUseSeconds = 120
+	sessionSeconds  = 600
 
 	second = int64(1000)
 	minute = 60 * second
