@@ -60,14 +60,21 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 	const seats = 3000
 	s := newReportShop(t)
 	bookings, resold := s.stadium(seats), 0
+	// A report that is outpaced for three passes gives up on one moment. So many resales outdate too few blocks for that.
+	allowed := make(chan struct{}, 30)
 	stop := during(func() {
+		<-allowed
 		i := resold % seats
 		s.cancel(bookings[i])
 		bookings[i] = s.sell(fmt.Sprint("s", i))
 		resold++
 	})
 	defer stop()
+	defer close(allowed)
 	for round, refunds := 0, int64(0); round < 20 || refunds < 200*6510; round++ {
+		for range cap(allowed) - len(allowed) {
+			allowed <- struct{}{}
+		}
 		if round%2 == 0 {
 			s.forget()
 		}
