@@ -19,7 +19,9 @@ var (
 	userInterfaces = []string{"transport/web", "transport/console"}
 
 	// These packages are the API of both parts, so the core of the server may import them.
-	facades = []string{"engine", "transport/internal/api", "transport/internal/backend", "transport/internal/problem"}
+	facades = []string{
+		"engine", "transport/internal/api", "transport/internal/scope", "transport/internal/backend", "transport/internal/problem",
+	}
 )
 
 // TestCoreImportsNoBoxOffice checks indirect imports too. The box office's state, shard/boxoffice, is an exception: a claim has

@@ -41,15 +41,6 @@ func manual(t *testing.T) map[string]string {
 	return pages
 }
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
-}
-
 // commandLine returns the flags of each command, and all environment variables.
 func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
 	t.Helper()

@@ -85,7 +85,7 @@ func TestSentinelsHaveNumbers(t *testing.T) {
 			t.Errorf("%v is number %d, and is given %d", err, no, got)
 		}
 	}
-	files := []string{"outcome.go", "../directory/directory.go", "../peer/errors.go", "../disk/files.go"}
+	files := []string{"outcome.go", "../directory/directory.go", "../internal/peer/errors.go", "../disk/files.go"}
 	for _, pkg := range []string{"shard", "shard/inventory", "shard/seating", "shard/boxoffice", "waitroom"} {
 		more, err := filepath.Glob("../../" + pkg + "/*.go")
 		if err != nil {
