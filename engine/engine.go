@@ -99,7 +99,7 @@ import (
 //	webhooks   the feed of bookings, and its delivery to shops
 //	erasures   finds and removes personal data
 //
-// The packages beside internal are public: docs/internals/architecture.md sorts them.
+// The packages beside internal are public: docs/reference/go-library.md lists them.
 
 // Engine is a running node, or several replicas in one process. Its methods are safe for concurrent use.
 type Engine struct {
