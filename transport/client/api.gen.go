@@ -4973,7 +4973,7 @@ type ResaleItem struct {
 	// Status `cancelled` means that the booking was cancelled before the ticket was sold.
 	Status ResaleItemStatus `json:"status"`
 
-	// TicketID The ID that the ticket had. Absent if it was listed before cluster version 11.
+	// TicketID The ID that the ticket had. Absent if it was listed before cluster version 16.
 	TicketID   string `json:"ticket_id,omitzero"`
 	TicketType string `json:"ticket_type,omitzero"`
 }
@@ -5084,7 +5084,7 @@ type RoomChange struct {
 	// MaxActive This field and the next are the same as in the event.
 	MaxActive int64 `json:"max_active,omitzero"`
 
-	// Message A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 14.
+	// Message A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 16.
 	Message      string `json:"message,omitzero"`
 	NewPerMinute int64  `json:"new_per_minute,omitzero"`
 

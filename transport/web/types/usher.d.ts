@@ -2597,7 +2597,7 @@ export interface components {
 			given_at: string;
 			/** When the ticket was sold or withdrawn. */
 			ended_at?: string;
-			/** The ID that the ticket had. Absent if it was listed before cluster version 11. */
+			/** The ID that the ticket had. Absent if it was listed before cluster version 16. */
 			ticket_id?: string;
 			ticket_type?: string;
 		};
@@ -2781,7 +2781,7 @@ export interface components {
 			state?: "open" | "paused" | "closed" | "draining";
 			/** The message to show to buyers. Only with `paused` and `closed`. */
 			reason?: string;
-			/** A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 14. */
+			/** A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 16. */
 			message?: string;
 			/**
 			 * Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.
