@@ -23,8 +23,8 @@ tags:
       Refunds that are still owed, and those that a provider makes, are in no till.
     - Each span begins where the till's last closing ended. Callers who have no venue in common have separate tills, even under one
       name.
-    - A closing covers only the venues of whoever makes it. For a caller with more venues, a span that begins at its end also has
-      the earlier money of the others, back to the last closing that covered them.
+    - A closing covers only the venues of whoever makes it. If you can see more venues than the last closing covered, your
+      report also includes their money since they were last closed.
     - Closings are entries of the [audit log](/docs/operations/security#audit-log), and are retained as long as its other changes.
 paths:
   /v1/counter:
@@ -273,7 +273,7 @@ components:
         method: {type: string, enum: [cash, card]}
         currency: {type: string}
         float: {type: integer, format: int64, minimum: 0, default: 0, description: What was in the drawer at the beginning of the span.}
-        counted: {type: integer, format: int64, description: 'What is in the drawer, with the float, or the card terminal''s total. Only that can be negative.'}
+        counted: {type: integer, format: int64, description: 'What is in the drawer, with the float, or the card terminal''s total. Only a card total can be negative.'}
     TillClosing:
       type: object
       required: [seller, to, items, closed_at]
