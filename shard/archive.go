@@ -24,11 +24,11 @@ const archiveVersion = 7
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
 	EventFacts
-	charts      unique.Handle[[2][32]byte] // many events have the same
+	charts      unique.Handle[[2][32]byte] // the hashes of its chart and plan, interned because many events share them
 	digest      uint64
 	stored      frame.Stored
 	meta        frame.Stored // its Meta once more, for lists of events
-	first, last uint64       // the first and the last place of its bookings in the feed; 0: it has none
+	first, last uint64       // the lowest and highest feed position of its bookings; 0: it has none
 }
 
 // EventFacts are in memory for all events.

@@ -103,7 +103,7 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// Restrict is Block or Allot with what these lack: places of standing areas, an end, and a channel that keeps its key.
+// Restrict extends Block and Allot: it also takes places of standing areas and an end time, and can leave a channel's key as it is.
 type Restrict struct {
 	Event   uint32
 	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
@@ -135,7 +135,7 @@ func (c *Restrict) Fields(f *fields.Fields) {
 
 // apply changes all seats and places or none; out.Count is how many have left general sale, or returned to it. The errors are those
 // of Block and Allot, ErrBadRequest for an end that has passed, ErrUnknownChannel for a new channel without a key, and
-// ErrLimitExceeded if the event would have too many lots.
+// ErrLimitExceeded if the event would exceed inventory.MaxLots.
 func (c *Restrict) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {

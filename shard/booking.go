@@ -16,9 +16,9 @@ type Book struct {
 	Amount   int64   // minor units
 	Currency [3]byte // zero: no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
-	// Parts has the price of each hold of a bundle, in the bundle's order, the home's first. Holds without a
-	// part are free, except the home's, which costs Amount. Parts beyond the bundle's holds are ignored. Pay, the
-	// only way by which the engine sells, refuses them.
+	// Parts has the price of each hold of a bundle (a reservation over several events), in the bundle's order. The first hold
+	// always costs Amount, and other holds without an element are free. Surplus elements are ignored here, but are refused by Pay,
+	// the only command with which the engine sells.
 	Parts []int64
 	Key   inventory.Key
 }

@@ -36,14 +36,14 @@ type Part struct {
 type BundleInfo struct {
 	Number  uint32
 	State   BundleState
-	Home    uint16 // group that decides; 0: this one
-	At      uint32 // the bundle's number in the home group
-	Parts   []Part // in the home group: all parts, the home's own first; elsewhere: this group's parts
-	Pending []uint16
-	Since   int64 // of an open bundle, unix ms: in the home group when it may be aborted, elsewhere when it began
+	Home    uint16   // group that decides; 0: this one
+	At      uint32   // the bundle's number in the home group
+	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
+	Pending []uint16 // groups that have not yet acknowledged the bundle's state
+	Since   int64    // of an open bundle, unix ms: in the home group when it may be aborted, elsewhere when it began
 }
 
-// bundle is the stored record. Its slices are replaced, never changed in place.
+// bundle is the stored record; BundleInfo explains its fields. Its slices are replaced, never changed in place.
 type bundle struct {
 	state   BundleState
 	home    uint16
@@ -173,7 +173,7 @@ func (s *State) markUndecided(c *Claim, out *Result) {
 		if c != nil {
 			e = s.at(c.Items[f.Item].Event)
 		}
-		if _, _, places := inventory.SplitCode(f.Seat); places || f.Status != inventory.Held {
+		if _, _, isArea := inventory.SplitCode(f.Seat); isArea || f.Status != inventory.Held {
 			continue
 		}
 		h, ok := e.Hold(e.Owner(f.Seat))

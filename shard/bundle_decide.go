@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A reservation over events of several groups is a transaction in four steps:
+// A bundle (see bundle.go) over events of several groups is a two-phase commit. Its home group, that of the first event, coordinates:
 //
 //  1. The home group logs Begin.
 //  2. Every group that takes part reserves its seats with a Claim that names the Txn.
@@ -18,8 +18,7 @@ import (
 //
 // A node that finds an old undecided bundle asks the home group with Decide.
 
-// Txn names a bundle that another group decides, or this one with a later command. Home is the deciding
-// group; 0: this one. The zero Txn means none.
+// Txn identifies a bundle across groups, by its home group (0: this group) and its number there. The zero Txn means none.
 type Txn struct {
 	Home   uint16
 	Bundle uint32
@@ -53,7 +52,7 @@ type Decide struct {
 	Late   bool   // abort only if the bundle's Wait is over
 	TTL    int64  // of a commit: milliseconds, MinTTL…MaxLongTTL
 	Parts  []Part // of a commit: all parts, the home's first
-	// Life, of a commit, is the strictest life of the events in other groups. It may be zero if no event of the bundle sets one.
+	// Life, of a commit, is the shortest maximum lifetime of holds among the events of other groups. It may be zero if none sets one.
 	Life inventory.Life
 }
 
@@ -285,8 +284,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	return nil
 }
 
-// samePartsHere reports whether this group's parts are exactly the prepared ones, and include the first of
-// all.
+// samePartsHere reports whether the parts of this group (Group 0) are exactly those that were claimed here, and include parts[0].
 func (r *bundle) samePartsHere(parts []Part) bool {
 	own := r.ownParts()
 	for i, p := range parts {

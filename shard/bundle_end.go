@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The other holds of a bundle follow its first hold: those of this group in the same command, those of other groups
-// when their groups are notified.
+// This file extends, ends, books and cancels a bundle: the holds of one reservation over several events. Callers act on its first
+// hold. The other holds of this group (Part.Group 0) follow in the same command, and those of other groups when these are
+// notified. The home group is the one that has the first hold.
 
 // holdIsShown reports whether a caller may use hold n directly. Of a bundle's holds only the first one in the home
 // group may be used, and only once the bundle is complete.

@@ -46,9 +46,9 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// apply cancels a booking or some of its seats, and records how much to refund. A bundle can only be cancelled as a
-// whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of the checkout
-// that refunds the money, or 0 if there is none.
+// apply cancels a booking or some of its seats, and records how much to refund. A bundle (a reservation over several events) can
+// only be cancelled as a whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of
+// the checkout that refunds the money, or 0 if there is none.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -143,7 +143,7 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 		return
 	}
 	left, why := s.refundable(e, n), RefundForCancellation
-	if of := s.PaidFor(e.No(), n); of != 0 && e.Booking(of).State == inventory.BookingBooked {
+	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
 		why = RefundForMove // the change that it paid for was not made
 	}
 	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 { // the payment stands, and is not voided
@@ -152,14 +152,14 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 		return
 	}
 	money, number := inventory.MoneyReturning, b.Checkout
-	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked {
+	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
 		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Amount: left})
 		next := *r
 		next.unwind("the booking was cancelled")
 		s.putCheckout(b.Checkout, next)
 	} else if at, ok := s.addRefund(now, e, n, left, why); ok {
 		number = at
-	} else if r == nil || r.state != CheckoutRefunding {
+	} else if r == nil || r.state != CheckoutRefunding { // nothing is left to refund
 		money = inventory.MoneyReturned
 		s.finishWithoutRefund(now, b.Checkout)
 	}
@@ -266,8 +266,8 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	}
 }
 
-// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed is how much of its money is
-// neither refunded, kept nor covered, if it is that of a cancelled bundle.
+// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed matters only for a bundle: it is
+// the amount that is neither refunded, kept by the organizer, nor covered by a chargeback.
 func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
 	r := s.checkoutFrom(now, e, n)
 	if e.Booking(n).Bundle != 0 { // a part knows only its share of the refunds

@@ -86,7 +86,7 @@ func (c *Charts) Put(p *ChartChunk) error {
 		return nil
 	}
 	if old == nil || old.Blob != p.Blob {
-		// The same chart, packed by another version of Usher: start over.
+		// A new chart, or the same chart packed by another version of Usher: start over.
 		old = &Chart{Sum: p.Sum, Blob: p.Blob, Seats: p.Seats, Size: p.Size}
 	}
 	have := uint32(len(old.Data))
@@ -129,7 +129,7 @@ func (c *Charts) Drop(sums ...[32]byte) {
 	}
 }
 
-// Sums is a list of charts and plans.
+// Sums is a list of the hashes that identify charts and plans.
 type Sums [][32]byte
 
 // MaxSums is the length of the longest Sums in a command.

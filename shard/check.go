@@ -56,7 +56,7 @@ func (s *State) Check() error {
 	return s.checkEndings()
 }
 
-// checkBundles verifies that bundles and holds refer to each other.
+// checkBundles verifies that bundles (reservations over several events, see bundle.go) and their holds refer to each other.
 func (s *State) checkBundles() error {
 	keyed := 0
 	for n, r := range s.bundles.All() {
@@ -93,7 +93,7 @@ func (s *State) checkBundle(n uint32, r *bundle) error {
 		if p.Group != 0 && r.home != 0 {
 			return fmt.Errorf("group %d decides it, but it lists a hold of group %d", r.home, p.Group)
 		}
-		if p.Group != 0 {
+		if p.Group != 0 { // the hold is in another group
 			continue
 		}
 		if err := s.checkPart(n, r, k); err != nil {
@@ -236,15 +236,15 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		}
 		return nil
 	}
-	lead := s.at(r.event).Booking(max(r.booking, 1))
-	if r.booking == 0 || (r.event != e.No() || r.booking != n) && (b.Bundle == 0 || lead.Bundle != b.Bundle) {
+	paidBooking := s.at(r.event).Booking(max(r.booking, 1))
+	if r.booking == 0 || (r.event != e.No() || r.booking != n) && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
 		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
 	}
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
 	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
-	if stands := b.State == inventory.BookingBooked; stands != slices.Contains(bookedStates, r.state) && (stands || r.state != CheckoutRefunding && !mayKeep) {
+	if isBooked := b.State == inventory.BookingBooked; isBooked != slices.Contains(bookedStates, r.state) && (isBooked || r.state != CheckoutRefunding && !mayKeep) {
 		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
 	}
 	return nil

@@ -73,6 +73,7 @@ type pendingPayment struct {
 	key     inventory.Key
 }
 
+// checkout is the stored record of one attempt to pay a hold. CheckoutInfo explains most of its fields.
 type checkout struct {
 	state     CheckoutState
 	taken     bool
@@ -290,7 +291,7 @@ func (t *checkouts) unindex(n uint32, r *checkout) {
 	}
 }
 
-// EventOfCheckout is Checkout for only the event, and costs less.
+// EventOfCheckout returns the event of checkout n, more cheaply than Checkout; false if there is no such checkout.
 func (s *State) EventOfCheckout(n uint32) (uint32, bool) {
 	if r := s.checkouts.Get(n); r != nil {
 		return r.event, true
@@ -391,7 +392,7 @@ func (x *failureIndex) count(r *checkout, by int) {
 	}
 }
 
-// FailuresSince counts the checkouts of an event that have failed since the start of the minute that has since, in unix ms. It
+// FailuresSince counts the checkouts of an event that have failed since a time in unix ms, rounded down to the minute. It
 // costs one lookup for each minute, and is complete for the last inventory.Retention. A checkout that was paid late does not count.
 func (s *State) FailuresSince(event uint32, since int64) (sum Failures) {
 	for minute := since / minuteMS; minute <= s.now/minuteMS; minute++ {

@@ -7,10 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Claim asks for seats of one or several events of this group: all items or, with Any, the first that can be
-// granted. For named seats of one event, use Hold.
+// Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both result
+// in holds. Only a Claim can search for seats, use a channel's key, require versions, or cover several events of this group. It
+// grants all items, as a bundle (see bundle.go) if there are several, or with Any the first that can be granted.
 type Claim struct {
-	Items    []inventory.Item // 1…MaxItems, each for another event; the first one's event is the home
+	Items    []inventory.Item // 1…MaxItems, one per event; the first is the home event, which stores the idempotency key
 	Any      bool             // grant only the first item that can be granted
 	Same     bool             // the same seats on all events, chosen by the first item's Best
 	Lease    bool             // as in Hold
@@ -18,7 +19,7 @@ type Claim struct {
 	Buyer    bool             // as in Hold
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
-	Txn      Txn
+	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
 	Key      inventory.Key
 }
 
@@ -56,8 +57,8 @@ func (c *Claim) RequestKey() (uint32, *inventory.Key) {
 	return c.Items[0].Event, &c.Key
 }
 
-// The cost of a search for seats, in holds: one from scratch takes tens of microseconds, and one that many buyers ask for a
-// few, because its ranking is cached.
+// The cost of a search for seats, in units of one Hold command. A search from scratch takes tens of microseconds. A search whose
+// ranking is cached, because many buyers ask for the same, takes a few.
 const (
 	searchWork       = 64
 	cachedSearchWork = 16
@@ -210,12 +211,12 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	for i := range s.picks {
 		t.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLimits().HoldLife().Cut(t.TTL)
 	}
-	link := uint32(0)
+	bundleNo := uint32(0)
 	if c.Txn != (Txn{}) {
 		t.TTL = never - now // no expiry until the home group has decided
-		link = s.joinTxn(now, c.Txn)
+		bundleNo = s.joinTxn(now, c.Txn)
 	} else if len(s.picks) > 1 {
-		link = s.newBundle(bundle{state: BundleHeld})
+		bundleNo = s.newBundle(bundle{state: BundleHeld})
 	}
 	out.Granted = s.grants.take(len(s.picks))
 	for i := range s.picks {
@@ -224,7 +225,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		s.endExpiredOn(e, now, k.seats)
 		var one inventory.Outcome
 		t.Channel = e.ChannelOfPlaces(&c.Items[k.item])
-		e.Grant(now, k.seats, &t, link, &one)
+		e.Grant(now, k.seats, &t, bundleNo, &one)
 		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}
 		copy(out.Granted[i].Seats, k.seats)
 		if i == 0 {
@@ -232,12 +233,12 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		}
 	}
 	out.Count = uint32(s.picks[0].item)
-	if link != 0 {
+	if bundleNo != 0 {
 		parts := make([]Part, len(out.Granted))
 		for i, g := range out.Granted {
 			parts[i] = Part{Event: g.Event, Hold: g.Hold}
 		}
-		s.addParts(link, parts)
+		s.addParts(bundleNo, parts)
 	}
 }
 
@@ -261,7 +262,7 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 			return
 		}
 	}
-	var first error
+	var firstErr error
 	for i := range c.Items {
 		from := len(out.Conflicts)
 		it := &c.Items[i]
@@ -280,12 +281,12 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 			e := s.at(c.Items[i].Event)
 			out.Err, out.Event, out.Version = err, e.No(), e.Version()
 			return
-		case first == nil:
-			first = err
+		case firstErr == nil:
+			firstErr = err
 		}
 	}
 	if c.Any {
-		out.Err = first
+		out.Err = firstErr
 	}
 }
 

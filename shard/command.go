@@ -65,7 +65,7 @@ func (r *Result) PricedAtSettings() uint32 { return r.Count + 1 }
 // HolderSeats returns how many seats the holder already has, if the error is inventory.ErrLimitExceeded.
 func (r *Result) HolderSeats() int { return int(r.Count) }
 
-// HoldLife returns how many seconds the hold may last, if the error is inventory.ErrNotExtendable; 0: as long as it was offered.
+// HoldLife returns the hold's maximum lifetime in seconds, with inventory.ErrNotExtendable; 0: it is a waiting list's offer.
 func (r *Result) HoldLife() int { return int(r.Count) }
 
 // Declined reports whether the idempotency key of a Pay or Book belongs to a payment that was declined.

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// AsideStep says what to do with a dead letter: a change that a subscriber has rejected.
+// AsideStep says what to do with a dead letter ("aside" in names): a change in the feed that a subscriber has rejected.
 type AsideStep uint8
 
 // The steps. Numbers are in logs: they never change.
@@ -89,13 +89,13 @@ func (c *SetAside) valid() bool {
 
 func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 	var list []aside
-	had := uint64(0)
+	deliveredUpTo := uint64(0)
 	if at >= 0 {
-		list, had = s.feed.subscribers[at].aside, s.feed.subscribers[at].seq
+		list, deliveredUpTo = s.feed.subscribers[at].aside, s.feed.subscribers[at].seq
 	}
 	i, again := findDeadLetter(list, c.Seq)
 	switch {
-	case !again && c.Seq <= had:
+	case !again && c.Seq <= deliveredUpTo:
 		return // the subscriber has it already, from another leader
 	case !again && len(list) == MaxAside:
 		out.Err = inventory.ErrBadRequest
@@ -116,7 +116,7 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 	}
 	s.feed.subscribers = slices.Clone(s.feed.subscribers)
 	s.feed.subscribers[at].aside = list
-	s.changes.add(0)
+	s.changes.add(0) // 0: the feed has changed, not a checkout
 	out.Count = 1
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The methods in this file are for boxoffice.DeleteEvent, which also has the rest of an event.
+// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records.
 
 var (
 	// ErrEventInUse means that an event cannot be deleted. The error that wraps it says why.
@@ -24,10 +24,10 @@ var (
 	ErrHasBundles  = fmt.Errorf("%w: it has holds that include other events. Cancel the event, which releases them", ErrEventInUse)
 )
 
-// incarnation tells an event from earlier and later ones with its id.
+// incarnation distinguishes a deleted event from earlier and later events with the same id.
 type incarnation struct {
 	id   string
-	mark [16]byte
+	mark [16]byte // a tombstone is indexed twice: by its placement, and by markOf its secret
 }
 
 // markOf returns the mark by which a CreateEvent is recognised after its event was deleted.

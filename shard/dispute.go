@@ -9,11 +9,12 @@ import (
 // RecordDispute records a chargeback, or its outcome.
 //
 // Cancellations, moves and resales know nothing of disputes: they add their refunds to the payment's checkout. The checkout's
-// driver sends no refund while CheckoutInfo.Disputes withholds it. After a loss it makes sure that the refund was not sent
-// before, and reports ReportCovered: the chargeback then replaces the refund, up to its amount. After a win the refund is sent.
+// driver, the leader's job that calls the provider, sends no refund while CheckoutInfo.Disputes withholds it. If the dispute is
+// won, the refund is sent. If it is lost, the driver makes sure that the refund was not sent before, and reports ReportCovered:
+// the chargeback then covers, that is replaces, the refund up to its amount.
 type RecordDispute struct {
 	DisputeReport
-	Cancel bool // if the report is news, cancel the booking too
+	Cancel bool // if the report adds or changes a dispute, cancel the booking too
 	Key    inventory.Key
 }
 
@@ -91,8 +92,8 @@ func (s *State) hasPayment(p DisputedPayment) bool {
 
 // shownBooking returns the booking that a payment is for; 0: it has none.
 func (s *State) shownBooking(p DisputedPayment) uint32 {
-	if of := s.PaidFor(p.Event, p.Booking); of != 0 {
-		return of
+	if paidFor := s.PaidFor(p.Event, p.Booking); paidFor != 0 {
+		return paidFor
 	}
 	return p.Booking
 }
@@ -121,12 +122,12 @@ func (s *State) describe(n uint32, r *checkout) CheckoutInfo {
 	return c
 }
 
-// covered returns how much of the refunds of a booking record chargebacks have replaced.
+// covered returns the amount of a booking record's refunds that was replaced by chargebacks.
 func (s *State) covered(e *inventory.Event, n uint32) int64 {
 	return s.disputes.Totals(DisputedPayment{Event: e.No(), Booking: n}).Covered
 }
 
-// disputed returns how much the bank has taken of a booking record's money that no refund is set against yet.
+// disputed returns the amount of a booking record's open and lost disputes, less the refunds that are covered or pending.
 func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	for _, d := range s.disputes.Of(DisputedPayment{Event: e.No(), Booking: n}) {
 		if d.Status != DisputeWon {
@@ -159,8 +160,8 @@ func (s *State) coverRefund(t *step) {
 	}
 	s.putCheckout(t.n, *r)
 	s.noteChangeAll(t.now, s.own(r.event), r.booking, inventory.ChangeDisputed, func(b *inventory.Booking) { b.Money = money })
-	if of := s.PaidFor(r.event, r.booking); of != 0 {
-		s.noteChange(t.now, s.own(r.event), of, inventory.ChangeDisputed, nil)
+	if paidFor := s.PaidFor(r.event, r.booking); paidFor != 0 {
+		s.noteChange(t.now, s.own(r.event), paidFor, inventory.ChangeDisputed, nil)
 	}
 }
 

@@ -89,10 +89,10 @@ func (r *DisputeRecord) Fields(f *fields.Fields) {
 	f.I64(&r.Covered)
 }
 
-// ChangedBy reports whether a report about the same dispute is news. A closed dispute never reopens, so late reports do no harm.
+// ChangedBy reports whether a report changes this dispute. A closed dispute never reopens, so late reports do no harm.
 // Its outcome can change, as banks sometimes revise a loss.
-func (r *DisputeRecord) ChangedBy(news *DisputeReport) bool {
-	return r.DisputeReport != *news && (news.Status != DisputeOpen || r.Status == DisputeOpen)
+func (r *DisputeRecord) ChangedBy(report *DisputeReport) bool {
+	return r.DisputeReport != *report && (report.Status != DisputeOpen || r.Status == DisputeOpen)
 }
 
 // Lost returns the amount that the buyer keeps.
@@ -111,7 +111,7 @@ func (r *DisputeRecord) Sum(n uint32) uint64 {
 	return frame.MixBytes(uint64(n)^frame.K2, fields.Append(nil, r))
 }
 
-// KeptUntil returns a time that never comes.
+// KeptUntil returns math.MaxInt64, because disputes are kept forever.
 func (r *DisputeRecord) KeptUntil() int64 { return math.MaxInt64 }
 
 // Write writes the record to a snapshot.
@@ -121,7 +121,7 @@ func (r *DisputeRecord) Write(f *frame.Writer) { f.Str(fields.Append(nil, r)) }
 type DisputeTotals struct {
 	Open    bool  // one of them is open
 	Credit  int64 // the lost amount that has not yet replaced a refund
-	Covered int64 // the lost amount that has
+	Covered int64 // the lost amount that has replaced refunds
 }
 
 // Withholds reports whether no refund may be sent.

@@ -20,7 +20,7 @@ func (t DueTimes) Min(u DueTimes) DueTimes {
 	return DueTimes{min(t.Seats, u.Seats), min(t.Rooms, u.Rooms), min(t.Office, u.Office)}
 }
 
-// Writes counts the writes to the events of one state, including those to their waiting rooms and files.
+// Writes counts the writes to the events of one state, including those to their waiting rooms and box office records.
 type Writes struct{ blocks []uint64 }
 
 // Note counts a write. It must also be called for each new event.
@@ -31,9 +31,9 @@ func (w *Writes) Note(event uint32) {
 	w.blocks[event/blockSize]++
 }
 
-// DueCache has the times of the events that were not written since it read them. The zero value is empty. Use it from one goroutine.
+// DueCache caches the due times of each block of events until one of them is written. The zero value is empty. Not for concurrent use.
 type DueCache struct {
-	of     *Writes // a restored state has another one
+	of     *Writes // the counters that blocks refers to; a restored state has new ones
 	blocks []block
 }
 

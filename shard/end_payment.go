@@ -34,7 +34,7 @@ func (c *EndPayment) Fields(f *fields.Fields) {
 	f.Require(len(c.Reason) > 0, "the reason is empty")
 }
 
-// EndingInfo describes an EndPayment that ended something. It is kept forever.
+// EndingInfo describes an ending: the audit record of an EndPayment that took effect. It is kept forever.
 type EndingInfo struct {
 	Number   uint32
 	At       int64         // unix ms
@@ -239,8 +239,7 @@ func (s *State) Ending(n uint32) (EndingInfo, bool) {
 	}, true
 }
 
-// Place is where the next page of a list of checkouts or endings begins: after this time and, within it, this
-// number.
+// Place is a pagination cursor for checkouts or endings. The next page begins after this time and, within it, this number.
 type Place struct {
 	At     int64
 	Number uint32
@@ -272,14 +271,14 @@ func (c *CheckoutInfo) Owes() int64 {
 	return 0
 }
 
-// EndingsAfter returns up to most endings after a place, the oldest first. Their times ascend with their
+// EndingsAfter returns up to limit endings after a cursor, the oldest first. Their times ascend with their
 // numbers, because a group's time never goes back.
-func (s *State) EndingsAfter(after Place, most int) (found []EndingInfo) {
+func (s *State) EndingsAfter(after Place, limit int) (found []EndingInfo) {
 	before := sort.Search(int(s.endings.Last), func(i int) bool {
 		n := uint32(i) + 1
 		return Place{s.endings.Get(n).at, n}.Compare(after) > 0
 	})
-	for n := uint32(before) + 1; n <= s.endings.Last && len(found) < most; n++ {
+	for n := uint32(before) + 1; n <= s.endings.Last && len(found) < limit; n++ {
 		e, _ := s.Ending(n)
 		found = append(found, e)
 	}

@@ -81,7 +81,7 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	if _, late := s.deleted[incarnation{c.ID, markOf(c.Secret)}]; late {
+	if _, wasDeleted := s.deleted[incarnation{c.ID, markOf(c.Secret)}]; wasDeleted {
 		out.Err = ErrEventDeleted
 		return
 	}

@@ -12,7 +12,7 @@ import (
 // Claims do not wait for it: they end the expired holds in their way themselves.
 type Expire struct{ Limit uint32 }
 
-// ExpireLimit is the Limit that leaders propose. So many of the largest holds have about a million seats.
+// ExpireLimit is the Limit that leaders propose. Even with the largest holds, one command then frees only about a million seats.
 const ExpireLimit = 1024
 
 var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: true})
@@ -37,7 +37,7 @@ func (s *State) EventDue(no uint32) int64 {
 	return never
 }
 
-// GroupDue is NextDue for what belongs to no event.
+// GroupDue is NextDue for the records that belong to no single event: checkouts, and bundles (reservations over several events).
 func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 
 // apply goes through events and holds in the order of their numbers, so that replicas end the same holds
@@ -80,15 +80,14 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	return e
 }
 
-// Whatever prolongs a hold, a claim, an extension or a payment, keeps to the hold's life: the strictest of its events'.
-
-// lifeOf returns the life of a hold.
+// lifeOf returns a hold's maximum lifetime, which limits ordinary extensions and a payment's grace period. For a hold over
+// several events it is the shortest that any of them sets.
 func (s *State) lifeOf(e *inventory.Event, h inventory.Hold) inventory.Life {
 	life := e.HoldLimits().HoldLife()
 	if r := s.bundles.Get(h.Bundle()); r != nil {
-		life = life.And(r.life)
+		life = life.And(r.life) // the limit of the events in other groups
 		for _, p := range r.parts {
-			if p.Group == 0 {
+			if p.Group == 0 { // an event of this group
 				life = life.And(s.at(p.Event).HoldLimits().HoldLife())
 			}
 		}
@@ -107,8 +106,8 @@ func (s *State) ExtendableUntil(event, hold uint32, buyer bool) int64 {
 	return s.lifeOf(e, h).End(h.HeldAt(), buyer)
 }
 
-// payableUntil returns when a hold expires while it is being paid. A hold that the organizer has made longer than its life
-// gets the whole grace period.
+// payableUntil returns when a hold expires while it is being paid: grace ms later than before, within its maximum lifetime. A hold
+// that the organizer has already extended beyond that lifetime gets the whole grace period.
 func (s *State) payableUntil(e *inventory.Event, h inventory.Hold, grace int64, buyer bool) int64 {
 	if limit := s.lifeOf(e, h).End(h.HeldAt(), buyer); h.Expires() <= limit {
 		return min(h.Expires()+grace, limit)

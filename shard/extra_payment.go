@@ -33,8 +33,8 @@ func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
 	return paid
 }
 
-// FollowCheckout makes the state list a checkout for TakeFollowed whenever it changes, or no longer. TakeFollowed must then
-// be called after each command.
+// FollowCheckout sets whether TakeFollowed reports the changes of checkout n. While any checkout is followed, TakeFollowed must be
+// called after each command.
 func (s *State) FollowCheckout(n uint32, follow bool) {
 	switch x := &s.extra; {
 	case !follow:
@@ -58,7 +58,7 @@ func (s *State) TakeFollowed() (n uint32, ok bool) {
 	return n, true
 }
 
-// HoldAndPay is HoldAndPayIn without a channel. Released programs can reach it through package quota.
+// HoldAndPay is HoldAndPayIn without a channel. It is kept because the released Go API exposes it through package quota.
 func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl int64, out *Result) {
 	s.HoldAndPayIn(now, c, seats, "", holder, ttl, out)
 }

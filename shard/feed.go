@@ -13,8 +13,8 @@ import (
 )
 
 // The feed lists a group's bookings in the order of their last change. A reader sees each booking at least
-// once after its newest change, and can resume where it stopped. Earlier changes are not stored, so nothing
-// is ever dropped.
+// once after its newest change, and can resume where it stopped. A booking's "place" is its position in the feed: the Seq of its
+// last change. Earlier changes are not stored, so the feed never has to be truncated.
 
 // Deliver records that a subscriber has received all changes up to Seq.
 type Deliver struct {
@@ -34,8 +34,8 @@ func (c *Deliver) Fields(f *fields.Fields) {
 	f.Require(c.Subscriber != [16]byte{}, "the subscriber's id is all zeros")
 }
 
-// beginFeed gives the existing bookings their places. Only commands newer than the feed call it, so old logs
-// still produce the same states.
+// beginFeed starts the feed, and gives the existing bookings their places. Commands from releases without a feed never call it, so
+// their logs still produce the same states.
 func (s *State) beginFeed() {
 	if s.feed.begun {
 		return
@@ -63,7 +63,7 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 		s.feed.dropDeadLetter(e.Booking(n).Seq)
 		s.feed.seq++
 		s.appendPlace(e, n)
-		s.changes.add(0)
+		s.changes.add(0) // 0: the feed has changed, not a checkout
 	} else if change == nil {
 		return
 	}
@@ -123,8 +123,8 @@ func (x EventSet) has(no uint32) bool { return x == nil || int(no) < len(x) && x
 func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
 	notifications, archived := s.feed.notifications.after(seq), s.archivedEntries(events, seq, limit)
-	// tell appends the notifications, and the changes of archived events, before a place.
-	tell := func(place uint64) {
+	// mergeUpTo appends the notifications, and the changes of archived events, before a place.
+	mergeUpTo := func(place uint64) {
 		for len(buf) < end {
 			switch {
 			case len(archived) > 0 && archived[0].Seq < place && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
@@ -150,11 +150,11 @@ func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.F
 		if b.Seq != p.seq {
 			continue
 		}
-		if tell(p.seq); len(buf) < end {
+		if mergeUpTo(p.seq); len(buf) < end {
 			buf = append(buf, b.Entry(p.event, p.booking))
 		}
 	}
-	tell(math.MaxUint64)
+	mergeUpTo(math.MaxUint64)
 	return buf
 }
 
@@ -369,8 +369,8 @@ func (c *KeyFeed) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// changeTime returns the time of a change whose subject last changed at the time before. With a key it is later than that, so
-// that times can order the changes of one subject, as Seq does.
+// changeTime returns the timestamp for a change of a booking or notification whose previous change was at before. If the feed has
+// a key, readers do not see Seq, so the timestamps of one subject must strictly increase.
 func (f *feed) changeTime(now, before int64) int64 {
 	if f.key.IsZero() {
 		return now

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Hold claims exactly these seats: all of them or none.
+// Hold is the command that claims exactly these seats of one event: all of them or none. [Claim] is for all other claims.
 type Hold struct {
 	Event    uint32
 	Seats    []uint32 // strictly ascending: seats, then places in areas (inventory.AreaCode); 1…MaxSeatsPerHold
@@ -17,7 +17,7 @@ type Hold struct {
 	Holder   []byte   // 1…MaxHolderLen
 	Lease    bool     // Book, Pay and Release must show the token
 	Admitted bool     // the holder has an admission, which gated events require
-	Buyer    bool     // a buyer asks, who may hold only so many seats at a time
+	Buyer    bool     // the caller is a buyer, who may hold only a limited number of seats at a time
 	Key      inventory.Key
 }
 
@@ -128,7 +128,7 @@ func (s *State) endExpiredOn(e *inventory.Event, now int64, seats []uint32) {
 	}
 }
 
-// Extend moves a hold's expiry to now + TTL, as far as the hold's life allows. The fencing token stays the same.
+// Extend moves a hold's expiry to now + TTL, within its maximum lifetime (inventory.Life). The fencing token stays the same.
 type Extend struct {
 	Event uint32
 	Hold  uint32
@@ -194,7 +194,7 @@ func (c *Release) Fields(f *fields.Fields) {
 
 // apply moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how;
 // it is ErrStaleFencingToken if one of the seats has been granted again. With ErrNotExtendable, out.Expires is when the hold
-// expires, and out.Count its life.
+// expires, and out.Count its maximum lifetime in seconds.
 func (c *Extend) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -222,27 +222,27 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// Repeated corrects the result of a command that may have been applied before. Without a key, an extension up to the hold's limit
-// is rejected the second time, although the hold lasts as long as the first time has made it.
+// Repeated corrects the result of an Extend that may have been applied twice. Without an idempotency key, the second attempt gets
+// ErrNotExtendable if the first one reached the hold's limit. The hold was extended, so that counts as success.
 func (c *Extend) Repeated(out *Result) {
 	if c.Key.IsZero() && out.Err == inventory.ErrNotExtendable {
 		out.Err, out.Count = nil, 0
 	}
 }
 
-// expiry returns the new expiry of a hold that has one, and that can be extended until limit. Limits never shorten a hold.
-func (c *Extend) expiry(now, has, limit int64) (int64, error) {
+// expiry returns the new expiry of a hold that expires at current, and can be extended until limit. Limits never shorten a hold.
+func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 	switch wanted, buyer := now+c.TTL, c.BuyerTTL != 0; {
 	case !buyer && inventory.IsLong(c.TTL):
 		return wanted, nil
-	case wanted > has && limit <= has:
-		return has, inventory.ErrNotExtendable
-	case wanted > has && buyer:
-		return max(has, min(wanted, limit, now+c.BuyerTTL)), nil
-	case wanted > has:
+	case wanted > current && limit <= current:
+		return current, inventory.ErrNotExtendable
+	case wanted > current && buyer:
+		return max(current, min(wanted, limit, now+c.BuyerTTL)), nil
+	case wanted > current:
 		return min(wanted, limit), nil
-	case buyer && limit < has:
-		return has, nil // the buyer could not undo a shortening
+	case buyer && limit < current:
+		return current, nil // the buyer could not undo a shortening
 	default:
 		return wanted, nil
 	}
@@ -254,7 +254,7 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 	key := &c.Key
 	e, ok := s.startCommand(now, c.Event, key, out)
 	if key.Buyer() != 0 && errors.Is(out.Err, inventory.ErrIdempotencyFull) {
-		key = &inventory.Key{} // others wait for the seats, and a second release does no harm
+		key = &inventory.Key{} // release without a key: others wait for the seats, and a second release does no harm
 		e, ok = s.startCommand(now, c.Event, key, out)
 	}
 	if !ok {
@@ -294,7 +294,7 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 // CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says why
 // not; for a hold that has ended, this never changes. Read-only.
 //
-// Of a bundle's holds only the first one in the home group is usable, and only once the bundle is complete.
+// Of a reservation over several events (see bundle.go) only the first hold is usable, and only once all are granted.
 func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	e := s.Live(no)
 	if e == nil {

@@ -6,13 +6,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Keyed is a command whose idempotency key may have a former hash, see State.ApplyRetried.
+// Keyed is a command with an idempotency key.
 type Keyed interface {
 	// RequestKey returns the idempotency key, and the event that remembers the result.
 	RequestKey() (event uint32, key *inventory.Key)
 }
 
-// keyField lists an optional idempotency key. A zero key takes one byte.
+// keyField encodes or decodes an optional idempotency key. A zero key takes one byte.
 func keyField(f *fields.Fields, k *inventory.Key) {
 	present := !k.IsZero()
 	if f.Flags(&present); present {

@@ -53,7 +53,7 @@ type JournalEntry struct {
 	Reason  RefundReason // 0 for JournalCovered, and for a JournalPayout by the method of the payment
 	Amount  int64        // minor units, above 0
 	At      int64        // unix ms
-	// A JournalPayout settles, and JournalCovered replaces, Amount of the payment's refunds, after the first From minor units of them.
+	// For JournalPayout and JournalCovered, From is an offset in the payment's total refunds: the entry is about From…From+Amount.
 	From int64
 	By   string // who paid it out, or corrected it; may be empty
 }

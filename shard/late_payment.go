@@ -106,7 +106,7 @@ func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, ne
 		if a.Group != b.Group || a.Event != b.Event {
 			return false
 		}
-		if a.Group != 0 {
+		if a.Group != 0 { // in another group, whose seats are unknown here
 			return true
 		}
 		e := s.at(a.Event)

@@ -10,7 +10,7 @@ import (
 )
 
 // The feed also has notifications that are not about one booking: about an event, or about an entry of its waiting
-// list. Like a booking, each subject has one place, that of its newest notification.
+// list. Like a booking, each subject has one position ("place") in the feed, that of its newest notification.
 
 // maxNotifications is the maximum number of subjects in a snapshot: one for each event, and those of the waiting lists.
 const maxNotifications = 64 << 20
@@ -20,7 +20,6 @@ type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// notifications has the notifications in the feed.
 type notifications struct {
 	list   []inventory.FeedEntry // ascending by Seq; old places stay until there are many. Snapshots share it: it only grows, or is replaced
 	newest map[subject]uint64    // Seq of the subject's newest notification; derived
@@ -38,7 +37,7 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 		s.feed.dropDeadLetter(was)
 	}
 	s.feed.notifications.add(f)
-	s.changes.add(0)
+	s.changes.add(0) // 0: the feed has changed, not a checkout
 }
 
 // ForgetOffers removes all notifications about an event's waiting list from the feed. The event must have a
@@ -77,7 +76,7 @@ func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
 
-// after returns the notifications after seq, with old places.
+// after returns the notifications after seq, including those that a newer one has replaced.
 func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	at, _ := slices.BinarySearchFunc(w.list, seq, func(f inventory.FeedEntry, seq uint64) int {
 		if f.Seq <= seq {

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The methods in this file are for package boxoffice, whose commands change events, holds and bookings in ways that a
-// sale does not need.
+// This file is the interface between the seats and package boxoffice: what the State asks of the box office (Office), and the
+// methods that box office commands call. See bundle.go for bundles, and extra_payment.go for extra payments.
 
 // Office provides what a sale must know of the box office. It is replicated by the same log as the state, and locked
 // with it.
@@ -45,7 +45,7 @@ func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
 	return func(func(*JournalEntry) bool) {}
 }
 
-// SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.
+// SetOffice connects the box office. From then on the state lists its sales for TakeSales, which must be called after each command.
 func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
 
 // Once runs a command about an event, unless the event already has a result for its idempotency key. do gets the event
@@ -227,10 +227,10 @@ func (s *State) CancelAnyBooking(now int64, event, n uint32) bool {
 	e := s.own(event)
 	b := e.Booking(n)
 	if b.State != inventory.BookingBooked || b.Bundle == 0 && !s.bookingIsShown(e, n) {
-		return true // what is not shown is cancelled with the booking that it belongs to
+		return true // already cancelled, or an extra payment, which is cancelled with its booking
 	}
 	if r := s.bundles.Get(b.Bundle); r != nil {
-		if r.home != 0 {
+		if r.home != 0 { // another group decides
 			return false
 		}
 		e, n = s.own(r.parts[0].Event), r.parts[0].Booking

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Pay begins the checkout of a hold. It postpones the hold's expiry by Grace, as far as the hold's life allows. Meanwhile
-// the hold can be neither extended nor paid in another way. Key tells whether a buyer pays.
+// Pay begins the checkout of a hold. It postpones the hold's expiry by Grace, within the hold's maximum lifetime. Meanwhile the
+// hold can be neither extended nor paid in another way. The limits for buyers apply if Key names a buyer.
 type Pay struct {
 	Event    uint32
 	Hold     uint32
@@ -95,7 +95,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	r.until = s.payableUntil(e, h, c.Grace, c.Key.Buyer() != 0)
 	r.channel = e.ChannelOfHold(c.Hold)
 	n := s.newCheckout(r)
-	if s.checkouts.Get(n).try > 0 { // a failed payment leaves no result, and can be tried any number of times
+	if s.checkouts.Get(n).try > 0 { // further attempts use up the buyer's share of idempotency keys, which bounds them
 		e.Charge(now, &c.Key)
 	}
 	s.postponeExpiry(e, c.Hold, r.until)
@@ -165,13 +165,13 @@ func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) err
 	return ErrPaymentOpen
 }
 
-// checkRemembered refuses a key that another checkout uses, and a payment that there is no room to remember.
+// checkRemembered refuses an idempotency key that another checkout uses, or for which the event's table has no room.
 func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
-	switch full := e.RefuseKey(&c.Key); {
+	switch keyErr := e.RefuseKey(&c.Key); {
 	case s.checkouts.keys[c.Key.Hash] != 0:
 		return inventory.ErrIdempotencyMismatch
-	case full != nil:
-		return full
+	case keyErr != nil:
+		return keyErr
 	case s.checkouts.Last == ^uint32(0):
 		return inventory.ErrTooManyHolds
 	}

@@ -141,8 +141,8 @@ func (s *State) archiveRead(f *frame.Reader, e *inventory.Event) {
 	}
 }
 
-// readBundles reads the bundles, whose first frame has already been read, and returns the kind of the frame
-// after them.
+// readBundles reads the bundles (reservations over several events), whose first frame has already been read. It returns the kind
+// of the frame after them.
 func (s *State) readBundles(f *frame.Reader) frame.Kind {
 	b := &s.bundles
 	b.Last = f.U32()

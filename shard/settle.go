@@ -27,10 +27,10 @@ const (
 // keep their names, because users of engine/saga see them in Verdict.Settle.
 type Settle struct {
 	Checkout uint32
-	Word     Report
+	Word     Report  // what the provider reports
 	Payment  []byte  // the provider's id of the payment; required for ReportAuthorized and ReportCaptured
 	Amount   int64   // of ReportAuthorized and ReportCaptured
-	Currency [3]byte // likewise; zero: no amount
+	Currency [3]byte // of Amount; zero: no amount
 	Step     int64   // of ReportRefunded and ReportCovered: CheckoutInfo.Returned when the refund was requested
 	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
 	// Anew and Gone are for money that arrives after the holds of several events have ended. The
@@ -162,7 +162,7 @@ func (s *State) applyReport(now int64, c *Settle) {
 	if do := effects[t.r.state][c.Word]; do != nil {
 		do(s, t)
 	}
-	*t = step{} // the report points into its log entry
+	*t = step{} // keep no reference to the command, which points into its log entry
 }
 
 func (s *State) writeSettleResult(n uint32, out *Result) {
@@ -240,7 +240,7 @@ func (p *pendingPayment) rememberResult() inventory.Key {
 	return p.key
 }
 
-// book returns the Book command for the sale. With parts, Amount is the first part, which is the home's.
+// book returns the Book command for the sale. For holds of several events, its Amount is the price of the first hold.
 func (r *checkout) book(hold uint32, payment []byte) *Book {
 	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: payment}
 	if r.pending != nil && len(r.pending.parts) > 0 {
@@ -403,7 +403,7 @@ func (s *State) setMoney(t *step, kind inventory.ChangeKind, change func(*invent
 		return
 	}
 	s.noteChangeAll(t.now, s.own(t.r.event), t.r.booking, kind, change)
-	if lead := s.PaidFor(t.r.event, t.r.booking); lead != 0 && kind == inventory.ChangeRefunded {
-		s.noteChange(t.now, s.own(t.r.event), lead, kind, nil)
+	if paidFor := s.PaidFor(t.r.event, t.r.booking); paidFor != 0 && kind == inventory.ChangeRefunded {
+		s.noteChange(t.now, s.own(t.r.event), paidFor, kind, nil)
 	}
 }

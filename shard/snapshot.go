@@ -103,7 +103,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return f.Written(), f.Err
 }
 
-// bundleHasLife is a bit beside the state of a stored bundle: its life follows.
+// bundleHasLife is set in the state byte of a stored bundle (see bundle.go) if its maximum lifetime follows.
 const bundleHasLife = 0x80
 
 func (r *bundle) Write(f *frame.Writer) {
@@ -308,7 +308,7 @@ func (s *State) wantCheckout(f *frame.Reader, r *checkout) {
 const (
 	frameHeader frame.Kind = 1
 	frameChart  frame.Kind = 2
-	// Package inventory defines 3 to 7 and 30, the frames of an event.
+	// Package inventory defines 3 to 7, 30, 180 and 181, the frames of an event.
 	frameTrailer       frame.Kind = 8
 	frameBundles       frame.Kind = 9
 	frameFeed          frame.Kind = 10 // since version 4

@@ -28,10 +28,10 @@ type State struct {
 	sales      []Sale   // since TakeSales
 	freed      []uint32 // watched events with seats that have come back on sale since TakeFreed
 
-	bundles   bundles
+	bundles   bundles // reservations over several events
 	checkouts checkouts
 	extra     extraPayments
-	endings   endingTable
+	endings   endingTable // audit records of EndPayment
 	disputes  DisputeTable
 	feed      feed
 	changes   changeLog                  // of this replica only: in no snapshot and no digest
@@ -59,7 +59,7 @@ type Allowances interface {
 	SeatsAllowed(event uint32, holder []byte) uint32
 }
 
-// SetAllowances sets whom to ask about the holders of gated events with Rules.PerHolder.
+// SetAllowances sets the source of per-holder limits. It is consulted only for gated events with Rules.PerHolder.
 func (s *State) SetAllowances(a Allowances) { s.allowances = a }
 
 // allowed returns the MaxSeats for a claim's terms.

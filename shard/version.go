@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The versions from which the state machines apply a rule, or the log may have an encoding. No release had those below 16, but
-// they are part of the log's format. Code that proposes commands checks only raftfsm.Version16.
+// Cluster versions, named for the rules and encodings that they introduce. No release had those below 16, but they are part of the
+// log's format. Code that proposes commands checks only raftfsm.Version16.
 const (
 	IsolationVersion        = 10 // bounds on what one caller can take from the others; the first that a group records
 	TicketsVersion          = 11 // individual tickets, and a ledger for each booking
@@ -86,7 +86,7 @@ func (s *State) NoteRemoval() {
 	}
 }
 
-// Removals counts the calls of NoteRemoval. A node purges the group's files when it has grown. Read-only.
+// Removals counts the calls of NoteRemoval. When the count has grown, a node purges the group's files on disk. Read-only.
 func (s *State) Removals() uint64 { return s.removals }
 
 func writeRemovals(f *frame.Writer, removals uint64) {

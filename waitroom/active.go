@@ -20,7 +20,7 @@ type holdRef struct{ event, hold uint32 }
 
 func (h holdRef) key() uint64 { return uint64(h.event)<<32 | uint64(h.hold) }
 
-// active is an admission that is not over.
+// active is the record of a queue ticket that is admitted or in its shopping session.
 type active struct {
 	ticket   uint32
 	deadline int64     // unix ms when the session must have begun or, once it has, when it ends

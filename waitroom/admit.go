@@ -2,16 +2,16 @@ package waitroom
 
 import "math"
 
-// allowed returns how many tickets may be admitted at now.
+// allowed returns how many queue tickets may be admitted at now, by the pace (see pace.go), NewPerMinute and MaxActive.
 func (r *Room) allowed(now int64) uint32 {
 	if r.phase == Before || r.state == Paused || r.state == Closed {
 		return 0
 	}
-	taken, active := r.admissions.count(now), r.countInside()
-	if taken >= r.cfg.NewPerMinute || active >= r.cfg.MaxActive {
+	lastMinute, active := r.admissions.count(now), r.countInside()
+	if lastMinute >= r.cfg.NewPerMinute || active >= r.cfg.MaxActive {
 		return 0
 	}
-	return uint32(min(r.creditNow(now)/creditPerAdmission, int64(r.cfg.NewPerMinute-taken), int64(r.cfg.MaxActive-active)))
+	return uint32(min(r.creditNow(now)/creditPerAdmission, int64(r.cfg.NewPerMinute-lastMinute), int64(r.cfg.MaxActive-active)))
 }
 
 // countInside returns how many tickets are admitted or in session.
@@ -27,7 +27,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		return 0
 	}
 	left := r.eventsWithSeats(now)
-	if n = min(n, r.countPossible(left)); n == 0 {
+	if n = min(n, r.countPossible(left)); n == 0 { // only tickets that want an event with seats left
 		return 0
 	}
 	p, done := r.pick(left), uint32(0)
@@ -66,8 +66,8 @@ func (r *Room) due(now int64) bool {
 	return r.states[Waiting] > 0 && r.allowed(now) > 0 && r.countPossible(r.eventsWithSeats(now)) > 0
 }
 
-// nextDue returns a time before which due stays false if no command comes. Only the pace lets tickets in as time
-// passes: places and seats become free by commands.
+// nextDue returns a time before which due stays false if no command comes. It returns now while only the pace holds tickets back,
+// because that changes with time alone. Seats, and room under MaxActive, become free only by commands.
 func (r *Room) nextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
 	if r.phase == Before {

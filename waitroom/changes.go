@@ -26,8 +26,8 @@ func (r *Room) noteChange(n uint32) {
 	c.list = append(c.list, ticketChange{r.version, n})
 }
 
-// ChangedSince returns the tickets whose state, nights or admission token have changed since the room had a version, perhaps
-// with repeats. Joining and getting a place in the draw do not count. ok is false if this replica does not remember that far.
+// ChangedSince returns the tickets whose state, wanted events or admission token have changed since a version of the room, perhaps
+// with repeats. Joining and getting a place in the draw do not count. ok is false if the version is too old.
 func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
 	if version < r.changes.floor {
 		return nil, false

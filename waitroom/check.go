@@ -40,9 +40,9 @@ func (rs *Rooms) Check() error {
 // recount has what Check counts in a room.
 type recount struct {
 	states  [ticketStates]uint32
-	sets    map[uint16]uint32
+	sets    map[uint16]uint32 // waiting tickets, by the set of events ("nights") that they want
 	lanes   [1 + MaxTiers]struct{ waiting, leftUndrawn, lobby uint32 }
-	entered uint32
+	entered uint32 // tickets in the draw
 	sum     uint64
 }
 

@@ -196,7 +196,7 @@ func (c *Admit) Fields(f *fields.Fields) {
 	}
 }
 
-// Work is that of a search for seats.
+// Work implements [opcode.Costly]. An Admit counts as much as one search for seats.
 func (*Admit) Work() int { return 64 }
 
 func (c *Admit) apply(rs *Rooms, now int64) (r Result) {

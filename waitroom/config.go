@@ -28,8 +28,8 @@ type Config struct {
 	Tiers        []Tier // tier i has lane i+1; lane 0 is the general lane
 }
 
-// Tier is a lane of its own. For every General admissions from the general lane there are Lane
-// from this one. Both are 1…MaxRatio.
+// Tier is a priority lane: a separate queue beside the general one. For every General admissions from the general lane there are
+// Lane from this one. Both are 1…MaxRatio.
 type Tier struct {
 	Name    string
 	General uint16
@@ -68,5 +68,5 @@ type Phase uint8
 const (
 	Before  Phase = 0 // until OpensAt
 	Drawing Phase = 1 // the draw is in progress: some tickets have their places already
-	Line    Phase = 2
+	Line    Phase = 2 // the room has opened, and any draw is complete
 )

@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// A deleted event stays among the events of its room, because tickets name their nights by index. Its sale is over.
-// In the methods of this file, deleted says which events were deleted.
+// A deleted event stays among the events ("nights") of its room, because tickets refer to them by index. Its sale is over. In the
+// methods of this file, deleted says which events were deleted.
 
 // EventDeleted discards the tickets and invitations of an event's room, if all its events are deleted. The room keeps its number
 // and stays closed. Its id is free for a new room.

@@ -1,5 +1,5 @@
-// Package waitroom is the queue before an event or a series. It puts a crowd in order, and
-// admits it at a set pace, never one holder more.
+// Package waitroom is the waiting room of an event or a series. It puts a crowd in order, and admits it no faster than a set pace.
+// A room's events are called its nights. A lane is a queue within a room: the general one, or a priority tier.
 //
 // It is a deterministic state machine that uses only the standard library and the encoding packages of shard,
 // without goroutines, clock, random source or I/O. Equal commands at equal times make equal rooms

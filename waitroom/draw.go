@@ -54,7 +54,7 @@ func (r *Room) startDraw(now int64) {
 	}
 }
 
-// continueDraw does the next piece of the draw, which it shares with so many draws.
+// continueDraw does the next piece of the draw. draws is the number of rooms that share one Step's work.
 func (r *Room) continueDraw(draws uint32) {
 	switch {
 	case r.phase != Drawing:
@@ -147,7 +147,7 @@ func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 func below(rng *rand.ChaCha8, n uint64) uint64 {
 	hi, lo := bits.Mul64(rng.Uint64(), n)
 	if lo < n {
-		for odd := -n % n; lo < odd; {
+		for threshold := -n % n; lo < threshold; {
 			hi, lo = bits.Mul64(rng.Uint64(), n)
 		}
 	}

@@ -23,7 +23,7 @@ type allowance struct {
 	unlimited uint32 // how many have none
 }
 
-// add adds by times an invitation; by is 1 or -1.
+// add adds an invitation to the allowance (by = 1), or removes it (by = -1).
 func (a *allowance) add(v *invitation, by int32) {
 	if v.seats == 0 {
 		a.unlimited += uint32(by)
@@ -78,8 +78,8 @@ func (g *guestList) own(gen uint64, n uint32) *invitation {
 	return &g.pages[at].recs[(n-1)%invitationsInPage]
 }
 
-// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. After a
-// restore there are no pages after the last one of these.
+// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. pages may end early,
+// because a restore does not recreate pages whose invitations are all withdrawn.
 func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32, v *invitation) bool) {
 	for n := from; n <= last && int((n-1)/invitationsInPage) < len(pages); n++ {
 		p := pages[(n-1)/invitationsInPage]
@@ -116,7 +116,7 @@ func (v *invitation) sum(n uint32) uint64 {
 	return frame.MixBytes(frame.MixBytes(h, []byte(v.code)), []byte(v.holder))
 }
 
-// allow adds by times an invitation's seats to what its holder is allowed; by is 1 or -1.
+// allow adds an invitation to its holder's allowance (by = 1), or removes it (by = -1).
 func (g *guestList) allow(v *invitation, by int32) {
 	if v.holder == "" {
 		return

@@ -142,8 +142,8 @@ func (ix *index) preload(entrants []Entrant) {
 	ix.sink = sum
 }
 
-// spreadPages is the size from which on the tables differ in size, so that they do not all grow at the same
-// time: then the memory of a ticket would depend on the number of tickets.
+// spreadPages is the size at which each table grows by a different amount. Otherwise all tables would grow at the same time, and
+// the memory per ticket would jump.
 const spreadPages = 28
 
 // grow makes a table half as large again. Between two growths 57 to 85 % of its slots are used: with more,

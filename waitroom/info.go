@@ -22,7 +22,7 @@ type RoomInfo struct {
 	Joined   uint32 // tickets ever given
 	InLobby  uint32
 	Waiting  uint32
-	Possible uint32 // those of Waiting with something left of a wanted night
+	Possible uint32 // those of Waiting that want an event with seats left
 	Admitted uint32 // session not begun
 	InShop   uint32
 	Over     uint32 // the rest: expired, timed out, left, finished
@@ -65,7 +65,7 @@ func (r *Room) Info(now int64) RoomInfo {
 
 // AutoPace returns the room's pace and its limit, in admissions a minute. ok is false unless the room has Config.Auto, and admits.
 // It costs less than Info.
-func (r *Room) AutoPace() (pace, most uint32, ok bool) {
+func (r *Room) AutoPace() (pace, limit uint32, ok bool) {
 	return r.pace, r.cfg.NewPerMinute, r.cfg.Auto && r.phase != Before && r.state != Paused && r.state != Closed
 }
 

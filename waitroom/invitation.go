@@ -26,7 +26,7 @@ type Invitation struct {
 
 // CodeKey returns what codes are compared by: case, spaces and dashes are ignored.
 func CodeKey(code string) string {
-	same := func(r rune) rune {
+	normalize := func(r rune) rune {
 		switch {
 		case r == ' ' || r == '-':
 			return -1
@@ -35,7 +35,7 @@ func CodeKey(code string) string {
 		}
 		return r
 	}
-	return strings.Map(same, code) // returns code itself if nothing changes
+	return strings.Map(normalize, code) // returns code itself if nothing changes
 }
 
 func (c *Invitation) valid() bool {
@@ -326,7 +326,7 @@ func (r *Room) LastInvitation() uint32 { return r.invitations }
 // EraseInvitation gives invitation n of an event's room another holder, if it has one. It stays used. With an empty holder, the
 // invitation is withdrawn instead, which also removes its code.
 func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
-	r := rs.before(event)
+	r := rs.roomOfEvent(event)
 	if r == nil {
 		return
 	}

@@ -1,6 +1,6 @@
 package waitroom
 
-// admitOnTheWay is the maximum number of tickets that a command with another purpose admits.
+// admitOnTheWay is how many tickets a command other than Admit, such as Join or Leave, may admit as a side effect.
 const admitOnTheWay = 64
 
 // Join gives tickets to the entrants, and returns them in the same order. Errors: ErrUnknownRoom,
@@ -33,7 +33,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 }
 
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
-// onSale are the events that new entrants may want.
+// all is the bit set of the room's events, and onSale that of those whose sale has not ended.
 func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint16) Joined {
 	if int(e.Lane) >= len(r.lanes) || !e.Nights.valid(all) {
 		return Joined{}
@@ -100,7 +100,7 @@ func (r *Room) leaveLobby(n uint32) {
 	t := r.own(n)
 	lane := t.lane
 	if r.phase == Drawing {
-		// It stays in the draw, and gets a place where it does not wait.
+		// It stays in the draw, whose size is fixed by now. drawPlace vacates the place that it gets.
 		r.sum -= t.sum(n)
 		t.state |= inDraw
 		r.sum += t.sum(n)

@@ -1,7 +1,7 @@
 package waitroom
 
-// The lanes share the admissions by one clock. It counts the admissions from the general lane: G
-// so far. In a tier "a:b", the j-th waiting ticket is due when the clock is at
+// A lane is a queue within a room: lane 0 is the general one, and the others are priority tiers. They share the admissions by one
+// clock, which counts those from the general lane: G so far. In a tier "a:b", the j-th waiting ticket is due at
 //
 //	D(j) = base + ceil((served + j)·a/b)
 //
@@ -123,8 +123,8 @@ func (r *Room) advanceClock(lane uint8) {
 	l.served++
 }
 
-// picker finds the next tickets to admit, one after the other. The nights with something left must
-// stay the same meanwhile.
+// picker finds the next tickets to admit, one after the other. left, the bit set of the room's events ("nights") that have seats
+// left, must stay the same meanwhile.
 type picker struct {
 	room  *Room
 	left  uint16
@@ -177,7 +177,7 @@ func (p *picker) stillDrawing(i int) bool {
 // next returns the lane and slot of the ticket that is due first, which the caller then admits. It
 // returns false if nobody is left, or if that place is not drawn yet: nobody is admitted before it.
 func (p *picker) next() (lane uint8, slot uint32, ok bool) {
-	best, any := uint64(0), false
+	best, haveBest := uint64(0), false
 	for i := range p.room.lanes {
 		at, found := p.first(i)
 		if !found && (!p.stillDrawing(i) || p.room.lanes[i].countPresent() == 0) {
@@ -187,8 +187,8 @@ func (p *picker) next() (lane uint8, slot uint32, ok bool) {
 		if i > 0 {
 			due = p.room.lanes[i].due(1)
 		}
-		if !any || due < best {
-			lane, slot, ok, best, any = uint8(i), at, found, due, true
+		if !haveBest || due < best {
+			lane, slot, ok, best, haveBest = uint8(i), at, found, due, true
 		}
 	}
 	if ok {

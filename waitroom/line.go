@@ -21,7 +21,7 @@ type line struct {
 	tickets [][]uint32 // the ticket at each slot, 4096 a page; 0: not drawn yet
 	words   []uint64   // bit s%64 of word s/64: the ticket at slot s waits
 	tree    []uint32   // Fenwick tree, from 1: tree[b+1] ends with block b
-	sets    []uint16   // by block: all nights that tickets waiting there want, perhaps more
+	sets    []uint16   // by block: a superset of the events ("nights") that its waiting tickets want
 }
 
 // extend adds n places without a ticket.
@@ -78,7 +78,7 @@ func (l *line) set(slot uint32) {
 
 func (l *line) clear(slot uint32) {
 	l.words[slot/64] &^= 1 << (slot % 64)
-	l.add(slot>>blockShift, ^uint32(0))
+	l.add(slot>>blockShift, ^uint32(0)) // adds -1
 }
 
 // setAll sets the bits of slots from…to-1, which are all clear.

@@ -5,11 +5,11 @@ import "math/bits"
 // exactPositions is how many positions an outline gives exactly. Behind them it is within 1 %.
 const exactPositions = 1000
 
-// Outline summarizes a room's line, so that a position can be computed from a place. Its size grows with the logarithm of
-// the line's length.
+// Outline summarizes a room's queue, so that another process can compute a ticket's current position from its place, the fixed
+// number that it has in its lane. Its size grows with the logarithm of the queue's length.
 type Outline struct {
 	Clock  uint64 // see lane.go
-	Left   uint16 // the set of nights with something left
+	Left   uint16 // bit set of the room's events ("nights") with seats left
 	OnSale uint16 // the set of nights whose sale has not ended
 	Lanes  []LaneOutline
 

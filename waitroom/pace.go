@@ -1,8 +1,7 @@
 package waitroom
 
-// Two limits of time apply to admissions. The pace is smooth: credit grows with time, up to that of
-// one second, and each admission takes creditPerAdmission of it. And no 60 seconds, wherever they begin, have
-// more than NewPerMinute admissions.
+// Two rate limits apply to admissions. The pace is a token bucket: credit grows with time, up to that of one second, and each
+// admission takes creditPerAdmission. And a sliding window allows at most NewPerMinute admissions in any 60 seconds.
 
 const (
 	minuteMS           = 60_000

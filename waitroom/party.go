@@ -5,8 +5,8 @@ import "slices"
 // A party on the waiting list of an event gets seats without an admission. The methods in this file let the box office, which
 // keeps such lists, apply the rules of the event's room to them. They count as commands.
 
-// before returns the room before an event, or nil.
-func (rs *Rooms) before(event uint32) *Room {
+// roomOfEvent returns the room of an event for writing, or nil.
+func (rs *Rooms) roomOfEvent(event uint32) *Room {
 	if no, ok := rs.byEvent[event]; ok {
 		return rs.own(no)
 	}
@@ -17,7 +17,7 @@ func (rs *Rooms) before(event uint32) *Room {
 // not give a code. seats is what SeatsAllowed will return once the code is used. Errors: ErrInvitationRequired,
 // ErrUnknownInvitation, ErrInvitationUsed, ErrRoomClosed, ErrRoomFull.
 func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats uint32, err error) {
-	r := rs.before(event)
+	r := rs.roomOfEvent(event)
 	if r == nil {
 		return 0, nil
 	}
@@ -47,7 +47,7 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 // AddParty uses the code of a party that RefuseParty has accepted. It returns the room's newest ticket and the entrant's own,
 // for HoldsUp.
 func (rs *Rooms) AddParty(now int64, event uint32, entrant [16]byte, holder []byte, code string) (newest, own uint32) {
-	r := rs.before(event)
+	r := rs.roomOfEvent(event)
 	if r == nil {
 		return 0, 0
 	}
@@ -65,7 +65,7 @@ func (rs *Rooms) AddParty(now int64, event uint32, entrant [16]byte, holder []by
 
 // IsInvited reports whether a holder has used an invitation of the event's room that was not withdrawn, or needs none.
 func (rs *Rooms) IsInvited(event uint32, holder []byte) bool {
-	r := rs.before(event)
+	r := rs.roomOfEvent(event)
 	if r == nil || !r.cfg.Invited {
 		return true
 	}
@@ -76,7 +76,7 @@ func (rs *Rooms) IsInvited(event uint32, holder []byte) bool {
 // HoldsUp reports whether the room of an event admits nobody, or one of its tickets up to newest, other than own, wants the
 // event and still waits or is admitted.
 func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
-	r := rs.before(event)
+	r := rs.roomOfEvent(event)
 	if r == nil {
 		return false
 	}
@@ -84,7 +84,7 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 		return true
 	}
 	night := slices.Index(r.events, event)
-	first, second := &r.front[night][0], &r.front[night][1]
+	first, second := &r.front[night][0], &r.front[night][1] // the two oldest live tickets, cached: one may be own
 	if *first = r.nextLive(max(*first, 1), newest, night); *first != own {
 		return *first <= newest
 	}
@@ -92,7 +92,7 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	return *second <= newest
 }
 
-// nextLive returns the first of the tickets from…to that is live and wants a night, or else a number above to.
+// nextLive returns the first of the tickets from…to that has not ended and wants event r.events[night], or else a number above to.
 func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	for ; from <= to; from++ {
 		if t := r.ticket(from); t.current().live() && t.nights.within(1<<night) {

@@ -262,8 +262,8 @@ func (r *Room) readGuests(f *frame.Reader) {
 	r.cfg.Invited, r.invitations = true, given
 	for ; n > 0 && f.Err == nil; n-- {
 		no, v := f.U32(), invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxGuest))}
-		as, key := Invitation{v.code, v.seats}, CodeKey(v.code)
-		if no <= g.restored || no > given || !as.valid() || g.byCode[key] != 0 || (v.holder == "") != (v.ticket == 0) || v.ticket != 0 && !r.hasTicket(v.ticket) {
+		public, key := Invitation{v.code, v.seats}, CodeKey(v.code)
+		if no <= g.restored || no > given || !public.valid() || g.byCode[key] != 0 || (v.holder == "") != (v.ticket == 0) || v.ticket != 0 && !r.hasTicket(v.ticket) {
 			f.Fail("invitation %d of room %s", no, r.id)
 			return
 		}
@@ -272,7 +272,7 @@ func (r *Room) readGuests(f *frame.Reader) {
 	}
 }
 
-// maxEras is the largest number of eras of a room.
+// maxEras limits the eras of a room. Each restore from a backup begins one.
 const maxEras = 4096
 
 // ErrNoEras means that rooms were restored too often.

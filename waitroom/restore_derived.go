@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// finishRestore computes what is derived, once all of a room's frames are read. It verifies only what
-// it needs; Check does the rest.
+// finishRestore rebuilds what a snapshot leaves out, from the room's tickets: the lanes, counts, index and any draw in progress.
+// It verifies only what it needs; Check does the rest.
 func (r *Room) finishRestore(f *frame.Reader) {
 	for i, c := range r.countPlaces() {
 		l := &r.lanes[i]

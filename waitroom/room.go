@@ -1,7 +1,7 @@
 package waitroom
 
-// readAhead is how many reads all over a room's memory are made before their results are needed. The CPU can do several
-// at the same time, if none depends on another.
+// readAhead is the batch size for prefetching: so many scattered memory reads are issued before their results are needed, so that
+// the CPU overlaps their cache misses.
 const readAhead = 64
 
 // Room is one waiting room. Its exported methods are reads.
@@ -25,7 +25,7 @@ type Room struct {
 	index  index
 	lanes  []lane // derived except for their schedules
 	states [ticketStates]uint32
-	sets   []setCount // waiting tickets by the set of nights that they want
+	sets   []setCount // waiting tickets, by the set of events ("nights") that they want
 	lobby  []uint32   // tickets InLobby by lane, until the draw begins
 	draw   drawing
 
@@ -49,8 +49,8 @@ type head struct {
 	state       State
 	reason      string
 	message     string // to everybody who waits
-	pace        uint32
-	keyNo       uint32
+	pace        uint32 // admissions a minute that the room aims at
+	keyNo       uint32 // number of the key that signs admission tokens
 	version     uint64
 	phase       Phase
 	tickets     uint32
@@ -67,7 +67,7 @@ type head struct {
 	credit     int64  // for admissions, see pace.go
 	creditAt   int64  // unix ms when credit was computed
 	clock      uint64 // the lanes' clock, see lane.go
-	admissions minute // admissions
+	admissions minute // counts those of the last 60 s
 	gaveUp     minute // tickets that left while waiting
 	gaveUpNear minute // those of gaveUp that were near, see countNear
 }

@@ -38,7 +38,7 @@ func (rs *Rooms) Find(id string) (no uint32, ok bool) {
 	return no, ok
 }
 
-// ForEvent returns the number of the room before an event.
+// ForEvent returns the number of an event's room.
 func (rs *Rooms) ForEvent(event uint32) (no uint32, ok bool) {
 	no, ok = rs.byEvent[event]
 	return no, ok
@@ -142,8 +142,8 @@ func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
 // roomsInStep is how many rooms can use their whole limit in StepShared.
 const roomsInStep = 4
 
-// StepShared is Step for any number of rooms: those that draw share one piece, and those that are due share roomsInStep
-// times the limit.
+// StepShared is Step with a bound on the total work, however many rooms there are. The rooms with a draw share the work that one
+// would do in Step, and the rooms that are due share roomsInStep times the limit.
 func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 	due, draws := 0, uint32(0)
 	for r := range rs.inMemory() {

@@ -24,13 +24,13 @@ const (
 type TicketInfo struct {
 	State    TicketState
 	Lane     uint8
-	Nights   Nights
+	Nights   Nights // the events that the entrant wants
 	Entrant  [16]byte
 	Position uint32 // from 1, in the order of admissions among all lanes; 0: it does not wait
 	Place    uint32 // from 1, in its lane, by the draw or by arrival; it never changes; 0: not drawn yet
 	Deadline int64  // when the admission or session ends, unix ms; 0: it has none
-	Possible bool   // something is left of a wanted night
-	Over     bool   // the sales of all wanted nights have ended
+	Possible bool   // one of those events has seats left
+	Over     bool   // the sales of all those events have ended
 }
 
 const (

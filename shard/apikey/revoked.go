@@ -26,7 +26,7 @@ func (r *Revoked) Has(key ID) bool {
 	return found
 }
 
-// Covers reports whether c is a revocation of nothing but keys that are revoked.
+// Covers reports whether c is a revocation whose keys are all revoked already.
 func (r *Revoked) Covers(c opcode.Command) bool {
 	switch c := c.(type) {
 	case *Revoke:
@@ -44,7 +44,7 @@ func (r *Revoked) Add(key ID) {
 	}
 }
 
-// AddExpiring applies a command at the log time now. One clock that is ahead cannot make it forget a revocation early.
+// AddExpiring applies c, and forgets the revocations that have expired by both now and c.At, in case one clock is ahead.
 func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
 	ids, until := slices.Clone(r.ids), make(map[ID]int64, len(r.until)+len(c.Keys))
 	maps.Copy(until, r.until)

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The file of an evicted event follows it to the archive, in the same way: reads load it from there, and the first
+// When an event is evicted, its file (all box office records about it) is archived too. Reads load it from there, and the first
 // command that changes it reloads it permanently. So no result, digest or snapshot depends on what is archived.
 
 // archivedFile is what stays in memory of an archived file: enough for the questions that are asked about all events. It never

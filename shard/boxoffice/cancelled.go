@@ -34,7 +34,7 @@ const (
 	MaxReason = 500
 	// cancelledAtOnce is how many holds and bookings one command ends.
 	cancelledAtOnce = 512
-	// maxElsewhere is the maximum number of bookings of an event whose bundles another group decides.
+	// maxElsewhere limits an event's bookings that belong to a bundle (a reservation over several events) of another group.
 	maxElsewhere = 1 << 20
 )
 
@@ -86,7 +86,7 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
-// cancellation says that an event was cancelled, and how far that has come.
+// cancellation records that an event was cancelled, and the progress of ending its holds and bookings.
 type cancellation struct {
 	At     int64 // unix ms; 0: it was not
 	Reason string
@@ -117,8 +117,8 @@ func (r *cancellation) check(e *inventory.Event) error {
 	if r.At != 0 && !e.SaleOver(r.At) {
 		return fmt.Errorf("it was cancelled at %d, and is on sale", r.At)
 	}
-	unknown := func(n uint32) bool { return !hasBooking(e, n) }
-	if r.DoneHold > e.LastHold() || r.LastHold > e.LastHold() || r.DoneBooking > r.LastBooking || r.LastBooking > e.Bookings() || slices.ContainsFunc(r.Elsewhere, unknown) {
+	isUnknownBooking := func(n uint32) bool { return !hasBooking(e, n) }
+	if r.DoneHold > e.LastHold() || r.LastHold > e.LastHold() || r.DoneBooking > r.LastBooking || r.LastBooking > e.Bookings() || slices.ContainsFunc(r.Elsewhere, isUnknownBooking) {
 		return fmt.Errorf("its cancellation is %+v, but it has %d holds and %d bookings", *r, e.LastHold(), e.Bookings())
 	}
 	return nil
@@ -136,8 +136,8 @@ func (o *Office) IsCancelled(event uint32) bool {
 	return o.read(event).cancelled()
 }
 
-// cancelToo has a booking cancelled that was made after its event was: its hold had not been released yet, or another group had
-// decided so.
+// cancelToo schedules the cancellation of a booking that was made after its event was cancelled. That happens if its hold was not
+// released yet, or if another group had already booked its bundle.
 func (f *file) cancelToo(booking uint32) {
 	if r := f.header.cancellation; r.Refund && booking > r.LastBooking {
 		r.LastBooking = booking

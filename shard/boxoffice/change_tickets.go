@@ -34,7 +34,7 @@ type ChangeTickets struct {
 	Event, Booking uint32
 	Action         Action
 	Settings       uint32 // the version of the event's settings that the change was worked out with
-	Hold           uint32 // likewise the booking's hold
+	Hold           uint32 // the hold that the booking had then
 	// From has the revision of the booking's tickets. With revision 0 it also has the tickets, because the office cannot compute prices.
 	From    Tickets
 	Changes []TicketChange // all actions but ActionTakeBack
@@ -116,8 +116,8 @@ func (c *ChangeTickets) before(o *Office) Tickets {
 	return o.Tickets(c.Event, c.Booking)
 }
 
-// After returns the tickets as the command leaves them. The list must accept the command's changes, and its listings must be
-// open. Read-only.
+// After returns the tickets as the command leaves them. before.Accepts(c.Changes) must be true, and c.Resales must still be on
+// sale. Read-only.
 func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketList {
 	switch step := issueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
 	case ActionExchange:
@@ -205,7 +205,7 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 	case c.Action != ActionTakeBack:
 		return e.UnavailableIn(c.Channel, now, take, &out.Outcome)
 	}
-	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // a block does not stop the owner
+	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // blocked seats can be taken back too
 		return inventory.ErrSeatsUnavailable
 	}
 	if c.Override || len(take) == 0 {
@@ -220,7 +220,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, e *inventory.Event) 
 		return inventory.ErrUnknownBooking
 	}
 	switch b := e.Booking(c.Booking); {
-	case b.Bundle != 0 && c.Action != ActionReissue:
+	case b.Bundle != 0 && c.Action != ActionReissue: // a booking over several events
 		return inventory.ErrBadRequest
 	case c.Action == ActionTakeBack && len(c.Resales) == 0:
 		return nil // all are sold, or were taken back before
@@ -274,7 +274,7 @@ func (c *ChangeTickets) refuseUsed(o *Office, before TicketList, out *shard.Resu
 		switch n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, before[change.Index].Key}]; {
 		case n == 0:
 		case change.Unused:
-			return ErrBookingChanged // another one may be unused
+			return ErrBookingChanged // the engine can pick another, unused ticket
 		case c.Action == ActionGiveBack:
 			out.Number = n
 			return ErrAlreadyCheckedIn

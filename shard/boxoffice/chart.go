@@ -19,7 +19,7 @@ type ChangeChart struct {
 	Event     uint32
 	IfVersion uint32   // as in ChangeEvent, like Meta, Priced and Key
 	From      [32]byte // hash of the plan that the new one continues; zero: the event has none
-	Chart     [32]byte // the three as in inventory.ChartChange
+	Chart     [32]byte // Chart, Plan and Epoch are Chart, Sum and Epoch of inventory.ChartChange
 	Plan      [32]byte
 	Epoch     [16]byte
 	Meta      []byte
@@ -122,13 +122,13 @@ func (c *ChangeChart) MinVersion() uint32 {
 
 // noteRenamed moves the bookings of renamed seats to the end of the feed.
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
-	for n := uint32(1); n <= e.Bookings() && c.MinVersion() > 0; n++ {
+	for n := uint32(1); n <= e.Bookings() && c.MinVersion() > 0; n++ { // 0 means that the command renames nothing
 		if !slices.ContainsFunc(e.BookingSeats(n), c.renames) {
 			continue
 		}
 		event, shown := c.Event, n
 		if b, ok := o.seats.Bundle(e.Booking(n).Bundle); ok && b.Home == 0 {
-			event, shown = b.Parts[0].Event, b.Parts[0].Booking
+			event, shown = b.Parts[0].Event, b.Parts[0].Booking // the feed shows a reservation over several events as its first booking
 		}
 		if o.seats.BookingIsShown(event, shown) {
 			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails, nil)

@@ -71,7 +71,7 @@ type Checkin struct {
 	At     int64 // when the ticket was scanned, unix ms
 	Door   string
 	Undone int64    // when the check-in was undone, unix ms; 0: it counts
-	Once   [16]byte // of the request that made it
+	Once   [16]byte // idempotency key of the request that made it
 	Kind   ScanKind
 }
 
@@ -104,8 +104,8 @@ type checkins struct {
 	scans  map[TicketRef]ScanTimeline // those that are not undone
 
 	// These follow from scans.
-	byTicket map[TicketRef]uint32 // the first entries
-	doors    map[string]uint32    // how many first entries
+	byTicket map[TicketRef]uint32 // the number of each ticket's first entry
+	doors    map[string]uint32    // how many tickets first entered at each door
 	inside   int
 }
 
@@ -185,7 +185,7 @@ type CheckIn struct {
 	Ticket TicketRef
 	Door   string
 	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0: now
-	Once   [16]byte // the same only in repetitions of this command
+	Once   [16]byte // idempotency key
 }
 
 var opCheckIn = opcode.Define[CheckIn](opcode.Op{Number: 45, Since: 8, Office: true})
@@ -215,9 +215,10 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	}
 	other, conflicts := known.scans[r.Ticket].Conflict(r.Scan(cmp.Or(n, math.MaxUint32)))
 	switch {
-	case conflicts && n != 0:
+	case conflicts && n != 0: // a retry of a stored duplicate
 		out.Count = other.Number
 		return
+	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
 	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
 		r.Kind, out.Count = ScanDuplicate, other.Number
 		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
@@ -266,8 +267,8 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	return r, refusal{o.RefuseTicket(scanned), scanned.Code != found.Code}, true
 }
 
-// CheckOut records that a ticket's holder leaves, and so lets the ticket in once more. It needs no entry before it, since a door
-// that is offline may still have that.
+// CheckOut records that a ticket's holder leaves, which allows one more entry. It needs no earlier entry, since an offline door
+// may not have reported that yet.
 type CheckOut struct{ CheckIn }
 
 var opCheckOut = opcode.Define[CheckOut](opcode.Op{Number: 190, Since: shard.ConsoleVersion, Office: true})

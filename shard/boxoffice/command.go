@@ -23,7 +23,7 @@ func (o *Office) Apply(now int64, c Command, out *shard.Result) {
 	c.apply(o, now, out)
 }
 
-// key lists an idempotency key.
+// key encodes or decodes an idempotency key.
 func key(f *fields.Fields, k *inventory.Key) {
 	f.Raw(k.Hash[:])
 	f.Raw(k.Print[:])

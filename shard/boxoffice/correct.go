@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// CorrectLedger revises what staff have decided or entered about a booking's money. The booking may be cancelled.
+// CorrectLedger corrects how a payment was made (cash or card), or refunds money that the organizer kept at a cancellation. The
+// booking may be cancelled.
 type CorrectLedger struct {
 	Event, Booking uint32
 	// Entries are ascending by payment, and their At is ignored. Each is a shard.JournalTender, or a refund with shard.RefundOfKept, whose

@@ -9,12 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// DeleteEvent deletes an event without bookings, with its holds, its file, and the charts that only it has needed. The directory
-// removes the event afterwards.
+// DeleteEvent deletes an event without bookings, with its holds, its box office records (its file), and the charts that no other
+// event needs. The directory removes the event afterwards.
 type DeleteEvent struct {
 	ID        string
-	Placement [16]byte // tells the event from a later one with its id
-	Key       [16]byte // hash of the request's idempotency key, for whoever tells the directory
+	Placement [16]byte // distinguishes the event from a later one with the same id
+	Key       [16]byte // hash of the request's idempotency key, kept for the later command to the directory
 }
 
 var opDeleteEvent = opcode.Define[DeleteEvent](opcode.Op{Number: 50, Since: shard.IsolationVersion, Office: true})

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// file has all that the office stores about one event.
+// file has all that the office stores about one event, in memory: a header, and a ledger (a numbered table) for each kind of record.
 type file struct {
 	event     uint32
 	header    header // changed only by setHeader

@@ -101,7 +101,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
 			return
 		}
-		if party == 0 {
+		if party == 0 { // not an offer to a party of the waiting list
 			o.storeTerms(now, out.Number, &t)
 			return
 		}

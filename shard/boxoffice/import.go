@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// MaxImport is how many bookings a command may import. Each waits as long as a claim of as many seats.
+// MaxImport is how many bookings a command may import. Each takes about as long as a claim of the same seats.
 const MaxImport = shard.MaxItems
 
 // ImportBookings stores bookings that another system has made. Usher did not take their payments, so it cannot refund
@@ -79,11 +79,11 @@ func (b *ImportedBooking) placesFit() bool {
 const (
 	ImportNew   = 0
 	ImportKnown = 1 // the booking had been imported before
-	ImportOther = 2 // likewise, and with other seats
+	ImportOther = 2 // it had been imported before, but with other seats
 )
 
-// apply sets out.Granted to one entry for each item. Hold is the booking's number, or 0 if its seats are taken. These are
-// then in out.Conflicts.
+// apply sets out.Granted to one entry for each item, and reuses its fields: Token is one of the values above, and Hold is the
+// booking's number, or 0 if the item's seats are taken. Those seats are then in out.Conflicts.
 func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	if o.find(c.Event, out) == nil {
 		return
@@ -126,14 +126,14 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	out.Granted, out.Version = granted, o.seats.Event(c.Event).Version()
 }
 
-// importedOther reports whether a booking that is as it was imported has other seats than the item. Read-only.
+// importedOther reports whether a booking is unchanged since its import, and has other seats than b. Read-only.
 func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 	e := o.seats.Event(event)
 	return e.Booking(booking).Kind == inventory.ChangeImported && !slices.Equal(e.BookingSeats(booking), b.Seats)
 }
 
-// Known returns the booking of an event that was imported with this item's number, 0 if there is none, and what
-// ImportBookings would say of it. Read-only.
+// Known returns the booking that was imported with b's Order.Reference (0: none), and ImportNew, ImportKnown or ImportOther.
+// Read-only.
 func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
 	if booking = o.read(event).orders.imported(b.Order.Reference); booking == 0 {
 		return 0, ImportNew

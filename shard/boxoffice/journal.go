@@ -84,7 +84,7 @@ type journalRecord struct{ shard.JournalEntry }
 
 func (r *journalRecord) keptUntil() int64 { return never }
 
-// entries has the journal of an event's payments.
+// entries stores an event's journal: what became of its payments after the sale (see shard/journal.go).
 type entries struct {
 	ledger[journalRecord]
 	byPayment map[uint32][]uint32 // record numbers, ascending
@@ -133,7 +133,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 	return nil
 }
 
-// sellerRun says who has sold an event's bookings from one on, until the next run. An event that is sold through one shop
+// sellerRun names the seller of an event's bookings from number From up to the next run. An event that is sold through one shop
 // therefore needs one record, however many bookings it has.
 type sellerRun struct {
 	From   uint32

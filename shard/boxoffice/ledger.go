@@ -24,7 +24,7 @@ type record[R any] interface {
 	keptUntil() int64 // when it may be forgotten, unix ms; never: not yet
 }
 
-// ledger has all records of one kind, by number from 1.
+// ledger is a table of all records of one kind, by number from 1. It has nothing to do with a booking's ledger of payments.
 //
 // It is an interface for the sake of build times. Go compiles the methods of a generic type again in every package that can
 // reach the type through fields or signatures, and most packages of the engine reach Office. With a field of type

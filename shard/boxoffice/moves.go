@@ -14,7 +14,7 @@ import (
 
 // Payment says how the difference of an exchange is paid.
 type Payment struct {
-	Amount   int64 // minor units; 0: nothing is paid. The next four are as in shard.Pay
+	Amount   int64 // minor units; 0: nothing is paid. Currency to Grace are as in shard.Pay
 	Currency [3]byte
 	Method   []byte
 	Options  []byte
@@ -100,7 +100,7 @@ type moveRecord struct {
 	EndedAt        int64 // unix ms; 0: still in progress
 	Exchange             // of a MoveBooking
 	// Of a ChangeTickets:
-	Revision uint32 // that the booking's tickets must have
+	Revision uint32 // that the booking's tickets must still have; 0: the move is a MoveBooking
 	Changes  []TicketChange
 }
 

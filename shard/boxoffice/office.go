@@ -18,17 +18,17 @@ type Office struct {
 
 	slots []slot // by event; later events have no file
 
-	// These two are about payments, whose numbers are the group's. Their records are soon forgotten.
+	// These two refer to checkouts, which are numbered per group, so they are in no event's file. Their records are soon forgotten.
 	unpaid unpaidOrders
 	moves  moves
 
 	changed []uint32 // events whose settings changed since TakeChanged
 	taken   uint64   // how many TakeChanged has returned
-	worked  int      // on waiting lists since BeginEntry, see entryWork
+	worked  int      // work spent on waiting lists since BeginEntry, see entryWork
 	scratch inventory.Scratch
 }
 
-// slot has an event's file: in memory, in the archive, or none.
+// slot has an event's file, which is all that the office stores about it: in memory, in the archive, or none.
 type slot struct {
 	file     *file
 	archived *archivedFile
@@ -121,8 +121,8 @@ func (o *Office) TakeChanged(buf []uint32) []uint32 {
 // Revision grows whenever an event is listed for TakeChanged. It is for caches, and is not part of the state. Read-only.
 func (o *Office) Revision() uint64 { return o.taken + uint64(len(o.changed)) }
 
-// After completes what a command of the group has begun. It must be called after each command that may have sold seats, or
-// put some back on sale.
+// After reacts to what a command has done to the seats: it records sales, completes paid moves, and serves waiting lists. It must
+// be called after each command that may have sold seats, or put some back on sale.
 func (o *Office) After(now int64) {
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)

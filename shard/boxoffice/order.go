@@ -27,12 +27,12 @@ type Order struct {
 	Reference string // the shop's own number
 	Email     string
 	Names     []SeatName   // by Part and Seat
-	Free      []OrderField // by Key
+	Free      []OrderField // metadata, sorted by Key
 
-	// The rest is in listLater.
+	// listLater encodes the remaining fields.
 
 	BuyerName string
-	Terms     []string // the addresses of the terms that the buyer has accepted, ascending
+	Terms     []string // URLs of the terms and conditions that the buyer has accepted, ascending
 	TermsAt   int64    // when the log got them, unix ms; 0 in a command
 }
 
@@ -75,7 +75,8 @@ func (r *Order) list(f *fields.Fields) {
 	})
 }
 
-// listLater lists the fields from shard.CheckoutVersion. Orders stand in the middle of commands and records, so these go at the end.
+// listLater encodes or decodes the fields that need shard.CheckoutVersion. New fields must come last in a command or record, and
+// list is called in the middle of those.
 func (r *Order) listLater(f *fields.Fields) {
 	f.Text(&r.BuyerName, MaxOrderName)
 	fields.List(f, &r.Terms, shard.MaxItems, func(f *fields.Fields, address *string) { f.Text(address, MaxTermsURL) })
@@ -157,7 +158,7 @@ func (r *Order) size() (size int) {
 	return size
 }
 
-// OrderChange changes some of an order. What it does not name stays, and so do the terms.
+// OrderChange is a partial update of an order. It never changes Order.Terms.
 type OrderChange struct {
 	SetReference, SetEmail bool
 	SetBuyerName           bool // written by ChangeOrder, at its end

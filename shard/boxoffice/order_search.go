@@ -100,7 +100,7 @@ func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 		slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
 }
 
-// joined returns a text in the form in which texts are compared.
+// joined normalizes a text for comparison: lower case, without whitespace.
 func joined(text string) string {
 	if text = strings.ToLower(text); strings.ContainsFunc(text, unicode.IsSpace) {
 		return strings.Join(strings.Fields(text), "")
@@ -108,7 +108,7 @@ func joined(text string) string {
 	return text
 }
 
-// What a word in the index is of.
+// The fields that an indexed word can come from. They seed its hash.
 const (
 	ofReference = iota
 	ofEmail
@@ -120,7 +120,7 @@ const (
 // verified.
 type word uint64
 
-func newWord(of uint64, text string) word { return word(frame.MixBytes(of, []byte(text))) }
+func newWord(field uint64, text string) word { return word(frame.MixBytes(field, []byte(text))) }
 
 func nameWord(term []byte) word { return word(frame.MixBytes(ofName, term)) }
 
@@ -208,7 +208,7 @@ func (x *wordIndex) find(w word) []uint32 {
 	return x.lists[w]
 }
 
-// rarest returns the bookings that meet the need that the fewest meet.
+// rarest returns the candidates for the most selective of the needs: the one that the fewest bookings meet.
 func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
 	fewest := 0
 	for i, words := range needs {

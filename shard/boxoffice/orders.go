@@ -42,8 +42,8 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 // MinVersion implements [opcode.Versioned].
 func (c *PayOrder) MinVersion() uint32 { return max(c.Pay.Op().Since, c.Order.MinVersion()) }
 
-// orderBytesPerKey is how many bytes of an order cost a buyer one record of its share, see inventory.Event.Charge. An order is
-// kept for a month even if it is never paid.
+// orderBytesPerKey is how many bytes of an order count as one of a buyer's idempotency keys, see inventory.Event.Charge. This
+// bounds what a buyer can store: an order is kept for a month even if it is never paid.
 const orderBytesPerKey = 1 << 10
 
 // apply is Pay for a hold with an order.
@@ -233,12 +233,12 @@ func (o *Office) Order(event, booking uint32) OrderInfo {
 // NameOn returns the attendee's name on a ticket; empty: it has none. A booking over several events has its names with
 // the first event, so they are not found if that is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
-	lead, part := OrderAt{t.Event, t.Booking}, 0
+	first, part := OrderAt{t.Event, t.Booking}, 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {
-		lead = OrderAt{b.Parts[0].Event, b.Parts[0].Booking}
+		first = OrderAt{b.Parts[0].Event, b.Parts[0].Booking}
 		part = slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == t.Event && p.Booking == t.Booking })
 	}
-	order := o.Order(lead.Event, lead.Booking)
+	order := o.Order(first.Event, first.Booking)
 	return order.NameOn(part, t.Code)
 }
 

@@ -16,7 +16,7 @@ const (
 // endOfDay returns the next multiple of a day, so that many records are due together.
 func endOfDay(at int64) int64 { return (at/day + 1) * day }
 
-// unpaidOrder is the order of a checkout that has made no booking yet. The zero value has made one, or was discarded.
+// unpaidOrder is the order of a checkout that has made no booking yet. It is zeroed once there is a booking, or when it expires.
 type unpaidOrder struct {
 	Checkout uint32
 	Until    int64 // when it is removed, unix ms

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A booking's tickets follow from its seats and from the terms of its hold, so a sale stores none. The office lists them at their
-// first change.
+// This file stores the tickets of bookings, and what was paid for them. A sale stores nothing here, because its tickets follow
+// from its seats and its hold's terms. They are "listed", that is stored one by one, when they first change.
 
 // Tickets are the listed tickets of a booking.
 type Tickets struct {
@@ -39,7 +39,7 @@ func (o *Office) SoldAs(event, booking uint32) uint32 {
 	switch r := f.paid.of(booking); {
 	case r.Tickets.Revision != 0:
 		return r.Tickets.SoldAs
-	case r.Listed && b.Money != inventory.MoneyElsewhere: // a positional command may have given it another hold
+	case r.Listed && b.Money != inventory.MoneyElsewhere: // a command of positional.go may have given it another hold
 		for _, terms := range f.terms.all() {
 			if terms.Booking == booking {
 				return terms.Hold
@@ -93,7 +93,7 @@ func inArea(code uint32) bool {
 // paidRecord is what the office keeps about the tickets and the money of a booking.
 type paidRecord struct {
 	Booking  uint32
-	Listed   bool     // Places counts, and not the terms of the booking's hold
+	Listed   bool     // Places has the prices, rather than the terms of the booking's hold; unrelated to Tickets
 	Places   []Place  // ascending; places that were cancelled since are still in it
 	Payments []uint32 // the extra payments, see shard.State.ExtraPayments
 	Tickets  Tickets  // in place of Places, once they are listed
@@ -112,7 +112,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 
 func (r *paidRecord) keptUntil() int64 { return never }
 
-// paid has these records of an event's bookings.
+// paid has the paidRecords of an event's bookings.
 type paid struct {
 	ledger[paidRecord]
 	byBooking map[uint32]uint32 // record numbers
@@ -168,7 +168,7 @@ func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
 	m.store(gen, r)
 }
 
-// spend notes that the exchange was made which an extra payment is for.
+// spend notes that the exchange which an extra payment paid for has been made.
 func (m *paid) spend(gen uint64, booking, extra uint32) {
 	r := m.of(booking)
 	r.Unspent = without(slices.Clone(r.Unspent), extra)
@@ -230,8 +230,8 @@ func (m *paid) check(e *inventory.Event) error {
 		if err := r.Tickets.List.Check(); err != nil {
 			return fmt.Errorf("booking %d: %w", r.Booking, err)
 		}
-		if has := r.Tickets.List.Seats(); r.Tickets.Revision != 0 && !slices.Equal(has, e.BookingSeats(r.Booking)) {
-			return fmt.Errorf("booking %d has the seats %v, and tickets for %v", r.Booking, e.BookingSeats(r.Booking), has)
+		if seats := r.Tickets.List.Seats(); r.Tickets.Revision != 0 && !slices.Equal(seats, e.BookingSeats(r.Booking)) {
+			return fmt.Errorf("booking %d has the seats %v, and tickets for %v", r.Booking, e.BookingSeats(r.Booking), seats)
 		}
 	}
 	return nil

@@ -87,17 +87,17 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e); out.Err != nil {
 			return
 		}
-		has, listed := o.Places(c.Event, c.Booking)
+		places, listed := o.Places(c.Event, c.Booking)
 		if !listed {
-			has = c.Has
+			places = c.Has
 		}
-		if !slices.Equal(SeatsOf(has), e.BookingSeats(c.Booking)) {
+		if !slices.Equal(SeatsOf(places), e.BookingSeats(c.Booking)) {
 			out.Err = ErrBookingChanged
 			return
 		}
 		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
 		var kept, given []Place
-		for _, p := range has {
+		for _, p := range places {
 			if hasPlace(left, p.Seat) {
 				kept = append(kept, p)
 				continue
@@ -201,7 +201,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		f := o.write(c.Event)
-		has, _ := o.Places(c.Event, c.Booking)
+		places, _ := o.Places(c.Event, c.Booking)
 		bySeat := make(map[uint32][]uint32)
 		for _, n := range open {
 			addTo(bySeat, f.resale.get(n).Seat, n)
@@ -211,10 +211,10 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the last ones have the worst chance to be sold
 			f.resale.withdraw(o.gen, now, records)
 			for _, n := range records {
-				has, _ = WithPlace(has, f.resale.get(n).Place)
+				places, _ = WithPlace(places, f.resale.get(n).Place)
 			}
 		}
-		f.paid.setPlaces(o.gen, c.Booking, has)
+		f.paid.setPlaces(o.gen, c.Booking, places)
 		o.seats.TakeBack(now, c.Event, c.Booking, seats)
 		out.Number = c.Booking
 	})

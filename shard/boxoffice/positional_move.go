@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file has MoveBooking, which old logs have in place of ChangeTickets. It names tickets by their places: see positional.go.
+
 // Pair is a place that a booking has, and the one that it gets for that. Both are as in Place.Seat.
 type Pair struct{ From, To uint32 }
 
@@ -48,9 +50,9 @@ func (x *Exchange) Seats() (free, take []uint32) {
 }
 
 // fits reports whether a booking with these seats has exactly x.Places after the exchange.
-func (x *Exchange) fits(has []uint32) bool {
+func (x *Exchange) fits(seats []uint32) bool {
 	free, take := x.Seats()
-	kept, ok := inventory.Without(has, free)
+	kept, ok := inventory.Without(seats, free)
 	return ok && slices.Equal(inventory.Union(kept, take), SeatsOf(x.Places))
 }
 

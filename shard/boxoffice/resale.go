@@ -67,7 +67,7 @@ const (
 	ResaleOpen      ResaleStatus = 1 // on sale
 	ResaleSold      ResaleStatus = 2
 	ResaleTakenBack ResaleStatus = 3
-	// ResaleCancelled is set at the next sale of the seat. Until then that of a cancelled booking stays open.
+	// ResaleCancelled means that the booking was cancelled. It is set only when the seat is next sold; until then the status is open.
 	ResaleCancelled ResaleStatus = 4
 )
 
@@ -75,11 +75,11 @@ const (
 type Resale struct {
 	Booking  uint32
 	Place          // its Amount is refunded once it is sold; a place in an area has the ordinal 1
-	Refunded int64 // what has gone back, or is on its way
+	Refunded int64 // the amount that is refunded, or being refunded
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0: it is on sale
 	Status   ResaleStatus
-	Ticket   uint32 // 1 + its index in the booking's tickets; 0: a positional command has listed it
+	Ticket   uint32 // 1 + its index in the booking's tickets; 0: the older command GiveBack made the record
 	Code     uint32 // that the ticket had, if Ticket is set
 }
 
@@ -97,7 +97,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 
 func (r *Resale) keptUntil() int64 {
 	switch r.Status {
-	case 0:
+	case 0: // emptied by supersede
 		return 0
 	case ResaleTakenBack:
 		return r.EndedAt + inventory.Retention
@@ -129,7 +129,7 @@ func (o *Office) Resells(event, booking uint32) bool {
 type resale struct {
 	ledger[Resale]
 	byBooking map[uint32][]uint32 // record numbers, ascending
-	open      map[uint32][]uint32 // likewise those on sale, by Place.Seat: a seat has at most one, an area any number
+	open      map[uint32][]uint32 // numbers of open records, by Place.Seat: a seat has at most one, an area any number
 }
 
 func (t *resale) init() {
@@ -206,8 +206,8 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 // maxTakenBack is how many records of seats that a booking has taken back remain when it gives back others.
 const maxTakenBack = seating.MaxSeatsPerHold
 
-// supersede empties the records of a booking that say that it has taken back the places which it gives back again, and the
-// oldest such records of other places. No money has moved for them, and without this each round would add to them.
+// supersede empties a booking's ResaleTakenBack records for the places that it gives back again, and its oldest ones beyond
+// maxTakenBack. No money has moved for them, and giving back and taking back repeatedly would otherwise pile them up.
 func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	again := make(map[uint32]int)
 	for _, p := range given {

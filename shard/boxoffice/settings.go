@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// An event's settings are an opaque document to the log: its Meta. The event itself has the present one. The office keeps
-// the earlier ones whose prices holds and bookings were made with.
+// An event's settings are its Meta, a document that is opaque to the state machine. The event has the current settings. The office
+// keeps earlier ones, because holds and bookings keep the prices that they were made with.
 
 // ErrSettingsChanged means that an event's settings are not of the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
@@ -86,7 +86,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != r.version():
 			out.Err = ErrSettingsChanged
-		case o.refusesChannels(now, c, out):
+		case o.refusesChannels(now, c, out): // it has set out.Err
 		case c.Priced && !r.keep(e):
 			out.Err = ErrTooManySettings
 		default:

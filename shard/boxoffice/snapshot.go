@@ -38,7 +38,7 @@ const maxFrame = 1 << 30
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
 var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
-// ofGroup returns the ledgers that are in no file.
+// ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
 func (o *Office) ofGroup() []anyLedger { return []anyLedger{o.unpaid.ledger, o.moves.ledger} }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.

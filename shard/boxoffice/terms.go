@@ -54,7 +54,7 @@ func (t *EventTerms) SetTickets(n uint32) {
 type HoldTerms struct {
 	Types    []TicketType
 	Voucher  string   // empty: none
-	Discount Discount // of the voucher. It is not in list, because it is written last
+	Discount Discount // of the voucher. The method list leaves it out, because it is encoded last
 }
 
 // TicketType says how many places are of a type of ticket.
@@ -120,8 +120,8 @@ func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool
 	return slices.ContainsFunc(t.Events, contested) && o.Refuses(now, t, out)
 }
 
-// refuseTerms returns why a new hold cannot have these terms, or nil. It does not count the hold that the new one replaces; 0:
-// none. covered goes with ErrVoucherTooSmall.
+// refuseTerms returns why a new hold cannot have these terms, or nil. The hold replaced (0: none) does not count as a use of the
+// voucher. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
 func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:

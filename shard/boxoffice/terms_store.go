@@ -17,7 +17,7 @@ import (
 // has ended is remembered that long.
 const recheckDelay = inventory.Retention + inventory.MaxTTL
 
-// termsRecord has the terms of a hold, and then of its booking. It is empty once they are forgotten.
+// termsRecord has the pricing terms (ticket types, voucher) of a hold, and then of its booking. It is zeroed when no longer needed.
 type termsRecord struct {
 	Hold      uint32
 	Booking   uint32 // that the hold became; 0: none yet
@@ -98,12 +98,12 @@ func (r *termsRecord) keptUntil() int64 {
 type terms struct {
 	ledger[termsRecord]
 	byHold    table.DenseMap      // record numbers
-	byVoucher map[string][]uint32 // likewise, ascending
+	byVoucher map[string][]uint32 // record numbers, ascending
 	claimed   map[string]claimed  // by voucher
 	rechecks  rechecks
 }
 
-// claimed sums up the records of a voucher that say how many tickets they were made for. No hold or booking has more later.
+// claimed counts a voucher's records that have Tickets set, and sums those. It is an upper bound: none of them gains tickets later.
 type claimed struct{ records, tickets int }
 
 func (t *terms) init() {
@@ -168,7 +168,7 @@ func (f *file) usage(e *inventory.Event, code string, except uint32) (u Usage) {
 }
 
 // refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
-// Office.refuseTerms. It counts only if a limit can have been reached.
+// Office.refuseTerms. It scans the voucher's records only if a limit may have been reached.
 func (f *file) refuseUse(e *inventory.Event, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
 	records, most := uint32(len(f.terms.byVoucher[t.Voucher])), t.Limits.Tickets
@@ -212,7 +212,7 @@ type recheck struct {
 	n  uint32
 }
 
-// rechecks is a heap of them, the next first. Those that a record no longer has are skipped.
+// rechecks is a min-heap by time. An element is skipped if its record has another RecheckAt by then.
 type rechecks []recheck
 
 func (l rechecks) Len() int { return len(l) }

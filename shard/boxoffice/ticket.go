@@ -32,7 +32,8 @@ type Ticket struct {
 	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
 	Ended  bool   // it was cancelled, or given back for resale. Only an unsold one can become valid again
 
-	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms, and those before Revoked even earlier. 0: none were.
+	// A ticket's codes are numbered by "issue". Those below Reissue were revoked at ReissuedAt, in unix ms, and those below
+	// Revoked by an earlier reissue. 0: none were.
 	Revoked    uint32
 	Reissue    uint32
 	ReissuedAt int64
@@ -56,7 +57,7 @@ func (t *Ticket) InArea() bool {
 	return is
 }
 
-// A later code has the bits 01, then the ticket's index, then the number of the issue. It is above all seats, and below all areas.
+// A later code, one that a change has issued, is the bits 01, the ticket's index and the issue. It lies between seats and area codes.
 const (
 	laterCode = 1 << 30
 	issueBits = 19
@@ -65,7 +66,7 @@ const (
 	MaxTickets = laterCode >> issueBits
 )
 
-var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{}
+var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{} // fails to compile if MaxTickets is too small
 
 func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// TicketChange names a ticket of a list. For Exchange it also says what the ticket becomes.
+// TicketChange names a ticket by its index in a booking's TicketList. For Exchange it also says what the ticket becomes.
 type TicketChange struct {
 	Index uint32
 	// Unused means that the ticket was picked from several because it was unused, so it must still be.
@@ -42,11 +42,11 @@ func (l TicketList) Accepts(changes []TicketChange) bool {
 	return true
 }
 
-// IssueStep is how far the issue of a ticket advances with each new code.
+// IssueStep is how far a ticket's issue, the serial number within its code, advances with each new code.
 type IssueStep uint32
 
-// issueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were issued
-// after its backup, and some of them were revoked again. With a step of its own it passes over them.
+// issueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were
+// issued and revoked after its backup, so it takes a larger step, derived from the salt, to skip them.
 func issueStepFor(salt [16]byte) IssueStep {
 	if salt == [16]byte{} {
 		return 1
@@ -54,7 +54,7 @@ func issueStepFor(salt [16]byte) IssueStep {
 	return 64 + IssueStep(salt[0])
 }
 
-// End returns the list with some tickets ended. It must accept the changes, as for Exchange and Reissue.
+// End returns the list with some tickets ended. l.Accepts(changes) must be true, as for Exchange and Reissue.
 func (l TicketList) End(changes []TicketChange) TicketList {
 	l = slices.Clone(l)
 	for _, c := range changes {
@@ -76,7 +76,7 @@ func (l TicketList) Exchange(changes []TicketChange, step IssueStep) TicketList 
 	return l
 }
 
-// ChangedTickets returns the changes that exchange one list for another. picked has those that say how their tickets were picked.
+// ChangedTickets returns the changes with which Exchange turns before into after. It copies Unused from the changes in picked.
 func ChangedTickets(before, after TicketList, picked []TicketChange) (changes []TicketChange) {
 	for i, t := range after {
 		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount || t.Off != b.Off {

@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// An event's settings can have a few vouchers, which the log cannot read. Its voucher list has any number, and overrides the
-// settings: so a voucher in the settings can be changed or withdrawn although holds still get their prices from them. A hold with a
-// voucher of the list keeps the discount in its terms, so no change of the list needs past settings.
+// Vouchers are in two places. A few can be in an event's settings, which are opaque to the state machine. Any number are in its
+// voucher list, kept here, which overrides the settings and can withdraw their vouchers. A hold with a voucher of the list stores
+// the discount in its terms, so changing the list affects no existing hold.
 
 // MaxVoucherChanges is the maximum number of vouchers in one command.
 const MaxVoucherChanges = 1000
@@ -84,7 +84,7 @@ func (v *Voucher) SetTerms(t *EventTerms) {
 // Discount returns what a hold with the voucher keeps.
 func (v *Voucher) Discount() Discount { return Discount{true, v.Amount, v.Percent} }
 
-// Discount is what a voucher of the list takes off. The zero value means that the event's settings say so.
+// Discount is what a voucher of the list takes off. The zero value means that the discount, if any, is in the event's settings.
 type Discount struct {
 	Listed  bool
 	Amount  int64 // as in Voucher, like the next one

@@ -16,8 +16,8 @@ import (
 // The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
 // before any claim can see them: see waitlist_rounds.go. An offer is a hold like any other.
 //
-// Between two rounds no party waits whom free seats suit, except parties who may have no more seats, those behind the event's
-// queue, and those of events that forbid orphans: there a claim can make seats suit that did not.
+// After a round of offers, no waiting party could be served from the free seats. The exceptions are parties at their seat limit,
+// parties behind the event's waiting room, and events that forbid orphans, where a claim can make the remaining seats suitable.
 
 // Errors of waiting lists.
 var (
@@ -135,19 +135,19 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 
 // refuseHolder returns why the event's waiting room or its limit keeps the holder off the list, or nil.
 func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Result) (err error) {
-	has, limit, invited := e.HolderSeats(string(c.Holder)), e.Rules().PerHolder, uint32(0)
+	current, limit, invited := e.HolderSeats(string(c.Holder)), e.Rules().PerHolder, uint32(0)
 	if o.isolated() {
 		if invited, err = o.queues.RefuseParty(c.Event, c.Holder, c.Invitation); err != nil {
 			return err
 		}
 	}
 	switch {
-	case invited > 0 && invited < limit && has+c.Wish.Quantity > invited:
+	case invited > 0 && invited < limit && current+c.Wish.Quantity > invited:
 		out.Number = invited
-	case limit == 0 || has+c.Wish.Quantity <= limit:
+	case limit == 0 || current+c.Wish.Quantity <= limit:
 		return nil
 	}
-	out.Count = has
+	out.Count = current
 	return inventory.ErrLimitExceeded
 }
 
@@ -341,7 +341,7 @@ const (
 	PartyWaiting PartyStatus = 1
 	PartyOffered PartyStatus = 2 // seats are held for it
 	PartyBooked  PartyStatus = 3
-	PartyLapsed  PartyStatus = 4 // its offer has ended, or the sale without an offer
+	PartyLapsed  PartyStatus = 4 // its offer has ended, or the sale has ended without an offer
 	PartyLeft    PartyStatus = 5
 )
 
@@ -383,17 +383,17 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
-// EndEra must be called before shard.State.BeginEra. The parties who have joined since their event's last hold have the same
-// FirstHold as the first ones of the next era, so their records get the salt of this one.
+// EndEra must be called at a restore, before shard.State.BeginEra. FirstHold usually tells in which era (time between restores) a
+// party joined. It cannot for parties who joined after their event's last hold, so this stores the era's salt with them.
 func (o *Office) EndEra() {
 	for event := range uint32(len(o.slots)) {
-		var latest []uint32
+		var afterLastHold []uint32
 		for n, r := range o.read(event).waitlist.all() {
 			if r.Salt == nil && r.LastHold == o.seats.Event(event).LastHold() {
-				latest = append(latest, n)
+				afterLastHold = append(afterLastHold, n)
 			}
 		}
-		for _, n := range latest {
+		for _, n := range afterLastHold {
 			w, salt := &o.write(event).waitlist, o.seats.Event(event).Salt()
 			p := *w.get(n)
 			p.Salt = salt[:]
@@ -452,11 +452,10 @@ func (o *Office) WaitlistStamp(event uint32, now int64) uint64 {
 	return o.read(event).waitlist.digest(0)
 }
 
-// Parties returns up to most parties of an event with numbers above after, in the order in which they joined.
-// Read-only.
-func (o *Office) Parties(event, after uint32, most int) (parties []Party) {
+// Parties returns up to limit parties of an event with numbers above after, in the order in which they joined. Read-only.
+func (o *Office) Parties(event, after uint32, limit int) (parties []Party) {
 	last := o.read(event).waitlist.last()
-	for n := after; n < last && len(parties) < most; n++ {
+	for n := after; n < last && len(parties) < limit; n++ {
 		if p, ok := o.Party(event, n+1); ok {
 			parties = append(parties, p)
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Wish has a party's criteria. Seats must be side by side, unless Apart.
+// Wish has the criteria of a party on a waiting list. An offer is a hold that meets them. Seats must be side by side, unless Apart.
 type Wish struct {
 	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
 	Category   uint32 // as in seating.Best
@@ -71,7 +71,7 @@ func (w *Wish) items(e *inventory.Event) (items []inventory.Item) {
 	return items
 }
 
-// supply is an upper bound for the parties that an event's free seats and places can suit.
+// supply summarizes an event's free seats and places, so that most parties can be ruled out without a search.
 type supply struct {
 	seats  uint32
 	tally  seating.Tally     // nil: the seats were not counted by kind
@@ -188,8 +188,8 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 	return err
 }
 
-// distrustSettings is called when vouchers in the event's settings are rewritten. The log cannot read their new limits, so the
-// parties who wait keep a voucher only if the voucher list has it.
+// distrustSettings is called when vouchers in the event's settings are rewritten. The state machine cannot read their new limits,
+// so it marks the vouchers of waiting parties as Listed: an offer then gets one only if the voucher list has it.
 func (w *waitlist) distrustSettings(gen uint64) {
 	for _, n := range w.waiting {
 		p := *w.get(n)

@@ -11,8 +11,8 @@ import (
 )
 
 // Whenever seats come back, a round offers the free seats to the parties that they suit, in the order in which the parties
-// joined. Nearly every round ends in the command that began it. One that has used up the work of its log entry is continued by
-// Step, and until it ends nobody else gets seats of the event.
+// joined. Parties with equal criteria form a "line". Nearly every round ends in the command that began it. One that uses up the
+// work budget of its log entry is continued by Step, and until it ends nobody else gets seats of the event.
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
 // can be proposed again in a moment.
@@ -21,13 +21,13 @@ var ErrOffering = errors.New("usher: returned seats are still being offered to t
 // Work is counted in units of roughly a microsecond. These numbers decide where rounds are interrupted, so replicas must agree
 // on them: a change needs a new cluster version.
 const (
-	entryWork      = 10_000 // of all rounds in one log entry, plus one scan of a list and one turn
-	offerWork      = 6      // of a claim, without its search
-	seatsInWork    = 2048   // that are searched for one unit
-	piecesInSearch = 4      // of a party that is split up, which cost as much as one search
-	talliedInWork  = 256    // free seats or areas that are counted for one unit
-	linesInWork    = 8      // that are scanned for one unit
-	usesInWork     = 32     // of a voucher, that are counted for one unit
+	entryWork      = 10_000 // budget of all rounds in one log entry; one scan of a list and one turn may exceed it
+	offerWork      = 6      // cost of a claim, without its search
+	seatsInWork    = 2048   // seats searched per unit
+	piecesInSearch = 4      // pieces of a split party that cost as much as one search
+	talliedInWork  = 256    // free seats or areas counted per unit
+	linesInWork    = 8      // lines scanned per unit
+	usesInWork     = 32     // uses of a voucher counted per unit
 	linesToTally   = 16     // up to this many lines, searches cost no more than a tally of the free seats
 )
 
@@ -162,7 +162,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 	for first := true; len(next) > 0; first = false {
 		n := heap.Pop(&next).(uint32)
 		p := w.get(n)
-		wish, err := p.Wish, inventory.ErrLimitExceeded
+		wish, err := p.Wish, inventory.ErrLimitExceeded // an uninvited holder is skipped like one at the limit
 		switch {
 		case o.isolated() && !first && o.worked >= limit:
 			return round{roundInterrupted, n, slices.DeleteFunc(r.Passed, func(wish Wish) bool { return !passed[wish] })}
@@ -192,7 +192,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 	return round{}
 }
 
-// firstInLines returns the first party from number from on of each line for which there may be seats.
+// firstInLines returns, for each line that the free seats may suit, its first party with a number of at least from.
 func (o *Office) firstInLines(f *file, from uint32, passed map[Wish]bool) (next turns) {
 	e, w := o.seats.Event(f.event), &f.waitlist
 	if !e.HasSeatsLeft() {
@@ -258,7 +258,7 @@ func (noQueues) IsInvited(uint32, []byte) bool                                  
 func (noQueues) HoldsUp(_, _, _ uint32) bool                                    { return false }
 func (noQueues) TakeMoved() (uint32, bool)                                      { return 0, false }
 
-// SetQueues sets whom the office asks.
+// SetQueues connects the group's waiting rooms.
 func (o *Office) SetQueues(q Queues) { o.queues = q }
 
 // isBehindQueue reports whether a party must not be offered seats yet, nor any party after it.

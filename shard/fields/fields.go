@@ -81,9 +81,9 @@ func (f *Fields) Fail(format string, args ...any) {
 // AtEnd reports whether Read has used up its input, so that all further fields are zero.
 func (f *Fields) AtEnd() bool { return f.read && !f.whole && len(f.buf) == 0 }
 
-// number writes v, or reads a number. Most take one byte, or none.
-func (f *Fields) number(v, most uint64) uint64 {
-	switch n, short := len(f.buf), min(most, 0x7f); {
+// number writes v, or reads a number, as a uvarint of at most limit. This is the fast path for a single byte.
+func (f *Fields) number(v, limit uint64) uint64 {
+	switch n, short := len(f.buf), min(limit, 0x7f); {
 	case !f.read:
 		if v <= short && n < cap(f.buf) {
 			f.buf = f.buf[:n+1]
@@ -98,32 +98,32 @@ func (f *Fields) number(v, most uint64) uint64 {
 		v, f.buf = uint64(f.buf[0]), f.buf[1:]
 		return v
 	}
-	return f.longNumber(v, most)
+	return f.longNumber(v, limit)
 }
 
-func (f *Fields) longNumber(v, most uint64) uint64 {
+func (f *Fields) longNumber(v, limit uint64) uint64 {
 	if !f.read {
-		f.Limit(v <= most)
+		f.Limit(v <= limit)
 		f.buf = binary.AppendUvarint(f.buf, v)
 		return v
 	}
 	v, n := binary.Uvarint(f.buf)
-	if n <= 0 || v > most || n > 1 && f.buf[n-1] == 0 {
-		f.Fail("a number is truncated, or above %d", most)
+	if n <= 0 || v > limit || n > 1 && f.buf[n-1] == 0 {
+		f.Fail("a number is truncated, or above %d", limit)
 		return 0
 	}
 	f.buf = f.buf[n:]
 	return v
 }
 
-// Enum is a small number, such as a state. Higher values than most are an error.
-func Enum[T ~uint8](f *Fields, v *T, most T) {
-	if n := f.number(uint64(*v), uint64(most)); f.read {
+// Enum writes or reads a small number, such as a state. A value above limit is an error.
+func Enum[T ~uint8](f *Fields, v *T, limit T) {
+	if n := f.number(uint64(*v), uint64(limit)); f.read {
 		*v = T(n)
 	}
 }
 
-// Bool is a yes or no.
+// Bool writes or reads a boolean.
 func (f *Fields) Bool(v *bool) {
 	n := uint64(0)
 	if *v {
@@ -134,45 +134,45 @@ func (f *Fields) Bool(v *bool) {
 	}
 }
 
-// U32 is a number of up to 32 bits.
+// U32 writes or reads a uint32 as a uvarint.
 func (f *Fields) U32(v *uint32) {
 	if n := f.number(uint64(*v), math.MaxUint32); f.read {
 		*v = uint32(n)
 	}
 }
 
-// U64 is a number of up to 64 bits.
+// U64 writes or reads a uint64 as a uvarint.
 func (f *Fields) U64(v *uint64) {
 	if n := f.number(*v, math.MaxUint64); f.read {
 		*v = n
 	}
 }
 
-// I64 is a number that may be negative, such as a time or an amount of money.
+// I64 writes or reads an int64 as a zigzag varint.
 func (f *Fields) I64(v *int64) {
 	if n := f.number(uint64(*v)<<1^uint64(*v>>63), math.MaxUint64); f.read {
 		*v = int64(n>>1) ^ -int64(n&1)
 	}
 }
 
-// Bytes are up to most bytes.
-func (f *Fields) Bytes(v *[]byte, most int) {
+// Bytes writes or reads up to limit bytes, preceded by their length.
+func (f *Fields) Bytes(v *[]byte, limit int) {
 	if !f.read {
-		f.number(uint64(len(*v)), uint64(most))
+		f.number(uint64(len(*v)), uint64(limit))
 		f.buf = append(f.buf, *v...)
 		return
 	}
-	*v = append([]byte(nil), f.take(int(f.number(0, uint64(most))))...)
+	*v = append([]byte(nil), f.take(int(f.number(0, uint64(limit))))...)
 }
 
-// Text is a text of up to most bytes.
-func (f *Fields) Text(v *string, most int) {
+// Text writes or reads a string of up to limit bytes, preceded by its length.
+func (f *Fields) Text(v *string, limit int) {
 	if !f.read {
-		f.number(uint64(len(*v)), uint64(most))
+		f.number(uint64(len(*v)), uint64(limit))
 		f.buf = append(f.buf, *v...)
 		return
 	}
-	if b := f.take(int(f.number(0, uint64(most)))); len(b) > 0 {
+	if b := f.take(int(f.number(0, uint64(limit)))); len(b) > 0 {
 		if string(b) != f.text {
 			f.text = string(b)
 		}
@@ -180,7 +180,7 @@ func (f *Fields) Text(v *string, most int) {
 	}
 }
 
-// Raw is an array of fixed length, given as a slice of it.
+// Raw writes or reads an array of fixed length, given as a slice of it.
 func (f *Fields) Raw(v []byte) {
 	if !f.read {
 		f.buf = append(f.buf, v...)
@@ -205,9 +205,9 @@ func (f *Fields) take(n int) []byte {
 	return b
 }
 
-// List is a list of up to most elements. each lists the fields of one. Reading uses the capacity that an empty list has.
-func List[T any](f *Fields, list *[]T, most int, each func(f *Fields, v *T)) {
-	n := int(f.number(uint64(len(*list)), uint64(most)))
+// List writes or reads up to limit elements, calling each for their fields. Reading reuses the capacity of an empty list.
+func List[T any](f *Fields, list *[]T, limit int, each func(f *Fields, v *T)) {
+	n := int(f.number(uint64(len(*list)), uint64(limit)))
 	if f.read && n > cap(*list) {
 		*list = make([]T, n)
 	} else if f.read {
@@ -218,5 +218,5 @@ func List[T any](f *Fields, list *[]T, most int, each func(f *Fields, v *T)) {
 	}
 }
 
-// U32s is a list of up to most numbers.
-func (f *Fields) U32s(list *[]uint32, most int) { List(f, list, most, (*Fields).U32) }
+// U32s writes or reads a list of up to limit numbers.
+func (f *Fields) U32s(list *[]uint32, limit int) { List(f, list, limit, (*Fields).U32) }

@@ -46,15 +46,15 @@ func (f *Fields) Variant() uint8 { return f.variant }
 // Reading reports whether the fields are being read. A type needs it to allocate, or to unpack what it has read.
 func (f *Fields) Reading() bool { return f.read }
 
-// Limit states a condition for writing. Reading does not check it, and leaves the value to the state machine.
+// Limit makes writing fail with ErrLimit unless ok. Reading ignores it, and leaves the validation to the state machine.
 func (f *Fields) Limit(ok bool) {
 	if !ok && !f.read {
 		f.err = ErrLimit
 	}
 }
 
-// Require states a condition for writing and reading, about fields that have been listed. So a replica never fails on a
-// command that its proposer accepted.
+// Require makes both writing and reading fail unless ok. Call it after the fields that ok depends on. The condition is the same on
+// both sides, so a replica never fails on a command that its proposer could encode.
 func (f *Fields) Require(ok bool, problem string) {
 	if !ok {
 		f.reject(problem)
@@ -84,7 +84,7 @@ type integer interface {
 	~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int | ~int32 | ~int64
 }
 
-// Fixed8 is a number in one byte.
+// Fixed8 writes or reads a number in one byte.
 func Fixed8[T ~uint8](f *Fields, v *T) {
 	if !f.read {
 		f.buf = append(f.buf, uint8(*v))
@@ -93,7 +93,7 @@ func Fixed8[T ~uint8](f *Fields, v *T) {
 	}
 }
 
-// Fixed16 is a number in two bytes. A value of a wider type must fit into them.
+// Fixed16 writes or reads a number in two bytes. A value of a wider type must fit into them.
 func Fixed16[T integer](f *Fields, v *T) {
 	if !f.read {
 		f.Limit(T(uint16(*v)) == *v)
@@ -103,7 +103,7 @@ func Fixed16[T integer](f *Fields, v *T) {
 	}
 }
 
-// Fixed32 is a number in four bytes. A value of a wider type must fit into them, without a sign.
+// Fixed32 writes or reads a number in four bytes. A value of a wider type must fit into them, without a sign.
 func Fixed32[T integer](f *Fields, v *T) {
 	if !f.read {
 		n := uint32(*v)
@@ -114,7 +114,7 @@ func Fixed32[T integer](f *Fields, v *T) {
 	}
 }
 
-// Fixed64 is a number in eight bytes.
+// Fixed64 writes or reads a number in eight bytes.
 func Fixed64[T ~uint64 | ~int64](f *Fields, v *T) {
 	if !f.read {
 		f.buf = binary.LittleEndian.AppendUint64(f.buf, uint64(*v))
@@ -123,7 +123,7 @@ func Fixed64[T ~uint64 | ~int64](f *Fields, v *T) {
 	}
 }
 
-// Flags are up to eight booleans in one byte, the first in the lowest bit. The other bits must be zero.
+// Flags writes or reads up to eight booleans in one byte, the first in the lowest bit. The other bits must be zero.
 func (f *Fields) Flags(flags ...*bool) {
 	var bits uint8
 	for i, on := range flags {
@@ -149,7 +149,7 @@ func Pack(flags ...bool) (bits uint8) {
 	return bits
 }
 
-// Array is an array of bytes, given as a slice of it.
+// Array writes or reads an array of bytes, given as a slice of it.
 func (f *Fields) Array(v []byte) {
 	if f.read {
 		copy(v, f.next(len(v)))
@@ -188,7 +188,7 @@ func (f *Fields) length(w Width, n int) int {
 	return n
 }
 
-// Blob is a string or a byte slice. limit is its Limit in bytes. A slice that is read points into the input.
+// Blob writes or reads a string or byte slice. Only writing checks limit, in bytes. A slice that is read points into the input.
 func Blob[T ~string | ~[]byte](f *Fields, w Width, v *T, limit int) {
 	if n := f.length(w, len(*v)); f.read {
 		*v = T(f.next(n))
@@ -198,10 +198,10 @@ func Blob[T ~string | ~[]byte](f *Fields, w Width, v *T, limit int) {
 	}
 }
 
-// FixedList is a list of up to most elements. each lists the fields of one. Reading uses the capacity that the list has.
-func FixedList[T any](f *Fields, w Width, list *[]T, most int, each func(f *Fields, v *T)) {
+// FixedList writes or reads up to limit elements, calling each for their fields. Reading reuses the list's capacity.
+func FixedList[T any](f *Fields, w Width, list *[]T, limit int, each func(f *Fields, v *T)) {
 	n := f.length(w, len(*list))
-	if f.Require(n <= most, "a list is too long"); f.read && f.err == nil {
+	if f.Require(n <= limit, "a list is too long"); f.read && f.err == nil {
 		*list = slices.Grow((*list)[:0], n)[:n]
 		clear(*list)
 	}
@@ -210,7 +210,7 @@ func FixedList[T any](f *Fields, w Width, list *[]T, most int, each func(f *Fiel
 	}
 }
 
-// Seats is a list of seat numbers, four bytes each. limit is the Limit of its length. Reading uses the capacity that it has.
+// Seats writes or reads seat numbers, four bytes each. Only writing checks that there are at most limit. Reading reuses the list.
 func (f *Fields) Seats(list *[]uint32, limit int) {
 	n := f.length(Len16, len(*list))
 	if !f.read {
@@ -226,7 +226,7 @@ func (f *Fields) Seats(list *[]uint32, limit int) {
 	}
 }
 
-// Nested is a value as Append writes it, preceded by its length in four bytes. limit is the Limit of that length.
+// Nested writes or reads v as Append encodes it, preceded by its length in four bytes. Only writing checks that against limit.
 func (f *Fields) Nested(v Value, limit int) {
 	n := f.length(Len32, 0)
 	if !f.read {

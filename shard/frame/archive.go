@@ -18,20 +18,20 @@ type Stored interface {
 	Parsed(parse func(data []byte) (any, error)) (any, error)
 }
 
-// Load is Stored.Load for a read or a command. It panics with an *ArchiveError that says whose data it is.
-func Load(from Stored, of string) []byte {
+// Load calls from.Load, and panics with an *ArchiveError if that fails. owner names the event or room in the message.
+func Load(from Stored, owner string) []byte {
 	data, err := from.Load()
 	if err != nil {
-		panic(&ArchiveError{fmt.Errorf("%s: %w", of, err)})
+		panic(&ArchiveError{fmt.Errorf("%s: %w", owner, err)})
 	}
 	return data
 }
 
-// Parsed is Stored.Parsed in the manner of Load.
-func Parsed[T any](from Stored, of string, parse func(data []byte) (T, error)) T {
+// Parsed calls from.Parsed, and panics on an error as Load does.
+func Parsed[T any](from Stored, owner string, parse func(data []byte) (T, error)) T {
 	v, err := from.Parsed(func(data []byte) (any, error) { return parse(data) })
 	if err != nil {
-		panic(&ArchiveError{fmt.Errorf("%s: %w", of, err)})
+		panic(&ArchiveError{fmt.Errorf("%s: %w", owner, err)})
 	}
 	return v.(T)
 }
@@ -47,10 +47,10 @@ func StoreFrames(to Archive, end Kind, write func(*Writer)) (Stored, error) {
 }
 
 // CopyFrames writes what StoreFrames has stored to a snapshot.
-func CopyFrames(f *Writer, from Stored, of string) {
+func CopyFrames(f *Writer, from Stored, owner string) {
 	data, err := from.Load()
 	if err != nil && f.Err == nil {
-		f.Err = &ArchiveError{fmt.Errorf("%s: %w", of, err)}
+		f.Err = &ArchiveError{fmt.Errorf("%s: %w", owner, err)}
 	}
 	f.Frames(data[:max(len(data)-endBytes, 0)])
 }

@@ -13,13 +13,13 @@ type Reader struct {
 	Err     error
 	r       io.Reader
 	limit   uint32
-	bad     error
+	bad     error // the error that Err wraps
 	off     int64 // offset of the current frame
-	next    int64
+	next    int64 // offset of the next frame
 	kind    Kind
 	last    uint64 // see InOrder
 	buf     []byte // unread rest of the payload
-	all     []byte
+	all     []byte // the whole payload and its CRC
 }
 
 // NewReader returns a reader of frames with payloads of at most limit bytes. Its errors wrap bad. It never

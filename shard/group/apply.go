@@ -41,7 +41,7 @@ func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold:
-		// The commonest command concerns neither rooms nor office, until the office has a file.
+		// Fast path: a plain hold concerns neither rooms nor box office, as long as that has no records about any event.
 		if !c.Lease && !c.Admitted && e.Terms == nil && !g.Office.HasFiles() {
 			g.State.Apply(now, c, &out.Result)
 		} else {
@@ -114,6 +114,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 	if !e.HasAdmission() {
 		g.State.Apply(now, c, out)
 	} else if !newTerms && g.replay(now, e, out) || g.enter(now, e, out) {
+		// Either this is a retry, whose result Apply replays, or the admission is valid.
 		if g.State.Apply(now, c, out); isNew(out) {
 			g.noteGrant(e, out)
 		}
@@ -126,7 +127,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 	if e.Terms != nil && isNew(out) { // first, so that offers count the claim's voucher
 		g.Office.NoteTerms(e.Terms, out)
 	}
-	if h, ok := c.(*shard.Hold); hasFiles || !ok || h.Lease || h.Admitted { // as in apply
+	if h, ok := c.(*shard.Hold); hasFiles || !ok || h.Lease || h.Admitted { // not for a plain hold, as on apply's fast path
 		g.Office.After(now)
 	}
 }

@@ -4,11 +4,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Decided reports whether Apply, at the time now, would reject a claim or replay its first response, and change nothing. out is
-// then that result. If Decided returns false, the claim must go through the log. Read-only.
+// Decided lets the leader keep lost claims out of the log. It reports whether Apply, at the time now, would change nothing and
+// reject the claim or replay its first result; out is then that result. Otherwise the claim must be proposed. Read-only.
 //
-// It checks in the order of Apply: the caller's API key, the idempotency key, the terms, the admission, the seats. It never grants
-// seats, so it need not wait for a waiting list: where Apply asks for a retry with boxoffice.ErrOffering, a rejection is just as true.
+// It checks in the order of Apply: the caller's API key, the idempotency key, the pricing terms, the admission, the seats. There
+// is one difference. While freed seats are being offered to a waiting list, Apply returns boxoffice.ErrOffering to ask for a
+// retry. Decided may reject the claim at once, because offers only take seats and cannot help it.
 func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 	if g.isRevoked(now, e, out) {
 		return true
@@ -25,7 +26,7 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 			return true
 		}
 		for i := 0; e.HasAdmission() && i < e.ClaimedItems(); i++ {
-			// The first claim of a session begins it, even if that claim loses, so it must go through the log.
+			// The first claim of a waiting room session starts the session even if it loses. It is not "settled", and must be logged.
 			out.Event = e.ClaimedEvent(i)
 			settled, err := g.Rooms.Settled(now, e.Admission, out.Event)
 			if out.Err = err; err != nil || !settled {
@@ -39,7 +40,8 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 	return g.State.RefuseClaim(now, e.Cmd.(*shard.Claim), out)
 }
 
-// withKnownKey returns a copy of a claim with the key under which the state knows it. Others may be reading the original.
+// withKnownKey returns a claim with the idempotency key under which its result is stored, which may be its FormerKey. It returns a
+// copy, because other goroutines may be reading the original.
 func (g *Group) withKnownKey(now int64, e Envelope) *Envelope {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold:

@@ -61,7 +61,7 @@ func (e *Envelope) RequestKey() (event uint32, key *inventory.Key) {
 	return 0, nil
 }
 
-// Work returns the cost of applying the command, in holds.
+// Work returns the cost of applying the command, in units of one shard.Hold.
 func (e *Envelope) Work() int {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold: // spares most commands the slower test for an interface

@@ -26,7 +26,7 @@ type EraseItem struct {
 	Holder Pseudonym // replaces the record's holder, if it has one
 }
 
-// EraseKind says what an item's Number counts, and what is removed.
+// EraseKind says which kind of record an item's Number refers to, and what is removed.
 type EraseKind uint8
 
 // The kinds of items. The numbers are in logs and never change.
@@ -38,7 +38,7 @@ const (
 	EraseInvitation     EraseKind = 5 // of the event's waiting room
 	EraseInvitationCode EraseKind = 6 // withdraws the invitation
 
-	// The numbers of the last three are the group's, so Erase.Event does not matter.
+	// For the last three, Number is a checkout. Checkouts are numbered per group, so Erase.Event does not matter.
 
 	EraseUnpaidDetails EraseKind = 7 // of a checkout's order, except for the reference
 	EraseUnpaidOrder   EraseKind = 8 // all of a checkout's order

@@ -89,8 +89,8 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 	}
 }
 
-// applyToOffice applies a command of the box office. A waiting room opens when the sale of the first of its events begins, so
-// it follows if that changes. It admits again if a sale resumes.
+// applyToOffice applies a command of the box office, and updates the waiting rooms. A room opens with the earliest sale of its
+// events, so changing or deleting an event may move the opening. An archived room is reloaded, in case its sale resumes.
 func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result) {
 	if _, ok := c.(*boxoffice.DeleteEvent); ok {
 		if g.Office.Apply(now, c, out); isNew(out) {
@@ -167,7 +167,7 @@ func (g *Group) noteGrant(e *Envelope, out *shard.Result) {
 	}
 }
 
-// partIsOpen reports whether this group's part of a bundle may still be booked.
+// partIsOpen reports whether this group's part of a bundle (a reservation over several events) may still be booked.
 func (g *Group) partIsOpen(t shard.Txn) bool {
 	b, ok := g.State.JoinedBundle(t)
 	return ok && (b.State == shard.BundleOpen || b.State == shard.BundleHeld)
@@ -196,7 +196,7 @@ func (g *Group) noteBooking(now int64, event, hold uint32) {
 
 func (g *Group) noteBookedParts(now int64, parts []shard.Part) {
 	for _, p := range parts {
-		if p.Group == 0 {
+		if p.Group == 0 { // a hold of this group
 			g.Rooms.NoteBooking(now, p.Event, p.Hold)
 		}
 	}

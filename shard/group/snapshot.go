@@ -56,7 +56,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	}
 	rest := bufio.NewReader(r) // buffered, to look ahead
 	var revoked apikey.Revoked
-	if at(rest, apikey.Magic) {
+	if nextPartIs(rest, apikey.Magic) {
 		if revoked, err = apikey.Restore(rest); err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 // restoreRooms reads the rooms that follow the seats in a snapshot, if there are any.
 func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
 	none, err := atEnd(rest)
-	if none = none || at(rest, boxoffice.Magic); none || err != nil {
+	if none = none || nextPartIs(rest, boxoffice.Magic); none || err != nil {
 		return waitroom.New(seatsView{s}), err
 	}
 	rooms, err := waitroom.Restore(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
@@ -98,7 +98,7 @@ func restoreOffice(rest *bufio.Reader, s *shard.State) (*boxoffice.Office, error
 		return nil, err
 	case end:
 		return boxoffice.New(s), nil
-	case !at(rest, boxoffice.Magic):
+	case !nextPartIs(rest, boxoffice.Magic):
 		return nil, fmt.Errorf("%w: it has trailing data", waitroom.ErrBadSnapshot)
 	}
 	office, err := boxoffice.Restore(rest, s)
@@ -115,8 +115,8 @@ func restoreOffice(rest *bufio.Reader, s *shard.State) (*boxoffice.Office, error
 	return office, err
 }
 
-// at reports whether the part with this name follows: the name comes after the head of its first frame.
-func at(r *bufio.Reader, magic string) bool {
+// nextPartIs reports whether the next part of the snapshot begins with magic, after its first frame's kind and length.
+func nextPartIs(r *bufio.Reader, magic string) bool {
 	const head = 5
 	next, _ := r.Peek(head + len(magic)) // input that is too short is not that part
 	return len(next) > head && string(next[head:]) == magic

@@ -32,7 +32,7 @@ type area struct {
 	capacity uint32
 	held     uint32
 	booked   uint32
-	kept     uint32 // derived: the free places of its lots
+	kept     uint32 // derived: free places that are blocked or kept for a channel; see lots.go
 	version  uint64 // the event's version at the area's last change; 0: it never changed
 }
 
@@ -221,7 +221,7 @@ func (e *Event) ReleasePlaces(codes []uint32, label LotLabel) (released uint32) 
 	return released
 }
 
-// endLots puts the free places of the lots that match on general sale. Their other places follow when they come back.
+// endLots puts the free places of the lots that match on general sale. Their held and booked places follow when they are freed.
 func (e *Event) endLots(match func(*Lot) bool) {
 	for _, no := range e.lots.End(match) {
 		e.noteLotChange(no)
@@ -229,7 +229,7 @@ func (e *Event) endLots(match func(*Lot) bool) {
 	}
 }
 
-// noteLotChange recounts the kept places of an area, and raises the event's version by one, so that maps learn of it.
+// noteLotChange recounts the kept places of an area, and raises the event's version by one, so that live seat maps are updated.
 func (e *Event) noteLotChange(no uint32) {
 	e.areas[no].kept = e.lots.Kept(no)
 	e.movePlaces(AreaCode(no, 0), Available, Available)
@@ -262,7 +262,7 @@ func (e *Event) ChannelPlaces(area uint32, channel string) uint32 {
 // PlacesOfChannel returns how many places of an area a hold or its booking has from a channel, and that channel's name. Read-only.
 func (e *Event) PlacesOfChannel(hold, area uint32) (uint32, string) { return e.lots.Of(hold, area) }
 
-// takeOfChannel takes the places among the seats that a hold has just got from a channel (0: none), as far as it has some.
+// takeOfChannel deducts the places that a hold was just granted from the lots of a channel (0: none), as far as those suffice.
 func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
 	if channel == 0 || e.channels[channel-1].ended() {
 		return
@@ -274,8 +274,8 @@ func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
 	}
 }
 
-// returnToChannel is called when a hold or its booking, which had some seats, is left with others. It returns to their lots the
-// places of a channel that are no longer among them.
+// returnToChannel is called when the seats of a hold or its booking change from had to left. The places that it gives up return to
+// the channel's lots, if they came from there.
 func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
 	for _, code := range placesOnly(had) {
 		no, _, _ := SplitCode(code)

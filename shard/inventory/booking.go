@@ -20,10 +20,10 @@ type BookingInfo struct {
 	Currency    [3]byte
 	Holder      string
 	Payment     string
-	Bundle      uint32   // number of its bundle; 0: none
+	Bundle      uint32   // number of its bundle, a reservation over several events; 0: none
 	Seats       []uint32 // without seats that were cancelled singly
 	Money       MoneyState
-	Refunded    int64     // the part of Amount that went back
+	Refunded    int64     // the part of Amount that was refunded
 	Checkout    uint32    // number of the checkout that sold it or refunds it, 0: none; may be forgotten
 	Last        FeedEntry // the last change; zero while there is no feed
 }
@@ -43,7 +43,7 @@ const (
 	ChangeDetails     ChangeKind = 8 // the order's number, names, e-mail or metadata fields
 	ChangeCheckedIn   ChangeKind = 9 // a ticket was checked in, or its check-in undone
 	ChangeImported    ChangeKind = 10
-	ChangeResale      ChangeKind = 11 // tickets are given back for resale, or no longer
+	ChangeResale      ChangeKind = 11 // tickets were put up for resale, or withdrawn from it
 	ChangeDisputed    ChangeKind = 15 // a dispute has opened, has closed, or has replaced a refund
 
 	lastChange = ChangeDisputed
@@ -67,13 +67,13 @@ type MoneyState uint8
 // The states of a booking's money. The numbers are in snapshots and never change.
 const (
 	MoneyTaken       MoneyState = 0 // captured, or booked before checkouts were in the log
-	MoneyReserved    MoneyState = 1
+	MoneyReserved    MoneyState = 1 // authorized, but not yet captured
 	MoneyReturning   MoneyState = 2 // a refund of some or all of it is in progress
-	MoneyReturned    MoneyState = 3 // all of it went back; Refunded is 0 if it was only reserved
+	MoneyReturned    MoneyState = 3 // refunded in full, or voided; after a void Refunded is 0
 	MoneyUncollected MoneyState = 4 // the provider could not collect it
 )
 
-// FeedEntry is a place in the feed, of a booking or of a notification.
+// FeedEntry is a position in the feed, of a booking or of a notification.
 type FeedEntry struct {
 	Seq     uint64 // counts the changes in the group's feed, from 1
 	At      int64  // unix ms, log time
@@ -89,9 +89,9 @@ const bookingsInPage = 64
 type Booking struct {
 	Hold        uint32 // number of the hold that was booked
 	Bundle      uint32 // number of its bundle; 0: none
-	seatsAt     uint32
+	seatsAt     uint32 // index of its first seat in the page's seats
 	textAt      uint32 // index in the page's text of the holder's id; the payment's id follows
-	count       uint16
+	count       uint16 // length of its list of seats
 	holderLen   uint16
 	paymentLen  uint8
 	State       BookingState
@@ -197,7 +197,7 @@ func (e *Event) KeepSeats(n uint32, seats []uint32) {
 	e.Amend(n, func(r *Booking) { r.seatsAt, r.count = at, uint16(len(seats)) })
 }
 
-// compact moves the page's lists of seats to new memory with room for more, and leaves those behind that were replaced.
+// compact copies the page's lists of seats to new memory with room for more. It drops the lists that KeepSeats has replaced.
 func (p *bookingPage) compact(more int) {
 	for i := range p.used {
 		more += int(p.recs[i].count)

@@ -41,10 +41,10 @@ func (e *Event) channelNamed(name string) uint8 {
 	return 0
 }
 
-// KeyFor returns the hash of the key that an item needs, if it may have seats of these channels without knowing their
-// keys; zero: it needs none, or no such channel helps it. A claim has only one key. For named seats it is that of the
-// first one's channel, for places that of the first channel that has some, and for a search that of the first channel with
-// which the search finds seats. Read-only.
+// KeyFor chooses the one channel key with which an item is claimed, for a caller who may use the named channels without knowing
+// their keys. It returns the key's hash, or zero if none of the channels helps. It prefers the channel of the first wanted seat
+// that is in one of them, then the first channel with free places in a wanted area, then the first in which the item's search
+// finds seats. Read-only.
 func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	for _, seat := range seatsOnly(it.Seats) {
 		if seat < e.seats && e.KeptFor(seat) != "" && slices.Contains(names, e.KeptFor(seat)) {
@@ -126,7 +126,7 @@ func (e *Event) seatChannel(seat uint32) uint8 {
 	return p.channel[seat&(seatsInPage-1)]
 }
 
-// seatsOfChannel returns the seats that are allotted to a channel, ascending. The caller may take the current one from it.
+// seatsOfChannel returns a channel's seats, ascending. The caller may remove the current seat from the channel while iterating.
 func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for page := range e.seatPages {
@@ -189,7 +189,7 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 		p.channel = nil
 	}
 	if e.history.followed {
-		e.history = new(history)
+		e.history = new(history) // invalidates cached searches: the version does not show this change
 	}
 	e.sum += channelSeatSum(seat, no) - channelSeatSum(seat, old)
 }

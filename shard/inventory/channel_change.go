@@ -9,9 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A seat that is held or booked keeps the name of its channel, because its price may depend on that. If the channel ends or
-// gives the seat up, the seat belongs to an ended channel: one with the name, and without a key. It leaves that, and is on sale
-// to everybody, when it comes back. The number of an ended channel without seats is used again.
+// This file creates, changes and ends channels. A held or booked seat keeps the name of its channel, because its price may depend
+// on it. So if the channel ends or loses the seat, the seat belongs to an "ended channel", which has the name but no key. Once
+// freed, the seat goes on general sale. The number of an ended channel without seats is reused.
 
 // ErrChannelsClash means that two channels would have one key, or that there would be more than MaxChannels.
 var ErrChannelsClash = errors.New("usher: two channels have the same key, or there are too many channels")
@@ -77,7 +77,7 @@ func (r SeatRuns) fit(end uint32) bool {
 	return true
 }
 
-// list lists each run by its distance from the one before, which mostly takes one byte.
+// list encodes or decodes the runs. Each starts at a distance from the previous one, which mostly fits in one byte.
 func (r *SeatRuns) list(f *fields.Fields) {
 	next := uint32(0)
 	fields.List(f, (*[]SeatRun)(r), seating.MaxSeats, func(f *fields.Fields, run *SeatRun) {
@@ -101,7 +101,6 @@ func (c *ChannelChanges) Fields(f *fields.Fields) {
 	})
 }
 
-// ended reports whether the channel has ended.
 func (c *channel) ended() bool { return c.hash == [16]byte{} }
 
 // RefuseChannels returns why the changes are impossible, or nil. Read-only. It adds to out as conflicts the Seats that

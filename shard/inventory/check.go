@@ -26,13 +26,13 @@ func (e *Event) Check() error {
 	return nil
 }
 
-// checker collects what an event's holds and bookings say. taken is the number of the hold that has each seat.
+// checker recomputes an event's seat owners, area counts and digest from its holds and bookings, to compare them with the event's.
 type checker struct {
 	e      *Event
-	holdOf []uint32
+	holdOf []uint32             // by seat: the hold under which it is held or booked; 0: none
 	areas  []area               // places held and booked, as holds and bookings list them
 	places map[[2]uint32]uint32 // by hold and area; only if the event has lots
-	sum    uint64
+	sum    uint64               // the recomputed Event.sum
 }
 
 func (c *checker) claimSeat(seat, hold uint32, st Status) error {
@@ -126,9 +126,9 @@ func (c *checker) hold(p *holdPage, i, n uint32) (ended int64, err error) {
 		}
 		return 0, nil
 	case HoldReleased, HoldExpired:
-		return p.expires[i], nil
+		return p.expires[i], nil // for an ended hold, expires is when it ended
 	case HoldBooked:
-		return c.checkBooked(n, p.expires[i], p.heldAt[i], seats)
+		return c.checkBooked(n, p.expires[i], p.heldAt[i], seats) // for a booked hold, expires is the booking's number
 	}
 	return 0, fmt.Errorf("hold %d has state %d", n, p.state[i])
 }
@@ -140,9 +140,9 @@ func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32
 		return 0, fmt.Errorf("hold %d became booking %d, the newest is %d", hold, booking, c.e.lastBooking)
 	}
 	p, i := c.e.booking(uint32(booking))
-	of := p.recs[i].Hold
-	if _, part := Without(seats, p.seatsOf(i)); of < hold || of == hold && !part {
-		return 0, fmt.Errorf("hold %d became booking %d, which is of hold %d", hold, booking, of)
+	bookingHold := p.recs[i].Hold
+	if _, isSubset := Without(seats, p.seatsOf(i)); bookingHold < hold || bookingHold == hold && !isSubset {
+		return 0, fmt.Errorf("hold %d became booking %d, which is of hold %d", hold, booking, bookingHold)
 	}
 	return max(p.recs[i].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
 }
@@ -155,6 +155,7 @@ func (c *checker) bookings() error {
 		if r.Hold == 0 || r.Hold > c.e.lastHold {
 			return fmt.Errorf("booking %d is of hold %d, the newest is %d", n, r.Hold, c.e.lastHold)
 		}
+		// The hold may be forgotten. Otherwise it must be booked, with the booking's number in expires.
 		if h, hi := c.e.hold(r.Hold); h != nil && (h.state[hi] != HoldBooked || h.expires[hi] != int64(n)) {
 			return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, r.Hold)
 		}
@@ -263,7 +264,8 @@ func (c *checker) keys() error {
 	return nil
 }
 
-// reasons accepts the reason of a seat that is not blocked: a booking can take a seat back from resale that was blocked meanwhile.
+// reasons checks that only blocked or allotted seats have a reason for a block. It also accepts a seat that was ever held, because
+// a booking can take a seat back from resale that was blocked meanwhile.
 func (c *checker) reasons() error {
 	for seat, reason := range c.e.allReasons() {
 		c.sum += reasonSum(seat, reason)
@@ -274,7 +276,7 @@ func (c *checker) reasons() error {
 	return nil
 }
 
-// ends accepts the same seats as reasons.
+// ends checks the end times of blocks: only a seat that is blocked or was ever held has one, and a sweep is due by the earliest.
 func (c *checker) ends() error {
 	e := c.e
 	next := e.lots.NextEnd()
@@ -316,18 +318,18 @@ func (c *checker) rules() error {
 	if !maps.Equal(c.e.buyerSeats, c.e.countBuyerSeats()) {
 		return errors.New("the seats of buyers are not counted as they hold them")
 	}
-	has, want := c.e.holders, c.e.countHolders()
-	if (has == nil) != (want == nil) {
+	stored, want := c.e.holders, c.e.countHolders()
+	if (stored == nil) != (want == nil) {
 		return errors.New("holders must be counted if, and only if, there is a limit")
 	}
 	if want == nil {
 		return nil
 	}
-	if len(has.list) != len(want.list) || has.index.len() != len(want.list) {
-		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(has.list), has.index.len(), len(want.list))
+	if len(stored.list) != len(want.list) || stored.index.len() != len(want.list) {
+		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(stored.list), stored.index.len(), len(want.list))
 	}
 	for _, w := range want.list {
-		if n := has.of(want.holder(w)); n != w.seats {
+		if n := stored.of(want.holder(w)); n != w.seats {
 			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(w), n, w.seats)
 		}
 	}

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file chooses the seats for one item of a shard.Claim: named seats, the best available ones, or substitutes. The simpler
+// shard.Hold has only named seats of one event, and needs only hold.go.
+
 // Item is the part of a claim that concerns one event.
 type Item struct {
 	Event uint32
@@ -22,11 +25,11 @@ type Item struct {
 	IfSince bool
 	IfGone  IfGone
 	Best    *seating.Best
-	Orphans seating.Orphans // the stricter of this policy and the event's applies
+	Orphans seating.Orphans // policy on leaving single free seats; the stricter of this and the event's applies
 	Channel [16]byte        // hash of the channel's key; zero: none
 }
 
-// The bits of an encoded item's flags. The two bits from itemIfGone on, and from itemOrphans on, hold those fields.
+// The bits of an encoded item's flags. itemIfGone and itemOrphans are not masks, but the shifts of two-bit fields.
 const (
 	itemVersions = 1 << iota
 	itemSince
@@ -102,13 +105,13 @@ func (it *Item) searches() bool { return it.Best != nil || it.IfGone != GoneRefu
 
 // Check checks the item's form, and returns how many people it is for.
 func (it *Item) Check() (people uint32, err error) {
-	own := seatsOnly(it.Seats)
+	named := seatsOnly(it.Seats)
 	people = countPeople(it.Seats)
 	if it.Best != nil {
 		people += uint32(it.Best.Quantity)
 	}
 	switch {
-	case it.Best != nil && (len(own) > 0 || it.IfGone != GoneRefuse || it.Versions != nil || it.IfSince),
+	case it.Best != nil && (len(named) > 0 || it.IfGone != GoneRefuse || it.Versions != nil || it.IfSince),
 		it.Best == nil && len(it.Seats) == 0,
 		it.Best != nil && it.Best.Apart && it.Best.Quantity > MaxApart,
 		it.IfGone > GoneSuggest || it.Orphans > seating.OrphansForbid,

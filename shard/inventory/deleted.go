@@ -11,10 +11,10 @@ func (e *Event) Tombstone(now int64, epoch [16]byte, meta []byte) *Event {
 	return t
 }
 
-// Deleted reports whether e is a tombstone. Every other event has room for idempotency keys.
+// Deleted reports whether e is a tombstone. Only a tombstone has maxKeys 0: New replaces 0 by the default.
 func (e *Event) Deleted() bool { return e.maxKeys == 0 }
 
-// Forget frees the finders of an event.
+// Forget frees the cached seat searches of an event.
 func (s *Scratch) Forget(event uint32) {
 	for key, f := range s.finders {
 		if key.event == event {

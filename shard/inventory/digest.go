@@ -2,7 +2,8 @@ package inventory
 
 import "github.com/usherhq/usher/shard/frame"
 
-// Digest returns the same number for equal events. It is cheap, because every change updates e.sum.
+// Digest returns a hash of the event's state, by which replicas are compared. It is cheap, because every change updates e.sum: it
+// subtracts a record's old hash and adds the new one. The sum functions below compute those hashes.
 func (e *Event) Digest() uint64 {
 	h := frame.MixBytes(uint64(e.no), []byte(e.id))
 	h = frame.MixBytes(h, e.chart[:])
@@ -16,14 +17,14 @@ func (e *Event) Digest() uint64 {
 		h = frame.Mix(h, v)
 	}
 	h = e.lots.Mix(e.eraSum(h))
-	if e.offsale != never { // without an end: the digest from before sales had one
+	if e.offsale != never { // unset fields are skipped, so that digests in older snapshots still match
 		h = frame.Mix(h, uint64(e.offsale)^frame.K3)
 	}
 	if e.limits != (HoldLimits{}) {
 		h = frame.Mix(h^frame.K2, uint64(e.limits.Life)<<32|uint64(e.limits.BuyerSeats))
 	}
 	if e.planSum == [32]byte{} && e.rules == (Rules{}) {
-		return h // the digest from before there were plans
+		return h // as for offsale
 	}
 	h = frame.MixBytes(h, e.planSum[:])
 	gated := uint64(0)
@@ -112,7 +113,7 @@ func (p *bookingPage) sum(i, n uint32) uint64 {
 	if r.Bundle != 0 {
 		h = frame.Mix(h, uint64(r.Bundle)^frame.K2)
 	}
-	if r.Seq != 0 { // otherwise the digest from before there was a feed
+	if r.Seq != 0 { // skipped without a feed, so that digests in older snapshots still match
 		h = frame.Mix(frame.Mix(h, r.Seq^frame.K3), uint64(r.Kind)<<40|uint64(r.Money)<<32|uint64(r.Checkout))
 		h = frame.Mix(frame.Mix(h, uint64(r.ChangedAt)), uint64(r.Refunded))
 	}

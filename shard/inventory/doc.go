@@ -1,6 +1,6 @@
 // Package inventory is one event: its seats and standing areas, their holds and bookings, the rules for claims, and the
-// stored results of idempotent commands. It knows nothing of other events, bundles or payments: package shard decides
-// about several events.
+// stored results of idempotent commands. It knows nothing of other events or of payments. Those are in package shard, as are
+// bundles, which tie the holds of one reservation over several events together.
 //
 // An [Event] is a deterministic state machine, like the group that owns it. It has no clock, goroutine, random
 // source or I/O, and nothing depends on the order of a map.
@@ -8,7 +8,7 @@
 // # Shape
 //
 // Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64 by hold
-// number, bookings and remembered results likewise. Each page has the generation in which it was last written.
+// number, and bookings and stored results in pages of 64. Each page has the generation in which it was last written.
 // [Event.Own] returns the event for writing in a generation, and the event copies a page of an older generation before
 // it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the pages that it changes.
 //

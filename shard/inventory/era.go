@@ -31,11 +31,11 @@ var ErrNoEras = errors.New("usher: no fencing tokens are left: the data was rest
 // Era is the time from one restore to the next. It says how to read the numbers given in it.
 // The first era starts when the event is created, and has zero Hold, Booking and Salt.
 type Era struct {
-	Hold    uint64 // number of the era's first hold; 2^32 if all numbers are used
-	Booking uint64 // number of its first booking; likewise
-	Base    uint64 // hold n of this era has the fencing token Base + n
-	Salt    [16]byte
-	At      int64 // of the restore, unix ms; later than that of the era before. 0 in the first era, and before cluster version 17
+	Hold    uint64   // number of the era's first hold; 2^32 if all numbers are used
+	Booking uint64   // number of the era's first booking; 2^32 if all numbers are used
+	Base    uint64   // hold n of this era has the fencing token Base + n
+	Salt    [16]byte // makes the era's hold and booking ids differ from lost ones
+	At      int64    // of the restore, unix ms; later than that of the era before. 0 in the first era, and before cluster version 17
 }
 
 // Eras returns the event's eras, oldest first. There is at least one.

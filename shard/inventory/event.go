@@ -11,7 +11,7 @@ type Counts struct{ Available, Held, Booked, Blocked uint32 }
 
 // Event is one event. Call methods that change it only on the result of [Event.Own].
 type Event struct {
-	gen   uint64 // a frozen group may still read what has a lower generation: copy that before writing
+	gen   uint64 // copy-on-write generation: a snapshot may still read pages with a lower one
 	dirty bool
 
 	no          uint32
@@ -49,7 +49,7 @@ type Event struct {
 	nextEnd      int64                  // derived, unix ms: no block or allotment ends earlier
 	ring         []uint32               // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64                 // the ring holds versions above this one
-	history      *history               // derived; shows finders whether the ring has all changes of the free seats
+	history      *history               // derived; replaced to invalidate cached searches, see search.go
 	holders      *holderCounts          // derived; nil without Rules.PerHolder
 	buyerSeats   tally                  // derived: the seats and places of holds with HoldBuyer that are held, by holderID
 	ended        endedHolds             // ended holds that the group has yet to handle; empty between commands
@@ -195,8 +195,8 @@ func orNever(at int64) int64 {
 // LastHold returns the number of the newest hold; 0: there was none. Numbers start at 1.
 func (e *Event) LastHold() uint32 { return e.lastHold }
 
-// ChangeSettings replaces what New took from Spec's fields of these names. The caller has checked them. The event must have the
-// same Rules.Gated as before.
+// ChangeSettings replaces the event's metadata, sale period and rules, which are as in Spec. The caller has validated them.
+// Rules.Gated must not change.
 func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rules) {
 	e.meta, e.onsale, e.offsale = append([]byte(nil), meta...), onsaleAt, orNever(offsaleAt)
 	counted := e.rules.PerHolder > 0

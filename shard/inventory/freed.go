@@ -1,7 +1,7 @@
 package inventory
 
-// WatchFreed makes the event add its number to the list whenever seats or places of it come back on sale. Copies of the
-// event for later generations do so too.
+// WatchFreed makes the event append its number to list whenever seats or places come back on sale, so that the box office can
+// offer them to the event's waiting list. The copies that Event.Own makes do so too.
 func (e *Event) WatchFreed(list *[]uint32) { e.freed = list }
 
 // NoteFreed must be called after seats or places have come back on sale.
@@ -32,10 +32,10 @@ func (e *Event) HeldOf(seats []uint32, conflicts []Conflict) []Conflict {
 func Union(a, b []uint32) []uint32 {
 	all := make([]uint32, 0, len(a)+len(b))
 	for len(a) > 0 && len(b) > 0 {
-		x, n, places := SplitCode(a[0])
-		y, m, others := SplitCode(b[0])
+		x, n, aIsArea := SplitCode(a[0])
+		y, m, bIsArea := SplitCode(b[0])
 		switch {
-		case places && others && x == y:
+		case aIsArea && bIsArea && x == y:
 			all, a, b = append(all, AreaCode(x, n+m)), a[1:], b[1:]
 		case a[0] < b[0]:
 			all, a = append(all, a[0]), a[1:]

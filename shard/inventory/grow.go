@@ -3,8 +3,8 @@ package inventory
 import "github.com/usherhq/usher/shard/seating"
 
 // An event's chart can change while the event is on sale. Seats and areas keep their numbers, so holds and bookings stay as
-// they are. A number whose seat was taken out stays, blocked, without a reason or channel; one whose area was taken out stays
-// with a capacity of 0. See [seating.Numbers].
+// they are. The number of a removed seat remains as a blocked seat without a reason or channel. The number of a removed area
+// remains with a capacity of 0. See [seating.Numbers].
 
 // ChartChange is the chart that an event moves to.
 type ChartChange struct {
@@ -79,7 +79,7 @@ func (e *Event) ChangeChart(c *ChartChange) {
 			e.areas = append(e.areas, area{})
 		}
 		to := &e.areas[i]
-		e.lots.Shrink(uint32(i), a.Capacity-to.held-to.booked) // as blocked seats can be taken out
+		e.lots.Shrink(uint32(i), a.Capacity-to.held-to.booked) // blocked and allotted places do not keep an area from shrinking
 		to.capacity, to.kept = a.Capacity, e.lots.Kept(uint32(i))
 	}
 	e.chart, e.epoch, e.planSum, e.plan = c.Chart, c.Epoch, c.Sum, c.Plan

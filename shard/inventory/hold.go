@@ -6,6 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// A claim is decided in this file: [Event.Refuse] says why its seats cannot be had, and [Event.Grant] makes a hold of them. The
+// types before them read holds. A bundle ties the holds of one reservation over several events together, and its home group is the
+// group that decides about it: see shard/bundle.go.
+
 // HoldState is the state of a hold.
 type HoldState uint8
 
@@ -80,7 +84,7 @@ func (h Hold) HeldAt() int64 { return h.page.heldAt[h.slot] }
 // milliseconds. It is math.MaxInt64 if the home group of the hold's bundle decides when it ends.
 func (h Hold) Expires() int64 { return h.page.expires[h.slot] }
 
-// Booking returns the number of the booking that a booked hold became.
+// Booking returns the number of the booking that a booked hold became. It is stored in expires, which such a hold does not need.
 func (h Hold) Booking() uint32 { return uint32(h.page.expires[h.slot]) }
 
 // Lease reports whether booking or releasing the hold requires its fencing token.
@@ -154,15 +158,15 @@ func (e *Event) HoldInfo(n uint32) (HoldInfo, bool) {
 
 // Terms are the parts of a claim that do not name seats.
 type Terms struct {
-	TTL            int64  // milliseconds, MinTTL…MaxLongTTL
-	Holder         []byte // 1…MaxHolderLen
-	Admitted       bool   // the holder has been admitted, which Rules.Gated requires
-	Lease          bool   // booking or releasing the hold requires its fencing token
-	Buyer          bool   // a buyer asks
-	Orphans        seating.Orphans
-	Channel        uint8  // number of the channel whose key the claim has; 0: none
-	MaxSeats       uint32 // most seats and places that this holder may have, if less than Rules.PerHolder; 0: no limit of its own
-	orphansChecked bool   // a search chose the seats, and has applied the policy about orphans
+	TTL            int64           // milliseconds, MinTTL…MaxLongTTL
+	Holder         []byte          // 1…MaxHolderLen
+	Admitted       bool            // the holder has been admitted, which Rules.Gated requires
+	Lease          bool            // booking or releasing the hold requires its fencing token
+	Buyer          bool            // the caller is a buyer, to whom the limits in hold_limits.go apply
+	Orphans        seating.Orphans // policy on orphans: single free seats that the claim would leave
+	Channel        uint8           // number of the channel whose key the claim has; 0: none
+	MaxSeats       uint32          // most seats and places that this holder may have, if less than Rules.PerHolder; 0: no limit of its own
+	orphansChecked bool            // a search chose the seats, and has applied the policy about orphans
 }
 
 // Refuse returns why a claim of exactly these seats cannot be granted at now, or nil. The caller has ended expired
@@ -184,7 +188,7 @@ func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch
 			return err
 		}
 		if s == nil && e.rules.Orphans != seating.OrphansAllow {
-			return nil // orphans are not checked yet, and their error comes before that of a full table
+			return nil // ErrOrphanSeats takes precedence over RefuseKey's errors, and is not ruled out yet
 		}
 	}
 	return e.RefuseKey(key)
@@ -251,11 +255,11 @@ func (e *Event) CheckSeats(seats []uint32, limit int) error {
 	if seats[len(seats)-1] < e.seats {
 		return nil
 	}
-	own := seatsOnly(seats)
-	if n := len(own); n > 0 && own[n-1] >= e.seats {
+	numbered := seatsOnly(seats)
+	if n := len(numbered); n > 0 && numbered[n-1] >= e.seats {
 		return ErrUnknownSeat
 	}
-	if err := e.checkAreas(seats[len(own):]); err != nil {
+	if err := e.checkAreas(seats[len(numbered):]); err != nil {
 		return err
 	}
 	if countPeople(seats) > uint32(limit) {
@@ -265,7 +269,7 @@ func (e *Event) CheckSeats(seats []uint32, limit int) error {
 }
 
 // statusAt returns a seat's status at now. An expired hold no longer counts, even if no sweep has ended it yet. In a
-// large event the hold is in cold memory, so event and block are asked first whether anything is due.
+// large event the hold is rarely in the CPU's cache, so the due times of the event and of the block of holds are checked first.
 func (e *Event) statusAt(now int64, seat uint32) Status {
 	st := e.Status(seat)
 	if st == Held && e.due <= now {
@@ -279,7 +283,7 @@ func (e *Event) statusAt(now int64, seat uint32) Status {
 }
 
 // Grant makes a hold of the seats, in a bundle (0: none). The caller has checked the claim, and ended expired holds on
-// the seats. Until its bundle is decided a hold does not expire: its TTL has no end.
+// the seats. For a hold of an undecided bundle, the caller passes a TTL that never ends.
 func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *Outcome) {
 	e.lastHold++
 	n := e.lastHold

@@ -1,5 +1,7 @@
 package inventory
 
+// This file ends holds, and sweeps expired and old ones. Holds are stored in pages, and pages in blocks: see hold_page.go.
+
 // CheckUsable returns nil if hold n is held at now and the token is its fencing token (0: not checked), else the
 // reason. Read-only. A hold that has ended never becomes usable again.
 func (e *Event) CheckUsable(now int64, n uint32, token uint64) error {
@@ -15,7 +17,7 @@ func (e *Event) CheckUsable(now int64, n uint32, token uint64) error {
 		return nil
 	}
 	for _, seat := range seatsOnly(p.seatsOf(i)) {
-		if e.Owner(seat) > n {
+		if e.Owner(seat) > n { // a later hold was granted the seat
 			return ErrStaleFencingToken
 		}
 	}
@@ -42,7 +44,7 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, t *Terms) error {
 
 // endedHolds lists what the group has to handle because holds of an event have ended.
 type endedHolds struct {
-	bundles []uint32 // numbers of the bundles that the holds were in
+	bundles []uint32 // numbers of the holds' bundles (reservations over several events)
 	unpaid  []uint32 // numbers of the holds that a checkout was paying
 }
 
@@ -100,14 +102,14 @@ func (e *Event) EndHold(now int64, n uint32, end HoldState) {
 	e.finishHold(now, n, end, now)
 }
 
-// finishHold writes a hold's last state. The note replaces the expiry time: it is the time of
-// the end or, for a booked hold, the booking's number.
-func (e *Event) finishHold(now int64, n uint32, end HoldState, note int64) {
+// finishHold writes a hold's final state. endOrBooking replaces the expiry time: it is when the hold ended or, for a booked hold,
+// the booking's number.
+func (e *Event) finishHold(now int64, n uint32, end HoldState, endOrBooking int64) {
 	p, i := e.ownHold(n)
 	e.sum -= p.sum(i, n)
 	p.state[i] = end
 	p.flags[i] &^= HoldPaying
-	p.expires[i] = note
+	p.expires[i] = endOrBooking
 	p.active--
 	if p.flags[i]&HoldBuyer != 0 {
 		e.countHeld(&e.buyerSeats, p, i, -1)
@@ -147,7 +149,7 @@ func (e *Event) MarkOffer(n uint32) {
 	e.sum += p.sum(i, n)
 }
 
-// Sweep ends expired holds and forgets old holds and results, at most limit things in all, and returns how many it did.
+// Sweep ends expired holds, and drops old pages of holds and old idempotency results. It returns how many in all, at most limit.
 // It adds the number of holds that it ended to out.Count. It also ends all blocks and allotments whose time has come.
 func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	done := e.forgetKeys(now, limit)

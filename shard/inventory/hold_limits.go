@@ -35,13 +35,13 @@ func (e *Event) HoldLimits() HoldLimits { return e.limits }
 // SetHoldLimits replaces the event's limits on holds. Existing holds keep their seats and their expiry.
 func (e *Event) SetHoldLimits(l HoldLimits) { e.limits = l }
 
-// Life says how long a hold can last from its grant, in seconds, by who prolongs it. 0 means no limit.
+// Life is a hold's maximum lifetime in seconds from its grant: if a buyer extends it, and if anybody else does. 0 means no limit.
 type Life struct{ Buyer, Others uint32 }
 
 // HoldLife returns the life of holds under these limits.
 func (l HoldLimits) HoldLife() Life { return Life{cmp.Or(l.Life, DefaultBuyerLife), l.Life} }
 
-// And returns the life of a hold that must keep both limits.
+// And returns the stricter of two lifetimes, field by field.
 func (l Life) And(m Life) Life { return Life{stricter(l.Buyer, m.Buyer), stricter(l.Others, m.Others)} }
 
 func stricter(a, b uint32) uint32 {
@@ -113,7 +113,7 @@ func (e *Event) countBuyerSeats() (held tally) {
 	return held
 }
 
-// tally has a count above 0 for some buyers.
+// tally has a count for each buyer, by id. Counts of 0 are removed.
 type tally map[uint64]uint32
 
 // add adds n, which may be negative, to a buyer's count.

@@ -16,12 +16,12 @@ type holdPage struct {
 	active    uint32
 	used      uint32
 	seats     []uint32             // all holds' seats, one hold after the other; only ever appended to
-	text      []byte               // likewise the holders' ids
-	bundles   *[holdsInPage]uint32 // number of each hold's bundle, 0: none; nil: no hold here has one
-	expires   [holdsInPage]int64
+	text      []byte               // all holders' ids, one after the other; appended to, or replaced
+	bundles   *[holdsInPage]uint32 // each hold's bundle (reservation over several events), 0: none; nil: all are 0
+	expires   [holdsInPage]int64   // held: the expiry, unix ms; released or expired: when it ended; booked: the booking's number
 	heldAt    [holdsInPage]int64
 	seatsAt   [holdsInPage + 1]uint16 // hold i has seats[seatsAt[i]:seatsAt[i+1]]; it fits, as these are at most 64 × 1,000
-	textAt    [holdsInPage + 1]uint16 // likewise in text, which has at most 64 × 512 bytes
+	textAt    [holdsInPage + 1]uint16 // hold i has text[textAt[i]:textAt[i+1]]; text has at most 64 × 512 bytes
 	state     [holdsInPage]HoldState
 	flags     [holdsInPage]HoldFlags
 }
@@ -90,13 +90,13 @@ func newHoldPage(gen uint64, before *holdPage) *holdPage {
 	return &holdPage{gen: gen, due: never, seats: make([]uint32, 0, seats), text: make([]byte, 0, text)}
 }
 
-// appendOf appends what hold i has to the list of its page. If the list is full, it gets as much room as the page will need
-// if the next holds are like those so far, at most the double.
-func appendOf[T any](list, has []T, i uint32) []T {
-	if n := len(list) + len(has); n > cap(list) {
+// appendOf appends the seats or the holder of hold i to its page's list. A full list grows to the size that the page will need if
+// the remaining holds are like those so far, but at most to twice the new length.
+func appendOf[T any](list, items []T, i uint32) []T {
+	if n := len(list) + len(items); n > cap(list) {
 		list = append(make([]T, 0, min(n*holdsInPage/int(i+1), 2*n)), list...)
 	}
-	return append(list, has...)
+	return append(list, items...)
 }
 
 // putSeats sets the seats of a new hold.

@@ -1,7 +1,7 @@
 package inventory
 
-// HoldsOf appends the numbers above after of the holds that a holder has at now. It scans up to budget holds; a page
-// without an active hold counts as one. It returns the last number that it has scanned: LastHold at the end. Read-only.
+// HoldsOf appends to buf the numbers of a holder's active holds, starting after hold number after. It scans about budget holds; a
+// page without an active hold counts as one. last is the last number scanned, and left the unused budget. Read-only.
 func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
 	next := uint64(after) + 1
 	for next <= uint64(e.lastHold) && budget > 0 {
@@ -57,7 +57,7 @@ func (e *Event) NextHeld(n uint32) uint32 {
 	return 0
 }
 
-// lastOf returns a count of holds as the number of the last one. After the last block the count is 0 again.
+// lastOf returns the number of the last of count holds. That is count, unless count has overflowed to 0 after the last block.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
 		return ^uint32(0)

@@ -10,7 +10,7 @@ import (
 // holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
 // follow from holds and bookings, so they are in no snapshot.
 type holderCounts struct {
-	list  []holderCount // those who have something, in no order
+	list  []holderCount // holders with at least one seat or place, in no order
 	index hashIndex     // of list
 	text  []byte        // their ids. A string for each would cost an allocation, and work in every garbage collection
 	gaps  int           // bytes of text that belong to nobody
@@ -101,21 +101,21 @@ func (e *Event) countHolders() *holderCounts {
 	if e.rules.PerHolder == 0 {
 		return nil
 	}
-	has := new(holderCounts)
+	counts := new(holderCounts)
 	for _, p := range e.holdPages() {
 		for i := range p.used {
 			if p.state[i] == HoldHeld {
-				has.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+				counts.add(p.holder(i), int(countPeople(p.seatsOf(i))))
 			}
 		}
 	}
 	for n := uint32(1); n <= e.lastBooking; n++ {
 		p, i := e.booking(n)
 		if p.recs[i].State == BookingBooked {
-			has.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+			counts.add(p.holder(i), int(countPeople(p.seatsOf(i))))
 		}
 	}
-	return has
+	return counts
 }
 
 // SetHoldHolder gives hold n another holder, of 1…MaxHolderLen bytes. It does nothing if the hold is unknown or forgotten.

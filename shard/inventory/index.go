@@ -50,7 +50,7 @@ func (x *hashIndex) add(hash, record uint32) {
 	if x.used++; 4*x.used > 3*len(x.slots) {
 		old := x.slots
 		x.slots = make([]indexSlot, max(8, 2*len(old)))
-		clear(x.slots) // fresh memory is written before it is read, as in spreadsheet.Table.Add
+		clear(x.slots) // writing fresh memory before reading it saves a page fault on each page
 		for _, s := range old {
 			if s.hash != 0 {
 				x.put(s)
@@ -79,7 +79,7 @@ func (x *hashIndex) remove(hash, record uint32) {
 		}
 	}
 	for i := (gap + 1) & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
-		if fromHome := (i - x.slots[i].hash) & mask; fromHome >= (i-gap)&mask {
+		if probeDistance := (i - x.slots[i].hash) & mask; probeDistance >= (i-gap)&mask {
 			x.slots[gap], gap = x.slots[i], i
 		}
 	}

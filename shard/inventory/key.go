@@ -31,13 +31,13 @@ type keyPage struct {
 	recs [keysInPage]keyRecord
 }
 
-// keyTable is a queue of results, oldest first, with an index. The result with number seq is in pages[seq/64 − base].
+// keyTable is an event's idempotency table: a queue of results, oldest first. Result number seq is in pages[seq/64 − base].
 type keyTable struct {
 	pages []*keyPage
 	base  uint64     // number of pages already dropped
 	head  uint64     // number of the oldest result
 	next  uint64     // number of the next result
-	index *hashIndex // derived: the lower half of the number of each key's newest result; nil: there never was one
+	index *hashIndex // derived: the low 32 bits of the number of each key's newest result; nil: there never was one
 
 	shares   tally  // derived: how many of the results are of each buyer
 	ofBuyers uint32 // derived: the sum of shares, and the links of buyers
@@ -47,7 +47,7 @@ func (t *keyTable) at(seq uint64) *keyRecord {
 	return &t.pages[seq/keysInPage-t.base].recs[seq%keysInPage]
 }
 
-// number returns the number of the result that the index calls record.
+// number expands the 32 bits that the index stores to the result's full number.
 func (t *keyTable) number(record uint32) uint64 { return t.head + uint64(record-uint32(t.head)) }
 
 func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
@@ -114,13 +114,13 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 	return true
 }
 
-// The counts of records that are not the result of a command. No command counts so many seats.
+// Values of keyRecord.count that mark a record as a link or a stored rejection. No command's Count is so high.
 const (
 	isLink      = 1 << 31
 	isRejection = isLink + 1
 )
 
-// target returns the hash under which a link's result is stored.
+// target returns the hash that a link points to. A link stores it in the fields token and version.
 func (a *keyRecord) target() (hash [16]byte) {
 	binary.LittleEndian.PutUint64(hash[:], a.token)
 	binary.LittleEndian.PutUint64(hash[8:], a.version)
@@ -146,9 +146,9 @@ func (e *Event) Answered(now int64, k *Key) (known, same bool) {
 	return a != nil, a != nil && a.key.SameRequest(k)
 }
 
-// LinkKey notes that the command with the key k may come again with the hash from. It then gets the result under k.
-// Other commands with that hash are not concerned. Nothing happens if the hash is in use, or if the table is half full:
-// the rest is for results.
+// LinkKey stores a link: a record by which a retry of the same request under the hash from gets the result stored under k. Other
+// requests with that hash ignore the link. Nothing is stored if the hash is in use, or if the table is half full, which leaves
+// room for results.
 func (e *Event) LinkKey(now int64, from [16]byte, k *Key) {
 	if seq, ok := e.keys.newest(&from); ok && e.keys.at(seq).at+Retention > now || e.keys.next-e.keys.head >= uint64(e.maxKeys)/2 {
 		return
@@ -194,7 +194,7 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	e.due = min(e.due, t.due())
 }
 
-// rejectionMark begins the hashes of the records that continue a rejection, so that they are those of no request.
+// rejectionMark begins the hashes of the records that store a rejection's reason, so that no request's key matches them.
 const rejectionMark = "\x00reject\x01"
 
 // RememberRejection makes a rejection the result for a key that is not zero and has none. The reason is opaque. It is stored in

@@ -2,8 +2,8 @@ package inventory
 
 import "encoding/binary"
 
-// An event's idempotency table has a fixed size, so buyers get shares of it. A buyer's key names the buyer in the second half
-// of its fingerprint, and so it does wherever the key is stored: in commands, checkouts, bundles and the table itself.
+// An event's idempotency table has a fixed size, so each buyer may use only a share of it. The buyer's id is part of Key.Print, so
+// that it is stored wherever the key is: bytes 0–15 are the fingerprint, 16–23 a marker, and 24–31 the id.
 
 // buyerMark precedes the buyer's id in Key.Print. A SHA-256 has it there with a probability of 2⁻⁶⁴.
 const buyerMark = "\x00buyer\x00\x01"
@@ -38,8 +38,8 @@ func (k *Key) Buyer() uint64 {
 	return binary.LittleEndian.Uint64(k.Print[24:])
 }
 
-// SameRequest reports whether two keys have the fingerprint of one request. Only one of them may name a buyer or have a second
-// fingerprint, since a request can be retried across an upgrade, or across the first API key.
+// SameRequest reports whether two keys have the fingerprint of one request. They match even if only one of them names a buyer or
+// has a second fingerprint, since a request can be retried after an upgrade, or after the first API key was created.
 func (k *Key) SameRequest(other *Key) bool {
 	if k.hasTwoPrints() || other.hasTwoPrints() {
 		return [8]byte(k.Print[:]) == [8]byte(other.Print[:]) || [16]byte(k.Print[8:]) == [16]byte(other.Print[8:])
@@ -91,7 +91,7 @@ func (e *Event) Charge(now int64, k *Key) {
 	if k.Buyer() == 0 || e.RefuseKey(k) != nil {
 		return
 	}
-	receipt := Key{Print: k.Print} // its hash is that of no request
+	receipt := Key{Print: k.Print} // gets a hash that no request's key matches
 	copy(receipt.Hash[:], buyerMark)
 	binary.LittleEndian.PutUint64(receipt.Hash[8:], e.keys.next)
 	e.Remember(now, &receipt, &Outcome{})

@@ -12,7 +12,7 @@ const (
 	MaxReasonLen   = 255       // bytes
 	MaxEventIDLen  = 160       // bytes
 	MaxMetaLen     = 64 << 10  // bytes of an event's opaque settings
-	MaxApart       = 100       // people of a party that may be split up, as each piece takes a search
+	MaxApart       = 100       // seats of a search that allows them to be apart; each piece costs a search
 	MaxChannels    = 255       // of one event
 	MaxChannelName = 64        // bytes
 	MinTTL         = 1_000     // milliseconds

@@ -9,8 +9,8 @@ import (
 
 // This file keeps the places of an event's standing areas that are off general sale: blocked, or allotted to a channel.
 //
-// Places have no numbers, so they are kept in lots. A hold that takes places of a channel has a share of the lot, and so has the
-// booking that it becomes. When they give places back, these return to the lot, as a channel's seats do.
+// Places have no numbers, so they are counted in lots: places of one area with the same channel, reason and end. A hold that takes
+// places of a channel has a share of the lot, which passes to its booking. Freed places return to the lot.
 //
 // area.go owns the counts of an area, and subtracts [Lots.Kept] from its free places.
 
@@ -102,10 +102,10 @@ func (l *Lots) Release(area, places uint32, label LotLabel) uint32 {
 	return released + l.cut(area, places-released, func(lot *Lot) bool { return lot.Channel == label.Channel })
 }
 
-// Shrink removes free places from an area's lots, the newest first, until they have at most so many.
-func (l *Lots) Shrink(area, most uint32) {
-	if kept := l.Kept(area); kept > most {
-		l.cut(area, kept-most, func(*Lot) bool { return true })
+// Shrink removes free places from an area's lots, the newest first, until they have at most maxFree.
+func (l *Lots) Shrink(area, maxFree uint32) {
+	if kept := l.Kept(area); kept > maxFree {
+		l.cut(area, kept-maxFree, func(*Lot) bool { return true })
 	}
 }
 

@@ -2,6 +2,8 @@ package inventory
 
 import "slices"
 
+// This file tracks shares: how many places each hold has taken from each lot, which is a batch of a channel's standing places.
+
 // Take gives a hold up to so many of a channel's free places in an area. It begins with the lot that ends first.
 func (l *Lots) Take(hold, area, places uint32, channel string) {
 	for places > 0 {
@@ -20,8 +22,8 @@ func (l *Lots) Take(hold, area, places uint32, channel string) {
 	}
 }
 
-// Keep returns to their lots the places of a hold in an area beyond so many. So of a hold that gives up some of its places, those
-// from the general sale go back first.
+// Keep reduces a hold's shares in an area to the given number of places, and returns the excess to the lots. So a hold that
+// shrinks gives up its places from the general sale first, and those of a channel last.
 func (l *Lots) Keep(hold, area, places uint32) {
 	if len(l.shares[hold]) == 0 {
 		return
@@ -44,7 +46,7 @@ func (l *Lots) Keep(hold, area, places uint32) {
 	l.dropEmpty()
 }
 
-// Move gives the shares of a hold to another, after those that this one has.
+// Move appends the shares of hold from to those of hold to.
 func (l *Lots) Move(from, to uint32) {
 	if shares := l.shares[from]; len(shares) > 0 {
 		l.setShares(from, nil)

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// This file has the snapshot frames, digest and invariants of Lots: standing places that are off general sale (see lots.go).
+
 const (
 	maxText       = 255  // bytes of a channel's name or a reason
 	holdsInFrame  = 1024 // keeps frames far below their largest size
@@ -21,7 +23,7 @@ func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 		return
 	}
 	f.Begin(kind)
-	f.U32(0)
+	f.U32(0) // marks the frame of lots; a frame of shares begins with its first hold's number
 	f.U32(uint32(len(l.list)))
 	for _, lot := range l.list {
 		f.U32(lot.no)
@@ -101,9 +103,9 @@ func sumOf(hold uint32, shares []share) (h uint64) {
 	return h
 }
 
-// Check verifies the invariants of the lots of an event with so many areas. has, unless it is nil, returns how many places of an
+// Check verifies the invariants of the lots of an event with so many areas. placesOf, if not nil, returns how many places of an
 // area a hold or its booking has.
-func (l *Lots) Check(areas int, has func(hold, area uint32) uint32) error {
+func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
 	taken, sum := make(map[uint32]uint32), uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
 		sum += sumOf(hold, l.shares[hold])
@@ -115,8 +117,8 @@ func (l *Lots) Check(areas int, has func(hold, area uint32) uint32) error {
 		}
 		for _, s := range l.shares[hold] {
 			area := l.lot(s.lot).Area
-			if places, _ := l.Of(hold, area); has != nil && places > has(hold, area) {
-				return fmt.Errorf("hold %d has %d places of area %d, but %d of its lots", hold, has(hold, area), area, places)
+			if places, _ := l.Of(hold, area); placesOf != nil && places > placesOf(hold, area) {
+				return fmt.Errorf("hold %d has %d places of area %d, but %d of its lots", hold, placesOf(hold, area), area, places)
 			}
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file changes the seats of an existing booking (Rebook) or hold (Replace), and checks whether such a change is allowed.
+
 // Rebook gives a booking other seats, under a new hold, so that fencing tokens only grow. It returns the hold's number.
 // The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds
 // on them.
@@ -17,7 +19,7 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	e.lastHold++
 	n := e.lastHold
 	p, i := e.newHold(n)
-	p.state[i], p.heldAt[i], p.expires[i] = HoldBooked, now, int64(booking)
+	p.state[i], p.heldAt[i], p.expires[i] = HoldBooked, now, int64(booking) // a booked hold has its booking's number in expires
 	p.putSeats(i, seats)
 	p.putHolder(i, holder)
 	p.putBundle(i, 0)
@@ -81,7 +83,7 @@ func (e *Event) ChannelsOf(hold uint32, seats []uint32) (names []string) {
 	return names
 }
 
-// TakePlaces takes the places among the seats that a hold has just got from the channel with this name, as far as it has some.
+// TakePlaces deducts the places that a hold was just granted from the named channel's free places, as far as those suffice.
 func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
 	e.takeOfChannel(hold, seats, e.channelNamed(channel))
 }
@@ -123,7 +125,7 @@ func Difference(before, after []uint32) (dropped, added []uint32) {
 	return beyond(before, after), beyond(after, before)
 }
 
-// beyond returns what list a has more than list b.
+// beyond returns the seats and places of a that are not in b.
 func beyond(a, b []uint32) (more []uint32) {
 	for _, seat := range a {
 		no, n, places := SplitCode(seat)
@@ -149,22 +151,22 @@ func beyond(a, b []uint32) (more []uint32) {
 // expired holds. A rule rejects only what the change makes worse, so a hold can still get a voucher after a limit was lowered.
 func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *Outcome) error {
 	h, _ := e.Hold(n)
-	has := h.Seats()
+	held := h.Seats()
 	if err := e.CheckItem(now, it, t); err != nil {
 		return err
 	}
-	dropped, added := Difference(has, it.Seats)
+	dropped, added := Difference(held, it.Seats)
 	if len(dropped)+len(added) == 0 {
 		return nil
 	}
 	if err := e.conflicts(now, added, t.Channel, out); err != nil {
-		countOwnPlaces(out.Conflicts, has)
+		countOwnPlaces(out.Conflicts, held)
 		return err
 	}
-	if kept, _ := Without(has, dropped); e.ChannelIn(kept) != 0 && e.ChannelIn(added) != 0 && e.ChannelIn(kept) != e.ChannelIn(added) {
+	if kept, _ := Without(held, dropped); e.ChannelIn(kept) != 0 && e.ChannelIn(added) != 0 && e.ChannelIn(kept) != e.ChannelIn(added) {
 		return ErrTwoChannels
 	}
-	if e.mixesChannels(n, has, it.Seats, t.Channel) {
+	if e.mixesChannels(n, held, it.Seats, t.Channel) {
 		return ErrTwoChannels
 	}
 	if err := e.refusePart(it.Seats, out); err != nil {
@@ -173,7 +175,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 	if err := e.refuseGrowth(h, countPeople(it.Seats), t, out); err != nil {
 		return err
 	}
-	return e.refuseNewOrphans(has, it.Seats, t, out)
+	return e.refuseNewOrphans(held, it.Seats, t, out)
 }
 
 // RefuseShrink is RefuseReplacement for a hold that keeps only some of its seats and places. That sells nothing, so the sale need not
@@ -197,14 +199,14 @@ func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Ou
 	return e.refuseNewOrphans(h.Seats(), kept, new(Terms), out)
 }
 
-// mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel (0: none) while it keeps
-// some of another, and places are on either side.
-func (e *Event) mixesChannels(n uint32, has, wanted []uint32, channel uint8) bool {
+// mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel (0: none) while it
+// keeps some of another. It is false if no places are off general sale: the caller's check of the seats is then enough.
+func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bool {
 	if channel == 0 || !e.lots.Any() {
 		return false
 	}
-	dropped, added := Difference(has, wanted)
-	kept, _ := Without(has, dropped)
+	dropped, added := Difference(held, wanted)
+	kept, _ := Without(held, dropped)
 	isOther := func(name string) bool { return name != "" && name != e.channels[channel-1].name }
 	takes := e.ChannelIn(added) != 0 || e.hasPlacesFor(added, channel)
 	return takes && slices.ContainsFunc(kept, func(code uint32) bool {
@@ -228,7 +230,7 @@ func countOwnPlaces(conflicts []Conflict, own []uint32) {
 	}
 }
 
-// refuseGrowth returns an error if a hold's holder may not have so many seats and places in its place.
+// refuseGrowth returns an error if growing h to so many seats and places would exceed its holder's limits.
 func (e *Event) refuseGrowth(h Hold, people uint32, t *Terms, out *Outcome) error {
 	had := countPeople(h.Seats())
 	if people <= had {
@@ -245,19 +247,19 @@ func (e *Event) refuseGrowth(h Hold, people uint32, t *Terms, out *Outcome) erro
 
 // refuseNewOrphans judges the wanted seats as a claim would be judged after the release of those that the hold has. It tolerates the
 // orphans that the hold leaves already.
-func (e *Event) refuseNewOrphans(has, wanted []uint32, t *Terms, out *Outcome) (err error) {
+func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) (err error) {
 	if e.rules.Orphans == seating.OrphansAllow {
 		return nil
 	}
 	if e.plan == nil {
 		return ErrNoPlan
 	}
-	has = seatsOnly(has)
+	held = seatsOnly(held)
 	free := func(seat uint32) bool {
-		_, own := slices.BinarySearch(has, seat)
+		_, own := slices.BinarySearch(held, seat)
 		return own || e.isFreeFor(seat, t.Channel)
 	}
-	before := e.plan.NewOrphans(free, has, seating.OrphansForbid, nil)
+	before := e.plan.NewOrphans(free, held, seating.OrphansForbid, nil)
 	for _, seat := range e.plan.NewOrphans(free, seatsOnly(wanted), e.rules.Orphans, nil) {
 		if !slices.Contains(before, seat) {
 			out.Conflicts, err = append(out.Conflicts, Conflict{Seat: seat, Status: Available}), ErrOrphanSeats

@@ -12,7 +12,7 @@ type Prefetch struct {
 // prefetchSeats is how many seats of a claim are fetched. Further ones mostly follow them in memory.
 const prefetchSeats = 16
 
-// Add notes the memory of a claim's seats, holder and idempotency keys. e and former may be nil. It only reads e.
+// Add notes the memory of a claim's seats, holder, idempotency key and that key's former hash. e and former may be nil. Read-only.
 func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former *[16]byte) {
 	if e == nil {
 		return
@@ -58,7 +58,7 @@ func (f *Prefetch) Read() {
 	f.Sum, f.words, f.pages = sum, f.words[:0], f.pages[:0]
 }
 
-// Touch is a Prefetch of a single claim, and returns its Sum. e may be nil. The released Go API reaches it.
+// Touch is a Prefetch of a single claim, and returns its Sum. e may be nil. It is kept because the released Go API exposes it.
 func (e *Event) Touch(seats []uint32, holder []byte, key *Key) uint64 {
 	var f Prefetch
 	f.Add(e, seats, holder, key, nil)

@@ -10,7 +10,7 @@ import (
 type reasonPage struct {
 	gen   uint64
 	used  int // seats with a reason
-	timed int // seats with an end
+	timed int // seats whose block or allotment has an end time
 	text  [seatsInPage]string
 	until [seatsInPage]int64 // unix ms; 0: no end
 }
@@ -141,7 +141,7 @@ func (e *Event) endBlocks(now int64) {
 	e.nextEnd = min(next, e.lots.NextEnd())
 }
 
-// endBlock puts a seat on general sale: at once, or if it is held or booked, when it comes back.
+// endBlock puts a seat on general sale: at once or, if it is held or booked, when it is freed.
 func (e *Event) endBlock(seat uint32) {
 	e.setReason(seat, "")
 	if e.Status(seat) == Blocked {

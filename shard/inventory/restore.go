@@ -11,7 +11,7 @@ import (
 // PlanFinder returns the plan with that hash, for so many seats. For the zero hash it returns nil without an error.
 type PlanFinder func(sum [32]byte, seats uint32) (*seating.Plan, error)
 
-// Read reads event number no for writing in generation gen. The caller has already taken the event's first frame.
+// Read reads event number no from a snapshot, for writing in generation gen. The caller has already read the event's first frame.
 // Read returns the kind of the frame after the event. After an error, which is in f.Err, it returns no event.
 func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, frame.Kind) {
 	e := &Event{gen: gen, no: no, due: never, nextEnd: never, history: new(history)}
@@ -260,7 +260,7 @@ func (e *Event) readHold(f *frame.Reader, p *holdPage, i uint32) {
 	}
 }
 
-// wantSeats fails for impossible seats. There may be none: a booking can give all back for resale, and a hold can be for a payment alone.
+// wantSeats fails f if seats is invalid. It may be empty: a booking can put all up for resale, and a hold can be only for a payment.
 func (e *Event) wantSeats(f *frame.Reader, seats []uint32) {
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil && len(seats) > 0 {
 		f.Fail("%d seats: %v", len(seats), err)
@@ -317,6 +317,7 @@ func (e *Event) readKeys(f *frame.Reader) {
 	if len(t.pages) > 0 {
 		at = (t.base + uint64(len(t.pages))) * keysInPage
 	}
+	// A frame must continue the previous one, and end with its page or with the table.
 	if f.Err != nil || seq != at || n == 0 || seq%keysInPage+uint64(n) > keysInPage || seq+uint64(n) > t.next ||
 		(seq+uint64(n))%keysInPage != 0 && seq+uint64(n) != t.next {
 		f.Fail("%d idempotency keys from %d", n, seq)
@@ -359,7 +360,7 @@ func (e *Event) readEnds(f *frame.Reader) {
 	}
 }
 
-// finishLots counts the places that the lots keep.
+// finishLots checks the lots (places that are off general sale), and recomputes area.kept from them.
 func (e *Event) finishLots(f *frame.Reader) {
 	if err := e.lots.Check(len(e.areas), nil); err != nil {
 		f.Fail("event %s: %v", e.id, err)

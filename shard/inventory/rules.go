@@ -9,12 +9,12 @@ import (
 // Rules apply to every claim of an event.
 type Rules struct {
 	PerHolder uint32          // most seats and places that one holder may have, held plus booked; 0: no limit
-	Orphans   seating.Orphans // policy about orphans; a claim can ask for a stricter one
+	Orphans   seating.Orphans // policy on orphans, the single free seats that a claim leaves; a claim can ask for a stricter one
 	Gated     bool            // only holders who were admitted get a hold
 }
 
-// CountHolders is the PerHolder of an event without such a limit which must know what each holder has, because
-// its claims may have a Terms.MaxSeats.
+// CountHolders is a value of Rules.PerHolder that sets no limit, but makes the event count each holder's seats. An event needs
+// that if its claims may have a Terms.MaxSeats.
 const CountHolders = math.MaxUint32
 
 // Valid reports whether all values are in range.

@@ -36,10 +36,10 @@ type finder struct {
 	bytes   int // Bytes after the last search
 }
 
-// history identifies, by its address, a period in which an event's free seats change only together with its version. An event begins
-// a new one when it is created or read, and when a seat changes its channel. Copies for later generations continue it.
+// history is a token, compared by address, that says whether a finder is still valid. An event gets a new one when its free seats
+// change without a new version: when it is created or restored, and when a seat changes its channel.
 type history struct {
-	followed bool // by a finder; until then the period need not end
+	followed bool // a finder refers to it; otherwise it need not be replaced
 }
 
 // canCatchUp reports whether the ring has all changes that the finder lacks.
@@ -76,10 +76,10 @@ func (e *Event) finder(s *Scratch, channel uint8) *finder {
 	return f
 }
 
-// account updates the memory of the finders after a search, and drops all others if there is too much.
+// account updates s.bytes after a search with f, and drops all other finders if that exceeds maxFinderBytes.
 func (s *Scratch) account(f *finder) {
-	now := f.Bytes()
-	s.bytes, f.bytes = s.bytes+now-f.bytes, now
+	size := f.Bytes()
+	s.bytes, f.bytes = s.bytes+size-f.bytes, size
 	if s.bytes <= maxFinderBytes {
 		return
 	}
@@ -88,7 +88,7 @@ func (s *Scratch) account(f *finder) {
 			delete(s.finders, key)
 		}
 	}
-	s.bytes = now
+	s.bytes = size
 }
 
 // maxReadAhead is how many changes a read inspects that a finder has not seen yet.

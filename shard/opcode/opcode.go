@@ -39,7 +39,7 @@ type Versioned interface {
 
 // Costly is a command that takes longer to apply than a hold does.
 type Costly interface {
-	// Work returns the cost of applying the command, in holds.
+	// Work returns the cost of applying the command, in units of one shard.Hold.
 	Work() int
 }
 

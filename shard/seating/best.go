@@ -5,9 +5,9 @@ import "slices"
 // Best asks for the best seats there are, instead of naming them.
 //
 // A seat qualifies if it is free and has the category and section asked for. A group is Quantity qualifying
-// seats next to each other in one stretch of a row, or with AcrossAisle in one row. Exactly Accessible of
-// them are accessible seats, exactly Companion are companion seats, and the rest are neither, so that only
-// buyers who ask for accessible seats get them. A seat that is both counts as accessible.
+// seats next to each other in one stretch (a part of a row between aisles), or with AcrossAisle in one row. Exactly Accessible of
+// them are accessible seats, exactly Companion are companion seats, and the rest are neither, so that only buyers who ask for
+// accessible seats get them. A seat that is both counts as accessible.
 //
 // The best group is the one whose centre, the middle between its first and last seat, is nearest to the point
 // of reference. If several are equally near, the one with the lowest seat numbers wins. An event that forbids

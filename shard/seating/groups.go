@@ -1,5 +1,8 @@
 package seating
 
+// These steps of a search find groups (n adjacent seats, see Best) on bit sets, a word of 64 seats at a time. A group is
+// represented by its first seat, and lies within one span: a row, or its part between aisles.
+
 // qualify finds the seats that may be in a group with so many accessible and companion seats.
 func (f *search) qualify(accessible, companion uint16) {
 	p := f.plan
@@ -86,9 +89,9 @@ func (f *search) keepTouching(set SeatSet, n uint32) {
 	f.groups.And(f.spare)
 }
 
-// findClean finds the groups of n within the window that leave no new orphan. A group can leave only two: the free
-// seat before it, if that is the first of its run, and the free seat after it, if that is the last. findClean
-// reports whether there are any such groups, inside or outside the window.
+// findClean finds the groups of n within the window that leave no new orphan (a free seat without a free neighbour). A group can
+// leave only two: the free seat before it, if that is the first of its run, and the free seat after it, if that is the last.
+// findClean reports whether there are any such groups, inside or outside the window.
 func (f *search) findClean(n uint32, in window) bool {
 	free, starts := f.free, f.plan.stretches.starts
 	last := f.spare // free seats with a neighbour before them and no free neighbour after them: the last of a run

@@ -7,10 +7,10 @@ import (
 )
 
 // Numbers are the numbers that seats have in an event whose chart has changed. There a seat keeps its number forever:
-// new seats get numbers after the old ones, and the numbers of seats that were taken out stay unused. So a plan's
-// seats, which are in the order of the chart, no longer have their places as numbers.
+// new seats get numbers after the old ones, and the numbers of removed seats stay unused. So a seat's number may differ from its
+// "place", which is its index in the order of the chart.
 //
-// Only this file knows of both. The rest of the package counts seats by their places.
+// This file converts between the two. Searches work on places.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
 	Runs  []Run  // together as many as the plan has seats, in their order
@@ -46,8 +46,8 @@ func (n *Numbers) Seats() (seats []uint32) {
 // numbering converts between numbers and places.
 type numbering struct {
 	*Numbers
-	byNumber []placedRun // ascending
-	byPlace  []placedRun // likewise
+	byNumber []placedRun // sorted by First
+	byPlace  []placedRun // sorted by place
 	used     SeatSet     // the numbers that have a seat
 }
 

@@ -1,7 +1,7 @@
 package seating
 
 // Orphans is an event's policy about orphans. An orphan is a free seat without a free neighbour in its
-// stretch, of any category. The policy is only about new orphans, which a claim would cause.
+// stretch (its part of the row between aisles), of any category. The policy is only about orphans that a claim would cause.
 type Orphans uint8
 
 // The policies. Numbers are in the log: they never change.

@@ -7,7 +7,7 @@ const (
 	MaxSeats        = 1_000_000
 	MaxSeatsPerHold = 1_000
 	MaxPlanAreas    = 2_048
-	MaxPlanGroups   = 1<<16 - 1 // categories; sections likewise
+	MaxPlanGroups   = 1<<16 - 1 // limit of categories, and of sections
 	// MaxCoordinate limits coordinates, so that squared distances of doubled coordinates cannot overflow.
 	MaxCoordinate = 1 << 20
 )
@@ -48,7 +48,7 @@ type Plan struct {
 	categories, sections uint16
 	focal                point
 	areas                []PlanArea
-	numbers              *numbering // nil: a seat's number is its place
+	numbers              *numbering // nil: a seat's number is its place, which is its index in the chart
 	whole                []Run      // rows that are sold whole, by the places of their seats, ascending
 
 	positions []point

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// maxRankedSize is the size of the largest group that is ranked. A group and the two seats after it must end in the
-// word after the one in which it begins.
+// maxRankedSize is the size of the largest group (adjacent seats for one party, see Best) that is ranked. A group and the two
+// seats after it must span at most two 64-bit words of a SeatSet.
 const maxRankedSize = 62
 
 // criteria are what decides the order of groups.
@@ -191,17 +191,17 @@ func (p *Plan) leaveOrphan(free SeatSet, w int, n uint32) uint64 {
 // check verifies all nodes except stale leaves. If exhausted, there must be no group at all.
 func (r *ranking) check(p *Plan, free SeatSet, exhausted bool) error {
 	for leaf := range r.possible {
-		has, want := r.tree[r.inner+leaf], r.bestInLeaf(p, free, leaf)
-		if has != want && !r.stale.Has(uint32(leaf)) {
-			return fmt.Errorf("leaf %d has rank %d, recomputed %d", leaf, has, want)
+		got, want := r.tree[r.inner+leaf], r.bestInLeaf(p, free, leaf)
+		if got != want && !r.stale.Has(uint32(leaf)) {
+			return fmt.Errorf("leaf %d has rank %d, recomputed %d", leaf, got, want)
 		}
 		if exhausted && want != noGroup {
 			return fmt.Errorf("it is marked as exhausted, but leaf %d has a group", leaf)
 		}
 	}
 	for node := range r.inner {
-		if has, want := r.tree[node], r.lowestChild(node); has != want {
-			return fmt.Errorf("node %d has rank %d, its lowest child %d", node, has, want)
+		if got, want := r.tree[node], r.lowestChild(node); got != want {
+			return fmt.Errorf("node %d has rank %d, its lowest child %d", node, got, want)
 		}
 	}
 	return nil

@@ -5,14 +5,14 @@ import (
 	"sort"
 )
 
-// search is one search for the best seats. It first works on words of 64 seats: which seats qualify, which of
-// them begin a group, which groups leave no orphan. It ranks only the remaining groups.
+// search is one search for the best seats; Best defines "group" and "piece". It first works on words of 64 seats: which seats
+// qualify, which of them begin a group, which groups leave no orphan. It ranks only the remaining groups.
 type search struct {
 	*Buffers
 	plan    *Plan
 	request *Best
 	orphans Orphans
-	spans   *spans // a group must be within one span
+	spans   *spans // rows, or their parts between aisles; a group must be within one
 	near    centre
 
 	last    uint32 // size of the last piece, if groups and clean are about that size; else 0
@@ -49,7 +49,7 @@ func (f *search) takeGroup(size, accessible, companion uint16) bool {
 	return f.findGroups(n, f.wholePlan()) && f.keepExact(n, accessible, companion) && f.takeBest(n, f.wholePlan())
 }
 
-// takePieces takes several pieces.
+// takePieces seats a party in several smaller groups, for Best.Apart.
 func (f *search) takePieces() bool {
 	f.plan.removeWhole(f.free, 0)
 	special := f.request.Accessible + f.request.Companion
@@ -72,8 +72,8 @@ func (f *search) takePieces() bool {
 }
 
 // takeLargest takes the best group of the largest possible size, at most size, and returns its size; 0 if there is
-// none. If orphans are forbidden, a size may have groups of which none is allowed, but only few sizes in a
-// row do: of two neighbouring seats, at most one is a position where a piece must not end.
+// none. If orphans are forbidden, all groups of a size may be ruled out. The loop still ends after a few sizes, because of two
+// neighbouring seats at most one is a position where a piece must not end.
 func (f *search) takeLargest(size uint32) uint32 {
 	for ; size > 0; size-- {
 		in := f.wholePlan()
@@ -124,7 +124,7 @@ func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 }
 
 // nearest returns the first seat of the best group of n, out of the first seats of all. It begins with the
-// nearest tract that has a group, because it can then skip most others.
+// nearest tract (a block of consecutive spans with a bounding box) that has a group, because it can then skip most others.
 func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 	b := closest{distance: math.MaxInt64}
 	start, least := 0, int64(math.MaxInt64)

@@ -35,8 +35,8 @@ func (t *tallied) add(seat trait, run uint32) {
 	}
 }
 
-// RulesOut reports whether FindBest finds nothing among the seats that were counted, or any part of them. False promises
-// nothing.
+// RulesOut reports whether FindBest is certain to fail on the counted seats, and on any subset of them. If it returns false, the
+// search may still fail.
 func (t Tally) RulesOut(q *Best) bool {
 	if int(q.Category) >= len(t) {
 		return true

@@ -5,7 +5,8 @@ import (
 	"sort"
 )
 
-// A row that is sold whole, such as a table or a box, is in a claim with all its seats or with none.
+// A claim must have all or none of the seats of a row that is sold whole, such as a table or a box. A "place" here is a seat's
+// index in the chart, which differs from its number once the chart has changed: see Numbers.
 
 // HasWhole reports whether a row of the plan is sold whole.
 func (p *Plan) HasWhole() bool { return len(p.whole) > 0 }
@@ -56,7 +57,7 @@ func (p *Plan) wholeWith(place uint32) (Run, bool) {
 	return p.whole[i], true
 }
 
-// removeWhole removes the rows that are sold whole from a set of free places, except free ones of exactly this size; 0: all.
+// removeWhole removes the rows that are sold whole from free, except entirely free rows with exactly size seats; 0 removes all.
 func (p *Plan) removeWhole(free SeatSet, size uint32) {
 	for _, row := range p.whole {
 		if row.Seats == size && free.countIn(row.First, row.First+row.Seats) == size {

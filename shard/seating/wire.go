@@ -21,7 +21,7 @@ import (
 //
 // The document of a plan with Numbers, or with rows that are sold whole, has another version, which these fields follow:
 //
-//   - how many numbers there are; 0: the seats are numbered by their places, and the next three are missing
+//   - how many numbers there are; 0: the seats are numbered in the chart's order, and the next line is left out
 //   - the number of runs, for each run its first number and how many seats it has; the length of the memo, and the memo
 //   - the number of rows that are sold whole, and for each the place of its first seat
 const (
@@ -126,8 +126,8 @@ func (p *lastSeat) append(b []byte, s *PlanSeat, first bool) []byte {
 	return b
 }
 
-// DecodePlan reads a document and derives what searches need. Its errors wrap ErrBadPlan. Its memory is
-// proportional to the data, whatever sizes that announces.
+// DecodePlan reads a document and derives what searches need. Its errors wrap ErrBadPlan. It allocates in proportion to len(data),
+// whatever counts a corrupt document claims.
 func DecodePlan(data []byte) (*Plan, error) {
 	r := &planReader{all: len(data), rest: data}
 	p := r.plan()
@@ -194,7 +194,7 @@ func (r *planReader) plan() *Plan {
 	return p
 }
 
-// whole reads the rows that are sold whole. Their sizes are missing.
+// whole reads the first seats of the rows that are sold whole. Plan.build fills in their sizes.
 func (r *planReader) whole() (rows []Run) {
 	for range r.length("rows that are sold whole", MaxSeats, 1) {
 		first := uint32(r.number("the first seat of a row", MaxSeats))

@@ -36,13 +36,13 @@ func (q Query) Needs() [][][]byte {
 
 // Matches reports whether the query's words can be grouped into terms that the name has.
 func (q Query) Matches(name string) bool {
-	has := make(map[string]bool)
+	inName := make(map[string]bool)
 	for t := range Terms(name) {
-		has[string(t.Text)] = true
+		inName[string(t.Text)] = true
 	}
-	matched := [maxWords + 1]bool{0: true} // by how many words, from the first
+	matched := [maxWords + 1]bool{0: true} // matched[n]: the query's first n words are matched
 	for _, t := range q.terms {
-		matched[t.To] = matched[t.To] || matched[t.From] && has[string(t.Text)]
+		matched[t.To] = matched[t.To] || matched[t.From] && inName[string(t.Text)]
 	}
 	return q.words > 0 && matched[q.words]
 }

@@ -200,15 +200,15 @@ func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind)
 // the kind of the next frame.
 func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, gen uint64, read func(n uint32, r P)) frame.Kind {
 	pages := (uint64(t.Last) + RecordsInPage - 1) / RecordsInPage
-	next := -1
+	lastPage := -1
 	found := f.Read()
 	for ; f.Err == nil && found == kind; found = f.Read() {
 		pg, used := f.U32(), f.U32()
-		if int(pg) <= next || uint64(pg) >= pages || used != min(RecordsInPage, t.Last-pg*RecordsInPage) {
+		if int(pg) <= lastPage || uint64(pg) >= pages || used != min(RecordsInPage, t.Last-pg*RecordsInPage) {
 			f.Fail("%d records of kind %d in page %d, the newest is %d", used, kind, pg, t.Last)
 			return 0
 		}
-		next = int(pg)
+		lastPage = int(pg)
 		p := &recordPage[R]{gen: gen, used: used}
 		for i := uint32(0); i < used && f.Err == nil; i++ {
 			n, r := pg*RecordsInPage+i+1, P(&p.Recs[i])
@@ -220,7 +220,7 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 		t.Due = min(t.Due, p.Due)
 		t.Pages.Set(pg, p)
 	}
-	if t.Last%RecordsInPage != 0 && uint64(next+1) != pages {
+	if t.Last%RecordsInPage != 0 && uint64(lastPage+1) != pages {
 		f.Fail("the newest records of kind %d are missing", kind)
 		return 0
 	}
@@ -279,7 +279,7 @@ func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 	}
 }
 
-// clone returns a list of the same pages that later calls of set and drop do not change.
+// clone returns a list of the same pages that later calls of Set and Drop do not change.
 func clone[R any](l *pageList[R]) pageList[R] {
 	c := pageList[R]{make([]*pageBlock[R], len(l.blocks))}
 	for b, block := range l.blocks {
