@@ -27,7 +27,7 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	poll := time.NewTicker(appliedCheck)
 	defer poll.Stop()
 	for {
-		more := watch() // before the check, so that no change in between is missed
+		nextApplied := watch() // before the check, so that no change in between is missed
 		if g.Applied() >= index {
 			return nil
 		}
@@ -35,7 +35,7 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 			return err
 		}
 		select {
-		case <-more:
+		case <-nextApplied:
 		case <-poll.C: // one waiter checks for all, because Raft's statistics are costly
 			if period := time.Now().UnixNano() / int64(appliedCheck); g.lastSnapshotCheck.Swap(period) != period {
 				g.appliedBySnapshot()
@@ -85,16 +85,16 @@ func (g *Group) leaderPanic(ctx context.Context) *PanicStatus {
 	if leader == "" || leader == g.node.cfg.NodeID {
 		return nil
 	}
-	all, err := g.node.statusOf(ctx, leader)
-	if err != nil || g.no >= len(all.Groups) {
+	status, err := g.node.statusOf(ctx, leader)
+	if err != nil || g.no >= len(status.Groups) {
 		return nil
 	}
-	return all.Groups[g.no].Panic
+	return status.Groups[g.no].Panic
 }
 
 // becomeReady is called once, when everything that was committed at the start has been applied.
 func (g *Group) becomeReady() {
-	g.inherited = math.MaxUint32
+	g.inherited = math.MaxUint32 // if the state cannot be read, every checkout counts as inherited
 	if g.no > 0 {
 		_ = g.View(func(s *shard.State) { g.inherited = s.Checkouts() }) // an error: the replica has halted, so no checkout begins here
 	}

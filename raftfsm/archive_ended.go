@@ -14,7 +14,7 @@ const (
 	archiveEvery = time.Minute
 )
 
-// newMachine returns the group's machine, whose archive is in dir.
+// newMachine returns an empty state machine for the group. It evicts ended events from memory to a file in dir, its archive.
 func (g *Group) newMachine(dir string) machine.Machine {
 	m := machine.New(g.no, g.node.cfg.Groups)
 	if g.node.cfg.InMemory {
@@ -39,5 +39,5 @@ func (g *Group) archiveEnded() time.Duration {
 	case n > 0:
 		g.node.cfg.Logger.Debug("usher: evicted ended events from memory", "group", g.no, "events", n)
 	}
-	return jobs.Never
+	return jobs.Never // nothing is due before the next regular run: see jobs.Runner.Poll
 }

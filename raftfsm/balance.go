@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file decides which nodes can lead a group, and has the leadership transfers that the planner makes by itself.
+// This file decides which nodes can lead a group, and rebalances leadership automatically. It is part of the planner, the job of
+// the directory's leader (planner.go).
 
 // leads returns, for each group, its leader and the nodes that could lead it.
 func (n *Node) leads(v *view) []directory.GroupLead {
@@ -22,24 +23,24 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 		}
 		l := &out[g]
 		l.Leader, l.Selling = leader, n.cfg.Cluster != nil && n.isSelling(g)
-		var short []string
+		var lowOnDisk []string
 		for _, id := range r.Voters {
 			why, _ := v.whyNotLead(id, g)
 			switch {
 			case why != "":
 			case v.diskWarning(id) != "":
-				short = append(short, id)
+				lowOnDisk = append(lowOnDisk, id)
 			default:
 				l.Able = append(l.Able, id)
 			}
 		}
 		if len(l.Able) == 0 {
-			l.Able = short // all are short of disk space, but one has to lead
-		} else if slices.Contains(short, leader) {
+			l.Able = lowOnDisk // all are short of disk space, but one has to lead
+		} else if slices.Contains(lowOnDisk, leader) {
 			l.Selling = false // a short pause in sales is better than a leader whose disk fills up
 		}
 		if m := v.member(leader); m != nil && m.State == directory.MemberDraining && m.Urgent {
-			l.Selling = false
+			l.Selling = false // the operator has allowed transfers during a sale
 		}
 	}
 	return out
@@ -49,7 +50,7 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 // within moments.
 func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	m, s := v.member(id), v.statuses[id]
-	leader, led := reportedLeader(v.statuses, g)
+	leader, leaderStatus := reportedLeader(v.statuses, g)
 	switch {
 	case m == nil || m.State == directory.MemberRemoved:
 		return "it was removed", false
@@ -63,7 +64,7 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 		return "it is unreachable", true // after its restart, the backoff between dials can last 3 s more
 	case !s.Ready:
 		return "it is not ready: " + s.Problem, false
-	case led == nil || g >= len(s.Groups):
+	case leaderStatus == nil || g >= len(s.Groups):
 		return fmt.Sprintf("nothing is known of group %d", g), false
 	}
 	switch r := &s.Groups[g]; {
@@ -71,8 +72,8 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 		return r.Problem, false
 	case r.Leader != leader:
 		return fmt.Sprintf("it does not follow the leader of group %d yet", g), true
-	case r.Applied+caughtUpWithin < led.Commit:
-		return fmt.Sprintf("it is %d entries behind in group %d", led.Commit-r.Applied, g), true
+	case r.Applied+caughtUpWithin < leaderStatus.Commit:
+		return fmt.Sprintf("it is %d entries behind in group %d", leaderStatus.Commit-r.Applied, g), true
 	}
 	return "", false
 }
@@ -122,7 +123,7 @@ type uptime struct {
 // not wait for a node that has been away so long that its votes go to others. It returns false while any node runs an
 // older release: those nodes move leadership by themselves, in another way.
 func (p *planner) mayBalance(v *view, now time.Time) bool {
-	all := true
+	allStable := true
 	for _, m := range v.members {
 		if m.State != directory.MemberActive || m.ReadReplica {
 			continue
@@ -140,17 +141,17 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 			if s.Ready {
 				u.ready = now
 			}
-			all = all && s.Started != 0
+			allStable = allStable && s.Started != 0 // older releases report 0
 		}
 		p.up[m.NodeID] = u
-		all = all && (now.Sub(u.since) >= p.cfg.spreadAfter || now.Sub(u.ready) > p.replaceAfter())
+		allStable = allStable && (now.Sub(u.since) >= p.cfg.spreadAfter || now.Sub(u.ready) > p.replaceAfter())
 	}
-	return all
+	return allStable
 }
 
-// spread moves leads away from nodes that should not lead (draining, or short of disk space). With even it also
-// balances the number of groups that each node leads, but once there are events only one such move per call. It
-// reports whether it moved any.
+// spread transfers leadership away from nodes that should not lead (draining, or short of disk space). With even it also balances
+// the number of groups that each node leads, but once there are events only one such move per call. It reports whether it moved
+// any.
 func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 	leads := p.leads(v)
 	for g, at := range p.moveFailed {
@@ -160,12 +161,12 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 	}
 	for ctx.Err() == nil {
 		g, to, ok := directory.NextLead(v.zones(), leads, false)
-		must := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
-		if !ok || !must && !even {
+		mustMove := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
+		if !ok || !mustMove && !even {
 			return moved
 		}
 		because := "to give each node about the same number of groups"
-		if must {
+		if mustMove {
 			because = "the previous leader is draining or short of disk space"
 		}
 		log := p.cfg.Logger.With("group", g, "from", leads[g].Leader, "to", to, "because", because)
@@ -176,7 +177,7 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 		}
 		log.Info("usher: a group has a new leader")
 		leads[g].Leader, moved = to, true
-		if !must && v.events > 0 {
+		if !mustMove && v.events > 0 {
 			return moved
 		}
 	}

@@ -69,7 +69,7 @@ func (n *Node) groupByNumber(no int) (*Group, error) {
 	return n.groups[no], nil
 }
 
-// leaderCall is a request to the leader of a group, about something that is in no log.
+// leaderCall is the body of callLeader: a request for state that only a group's leader has, because it is not replicated.
 type leaderCall struct {
 	Group    int             `json:"group"`
 	Question json.RawMessage `json:"question"`

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file detects replicas that have diverged: a group's leader regularly compares the digests of their states.
+// This file detects replicas that have diverged: a group's leader regularly compares the digests (hashes) of their states.
 
 const (
 	checksumEvery = time.Minute
@@ -72,7 +72,7 @@ func (g *Group) shouldCompare(compared uint64) bool {
 // compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's
 // index. After an error the caller should try again later.
 func (g *Group) compare(ctx context.Context) (uint64, error) {
-	have := g.servers()
+	replicas := g.servers()
 	if _, err := g.proposeOwn(ctx, &shard.Checksum{}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
 			return 0, nil // the new leader compares
@@ -83,10 +83,10 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
-	all := have.all()
+	all := replicas.all()
 	digests := g.askDigests(ctx, at.Index, all)
 	digests[g.node.cfg.NodeID] = at.Digest
-	v := judge(have.voters, digests)
+	v := judge(replicas.voters, digests)
 	g.metrics.checksum(v.result)
 	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", at.Index, "digest", at.Digest, "result", v.result,
 		"not_asked", missing(all, digests))
@@ -190,8 +190,8 @@ func (g *Group) tellDiverged(ctx context.Context, id string, q quarantineCall) (
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
 			break
 		}
-		once, cancel := context.WithTimeout(ctx, statusTimeout)
-		err = g.node.ask(once, id, callQuarantine, q, nil)
+		callCtx, cancel := context.WithTimeout(ctx, statusTimeout)
+		err = g.node.ask(callCtx, id, callQuarantine, q, nil)
 		cancel()
 		if err == nil || errors.Is(err, outcome.ErrHalted) {
 			return nil

@@ -14,8 +14,8 @@ import (
 type ClusterView struct {
 	Cluster directory.ID128
 	Version uint32
-	Voters  int
-	SeenBy  string
+	Voters  int    // how many voters each group should have
+	SeenBy  string // id of the node that made this view
 	Nodes   []NodeView
 	Groups  []GroupView
 	Problem string
@@ -31,9 +31,9 @@ type NodeView struct {
 	Zone        string
 	ReadReplica bool
 	Version     uint32
-	Leads       int // groups
-	Votes       int // groups
-	Since       time.Time
+	Leads       int       // how many groups it leads
+	Votes       int       // how many groups it votes in
+	Since       time.Time // when it joined
 	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
 	// runs an older release.
 	Certificate *Certificate
@@ -50,11 +50,11 @@ type GroupView struct {
 	Term   uint64
 	Voters []string // the present voters, as the leader reports them
 	Wanted []string // the voters planned by the directory, if they differ; the first should lead
-	Others []string
+	Others []string // the non-voters
 	Commit uint64
 	// Lag is how many entries each reachable node is behind the commit index.
 	Lag     map[string]uint64
-	Selling bool
+	Selling bool // an event of the group is on sale
 	Quorum  bool // a majority of the voters follows the leader
 	// Panics has the replicas that have halted because of a panic, by node id; nil if there is none.
 	Panics map[string]*PanicStatus
@@ -93,7 +93,7 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	if n.port != nil && out.Problem == "" {
 		out.Problem = n.otherClusters.problem()
 	}
-	out.count()
+	out.countLeadsAndVotes()
 	return out, nil
 }
 
@@ -160,7 +160,7 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	if id, r := reportedLeader(statuses, g); r != nil {
 		v.Leader, v.Term, v.Voters, v.Others, v.Commit = id, r.Term, r.Voters, r.Others, r.Commit
 	}
-	follow := 0
+	followers := 0
 	for id, s := range statuses {
 		if g >= len(s.Groups) {
 			continue
@@ -174,14 +174,14 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 			v.Panics[id] = r.Panic
 		}
 		if slices.Contains(v.Voters, id) && r.Leader == v.Leader {
-			follow++
+			followers++
 		}
 	}
-	v.Quorum = v.Leader != "" && follow > len(v.Voters)/2
+	v.Quorum = v.Leader != "" && followers > len(v.Voters)/2
 	return v
 }
 
-func (v *ClusterView) count() {
+func (v *ClusterView) countLeadsAndVotes() {
 	for g := range v.Groups {
 		for i := range v.Nodes {
 			if v.Nodes[i].NodeID == v.Groups[g].Leader {

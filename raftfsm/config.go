@@ -63,8 +63,8 @@ type Config struct {
 	Logger     *slog.Logger
 	Clock      clock.Clock
 	Metrics    *Metrics
-	// Causes is the vector clock of the process. Nodes whose callers read from one and write to another must share it. nil
-	// means a new one.
+	// Causes is the vector clock of the process: the last entry of each group that it knows to be committed. Nodes whose callers
+	// read from one and write to another must share it. nil means a new one.
 	Causes *command.VectorClock
 	// Tracer starts the spans of sampled calls; nil turns tracing off.
 	Tracer *telemetry.Tracer
@@ -84,8 +84,8 @@ type Config struct {
 	// ChecksumEvery is how often the leader of a group compares its replicas, if anything was applied since. 0
 	// means 1 min; negative means never.
 	ChecksumEvery time.Duration
-	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. If that
-	// fails, the node stops; an only voter waits half that time again first. 0 means 20 s.
+	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. If that fails, the node
+	// stops; the sole voter of a group first waits another half of CommitLimit. 0 means 20 s.
 	CommitLimit time.Duration
 	// DiskReserve is how many bytes should be free for the data directory. A node with less warns, and leads no group that
 	// another node can lead. 0 means 512 MiB, or a tenth of the file system if that is less. Negative means that nothing
@@ -168,7 +168,7 @@ func (c *Config) fill() error {
 		c.Metrics, _ = NewMetrics(nil) // without a registerer it cannot fail
 	}
 	if c.SameProcess {
-		c.Heartbeat, c.votesHeld = cmp.Or(c.Heartbeat, sameProcessHeartbeat), 1
+		c.Heartbeat, c.votesHeld = cmp.Or(c.Heartbeat, sameProcessHeartbeat), 1 // 1 ns, because 0 would mean Heartbeat
 	}
 	if c.Heartbeat == 0 {
 		c.Heartbeat = time.Second

@@ -92,10 +92,10 @@ func (g *Group) halt(err error) bool {
 // cannot start on it again, and stops the node. Without a majority, a node of a cluster goes on with its other groups,
 // and a node with a fixed list of voters stops.
 func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.Digest) error {
-	end := g.fsm.HaltedErr()
+	haltErr := g.fsm.HaltedErr()
 	if majority == nil {
 		if g.node.cfg.Cluster == nil {
-			g.fail(end)
+			g.fail(haltErr)
 		}
 		return nil
 	}
@@ -105,6 +105,6 @@ func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.D
 	if err != nil {
 		err = fmt.Errorf("group %d: could not quarantine the data directory: %w", g.no, err)
 	}
-	g.fail(errors.Join(end, err))
+	g.fail(errors.Join(haltErr, err))
 	return err
 }

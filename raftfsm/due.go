@@ -18,16 +18,16 @@ import (
 
 const (
 	dueEvery       = 50 * time.Millisecond
-	stepLimit      = 4096 // how many queue tickets or box office records one command handles at most
-	stepsInTick    = 64
+	stepLimit      = 4096            // how many queue tickets or box office records one command handles at most
+	stepsInTick    = 64              // how many commands one run of proposeDue proposes for each timer at most
 	proposeTimeout = 5 * time.Second // timeout of a command that the group itself proposes
 )
 
 // timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
 // and admit, offers of the box office end.
 var timers = []struct {
-	at   func(shard.DueTimes) int64
-	step func(*machine.Seats) command.Command
+	at   func(shard.DueTimes) int64           // when this part is next due, unix ms
+	step func(*machine.Seats) command.Command // the command that processes what is due
 }{
 	{
 		func(t shard.DueTimes) int64 { return t.Seats },
@@ -49,7 +49,8 @@ var timers = []struct {
 	},
 }
 
-// proposeDue is the leader's job that proposes what is due, in entries of limited size. For its result see jobs.Runner.Poll.
+// proposeDue is the leader's job that proposes what is due, in entries of limited size. It returns the time until more is due, or 0
+// if it has changed the state.
 func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next time.Duration) {
 	next = jobs.Never
 	for _, timer := range timers {

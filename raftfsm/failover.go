@@ -6,7 +6,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/failover"
 )
 
-// startFailover watches the leader of each group, and responds to the watchers of other nodes.
+// startFailover starts a failover.Watcher for each group, which replaces a lost leader sooner than Raft's timeouts would. It also
+// handles the polls of other nodes' watchers.
 func (n *Node) startFailover() {
 	watchers := make([]*failover.Watcher, len(n.groups))
 	for no, g := range n.groups {
@@ -31,7 +32,7 @@ func (g *Group) newWatcher() *failover.Watcher {
 			return r, err
 		},
 		OnStand: func(leader string, cause failover.Cause) {
-			g.metrics.early.Inc()
+			g.metrics.earlyElections.Inc()
 			n.cfg.Logger.Info("usher: a group has lost its leader, and this node stands for election", "group", g.no, "leader", leader, "cause", string(cause))
 		},
 		OnReplaced: func(leader string, cause failover.Cause) {

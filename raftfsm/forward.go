@@ -20,6 +20,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file routes commands and read-index requests to a group's leader, and handles those that other nodes forward here.
+
 // Propose runs a request through a group's log: here if this node leads the group, else by one hop to the leader.
 // It returns the same as Group.Propose, and ErrNotLeader if the leader is unknown or no longer leads.
 func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error {
@@ -181,7 +183,7 @@ func (n *Node) localLeader(group int) (*Group, error) {
 // serveForward returns a handler that proposes all commands of a batch together, and responds when all are decided.
 func (n *Node) serveForward(read func(body []byte) (*forward.Batch, error)) peer.Handler {
 	return func(ctx context.Context, _ string, body []byte) ([]byte, error) {
-		came := time.Now()
+		arrivedAt := time.Now()
 		b, err := read(body)
 		if err != nil {
 			return nil, err
@@ -192,6 +194,6 @@ func (n *Node) serveForward(read func(body []byte) (*forward.Batch, error)) peer
 			return nil, err
 		}
 		b.Trace(ctx, n.cfg.Tracer, n.cfg.NodeID)
-		return b.Answer(ctx, came, g.proposer, n.cfg.Causes, g.position), nil
+		return b.Answer(ctx, arrivedAt, g.proposer, n.cfg.Causes, g.position), nil
 	}
 }

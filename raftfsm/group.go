@@ -57,19 +57,19 @@ type Group struct {
 	fsm        *machine.FSM
 	clock      *clock.Logical
 	stores     *store.Stores
-	watchedLog *store.WatchedLog
-	sealedLog  *store.SealedLog
-	aheadLog   *store.AheadLog
+	watchedLog *store.WatchedLog // detects a hung or failed disk
+	sealedLog  *store.SealedLog  // verifies the checksum of each entry
+	aheadLog   *store.AheadLog   // lets a leader replicate an entry during its own fsync
 	snapshots  raft.SnapshotStore
 	trans      *raftnet.Transport
 	raft       *raft.Raft
 	shutdown   func() raft.Future // raft.Shutdown, whose future waits only for its first caller
 	proposer   *propose.Proposer
-	keeper     *clock.Keeper // nil in memory
+	keeper     *clock.Keeper // saves the group's time to disk; nil with Config.InMemory
 	metrics    *groupMetrics
 	jobs       *jobs.Runner
 	leadership jobs.Leadership // set by maintain
-	recovery   *recovery       // nil for the directory
+	recovery   *recovery       // handles panics of the state machine; nil for the directory
 	skipping   sync.Mutex      // held during skip
 
 	ready             atomic.Bool
@@ -77,9 +77,9 @@ type Group struct {
 	settled           atomic.Bool   // this replica leads, and the group is as the directory wants it
 	wasLeader         bool          // as of maintain's last tick
 	leaderChanges     leaderChanges // only for maintain's goroutine
-	lag               atomic.Uint64
+	lag               atomic.Uint64 // committed entries that are not applied yet
 	lastSnapshotCheck atomic.Int64  // the period of appliedCheck in which WaitApplied last checked the snapshots
-	installed         atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
+	installedUpTo     atomic.Uint64 // last entry of the newest snapshot received from a leader: see noteInstall
 	opened            time.Time
 	ctx               context.Context // ends with stop
 	cancel            context.CancelFunc
@@ -256,18 +256,18 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
 	c.Logger = g.raftLogger("")
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
-	known, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
+	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
 		return asDamaged(err)
 	}
-	first := g.voters()
-	if known && len(first.Servers) > 0 {
-		if known, err = g.wasBootstrapped(snaps); err != nil {
+	initial := g.voters()
+	if hasState && len(initial.Servers) > 0 {
+		if hasState, err = g.wasBootstrapped(snaps); err != nil {
 			return asDamaged(err)
 		}
 	}
-	if !known && len(first.Servers) > 0 {
-		if err := raft.BootstrapCluster(c, g.aheadLog, stable, snaps, g.trans, first); err != nil {
+	if !hasState && len(initial.Servers) > 0 {
+		if err := raft.BootstrapCluster(c, g.aheadLog, stable, snaps, g.trans, initial); err != nil {
 			return err
 		}
 	}
@@ -300,7 +300,6 @@ func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
 	return false, g.stores.Stable.SetUint64(currentTerm, 0)
 }
 
-// asDamaged wraps an error of opening stored data in ErrDamaged, unless it is one already.
 func asDamaged(err error) error {
 	if errors.Is(err, disk.ErrDamaged) {
 		return err
@@ -338,7 +337,6 @@ func (g *Group) raftLogger(suffix string) hclog.Logger {
 	return telemetry.RaftLogger(g.node.cfg.Logger, fmt.Sprintf("group.%d%s", g.no, suffix))
 }
 
-// warn logs a problem of this replica, with its cause.
 func (g *Group) warn(what string, err error) {
 	g.node.cfg.Logger.Warn("usher: "+what, "group", g.no, "err", err)
 }
@@ -457,7 +455,7 @@ func (g *Group) Snapshot() error {
 	return err
 }
 
-// close follows stop. It waits for the group's goroutines, and closes the stores.
+// close must be called after stop. It waits for the group's goroutines, and closes the stores.
 func (g *Group) close() error {
 	g.node.cfg.Metrics.replicas.remove(g)
 	err := g.shutdown().Error()

@@ -20,7 +20,8 @@ const (
 	healthTimeout = 2 * time.Second // limits one round of health checks
 )
 
-// serveHealth also tells a node that it was removed. Its own replica of the directory may never get that entry.
+// serveHealth handles another node's health check. It tells a removed caller that it was removed, because the caller's own replica
+// of the directory may never get that entry.
 func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
 	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
 		return nil, directory.ErrNodeRemoved

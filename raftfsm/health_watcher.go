@@ -44,13 +44,13 @@ type healthResponse struct {
 // healthWatcher logs changes in the health of the cluster: each one once, and not once for each group and connection.
 // Only one goroutine may use it.
 type healthWatcher struct {
-	log        *slog.Logger
-	rounds     int
-	nodes      map[string]*watchedNode
-	leaderless int  // rounds in a row with leaderless groups
-	lossLogged bool // the loss was logged
-	ends       map[string]CertificateState
-	reminded   time.Time
+	log           *slog.Logger
+	rounds        int
+	nodes         map[string]*watchedNode
+	leaderless    int                         // rounds in a row with leaderless groups
+	lossLogged    bool                        // the loss was logged
+	certStates    map[string]CertificateState // of expiring certificates in the last round, by owner
+	certsLoggedAt time.Time
 }
 
 type watchedNode struct {
@@ -58,7 +58,6 @@ type watchedNode struct {
 	missed int // rounds in a row without a response
 }
 
-// newHealthWatcher returns a watcher that writes to log.
 func newHealthWatcher(log *slog.Logger) *healthWatcher {
 	return &healthWatcher{log: log, nodes: map[string]*watchedNode{}}
 }
@@ -67,10 +66,10 @@ func newHealthWatcher(log *slog.Logger) *healthWatcher {
 // returns the health of all nodes, sorted by id.
 func (w *healthWatcher) Update(now time.Time, responses map[string]healthResponse, leaderless []int) []NodeHealth {
 	var all []NodeHealth
-	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool { _, there := responses[id]; return !there }) // no longer in the cluster
+	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool { _, ok := responses[id]; return !ok }) // no longer in the cluster
 	// The first rounds after a start may reach only some of the nodes.
 	w.rounds++
-	sure := w.rounds >= confirmRounds
+	confirmed := w.rounds >= confirmRounds
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
 		n := w.nodes[id]
 		if n == nil {
@@ -78,11 +77,11 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 			w.nodes[id] = n
 		}
 		w.updateNode(now, n, responses[id])
-		sure = sure && (n.missed == 0 || n.missed >= confirmRounds)
+		confirmed = confirmed && (n.missed == 0 || n.missed >= confirmRounds)
 		all = append(all, n.NodeHealth)
 	}
 	w.logLeaderless(now, leaderless)
-	if sure {
+	if confirmed {
 		w.logCertificates(now, all)
 	}
 	return all
@@ -130,7 +129,7 @@ var certificateSeverity = map[CertificateState]int{CertificateGood: 0, Certifica
 // logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
 // remindAfter.
 func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
-	ends, worst, worsened := map[string]CertificateState{}, CertificateGood, false
+	certStates, worst, worsened := map[string]CertificateState{}, CertificateGood, false
 	var list []string
 	for _, n := range all {
 		if n.Certificate == nil {
@@ -144,19 +143,19 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 			if state == CertificateGood {
 				continue
 			}
-			ends[c.whose] = state
+			certStates[c.whose] = state
 			list = append(list, c.whose+": "+stamp(c.end))
-			worsened = worsened || certificateSeverity[state] > certificateSeverity[w.ends[c.whose]]
+			worsened = worsened || certificateSeverity[state] > certificateSeverity[w.certStates[c.whose]]
 			if certificateSeverity[state] > certificateSeverity[worst] {
 				worst = state
 			}
 		}
 	}
-	w.ends = ends
-	if len(list) == 0 || !worsened && now.Sub(w.reminded) < remindAfter {
+	w.certStates = certStates
+	if len(list) == 0 || !worsened && now.Sub(w.certsLoggedAt) < remindAfter {
 		return
 	}
-	w.reminded = now
+	w.certsLoggedAt = now
 	log := w.log.With("ends", strings.Join(list, ", "))
 	switch worst {
 	case CertificateSoon:

@@ -69,10 +69,10 @@ func (g *Group) transfer(ctx context.Context, to string) error {
 	return nil
 }
 
-// findSuccessor returns the first other voter that can take over at once; unless only is "", it asks only that one. Writes
-// go on meanwhile, whereas raft would refuse them while it waits for a target that is silent or behind.
-func (g *Group) findSuccessor(ctx context.Context, only string) (string, error) {
-	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool { return id == g.node.cfg.NodeID || only != "" && id != only })
+// findSuccessor returns the first other voter that can take over at once; if onlyNode is set, it considers no other. Writes go on
+// meanwhile, whereas raft would refuse them while it waits for a target that is silent or behind.
+func (g *Group) findSuccessor(ctx context.Context, onlyNode string) (string, error) {
+	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool { return id == g.node.cfg.NodeID || onlyNode != "" && id != onlyNode })
 	if len(voters) == 0 {
 		return "", errors.New("there is no such voter")
 	}
@@ -105,14 +105,14 @@ const followerPoll = 20 * time.Millisecond
 // awaitFollower waits until a node has caught up with this leader, and its raft has just handled a message. It returns false
 // when ctx ends, and at once for a node that is down or has stopped.
 func (g *Group) awaitFollower(ctx context.Context, id string) bool {
-	recent := g.node.cfg.Heartbeat * 3 / 10 // raft's heartbeats are up to two tenths apart
+	maxSilence := g.node.cfg.Heartbeat * 3 / 10 // raft's heartbeats are up to two tenths apart
 	for g.IsLeader() {
 		commit := g.raft.CommitIndex()
-		all, err := g.node.statusOf(ctx, id)
-		if err != nil || g.no >= len(all.Groups) || all.Groups[g.no].State == raft.Shutdown.String() {
+		status, err := g.node.statusOf(ctx, id)
+		if err != nil || g.no >= len(status.Groups) || status.Groups[g.no].State == raft.Shutdown.String() {
 			return false
 		}
-		if r := &all.Groups[g.no]; r.follows(g.node.cfg.NodeID, commit) && r.Contact <= recent.Milliseconds() {
+		if r := &status.Groups[g.no]; r.follows(g.node.cfg.NodeID, commit) && r.Contact <= maxSilence.Milliseconds() {
 			return true
 		}
 		if !clock.Sleep(ctx, followerPoll) {

@@ -34,28 +34,28 @@ func (g *Group) maintain() {
 	defer g.leadership.Set(0)
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
-	var starting, snapshots <-chan error // nil unless one is in flight
-	var snapshotFrom time.Time           // the earliest time of the next snapshot
-	for mayStart := true; ; {
+	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
+	var snapshotFrom time.Time                 // the earliest time of the next snapshot
+	for mayStart := true; ; {                  // false for one round after an attempt to catch up, as a backoff
 		g.followLeader()
 		g.followInstall()
 		g.enableCauses()
-		if !g.ready.Load() && starting == nil && mayStart && g.Leader() != "" {
-			starting = g.inBackground(g.awaitCommitted)
+		if !g.ready.Load() && catchUpDone == nil && mayStart && g.Leader() != "" {
+			catchUpDone = g.inBackground(g.awaitCommitted)
 		}
-		if snapshots == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(snapshotFrom) {
-			snapshots = g.inBackground(g.Snapshot)
+		if snapshotDone == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(snapshotFrom) {
+			snapshotDone = g.inBackground(g.Snapshot)
 		}
 		mayStart = true
 		select {
 		case <-g.ctx.Done():
 			return
-		case err := <-starting:
-			if starting, mayStart = nil, false; err == nil {
+		case err := <-catchUpDone:
+			if catchUpDone, mayStart = nil, false; err == nil {
 				g.becomeReady()
 			}
-		case err := <-snapshots:
-			snapshots = nil
+		case err := <-snapshotDone:
+			snapshotDone = nil
 			if err != nil {
 				g.warn("could not take a snapshot of a group: its log grows until one succeeds", err)
 				snapshotFrom = time.Now().Add(snapshotRetry)

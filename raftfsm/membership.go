@@ -16,6 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file keeps the node's entry in the directory up to date, admits other nodes, and lists the cluster versions.
+
 // ClusterVersion is the newest cluster version whose log entries and snapshots this release can read. The directory's
 // leader raises the cluster's own version by a log entry once all nodes can read the next one. Until then no node
 // writes what that version introduces.
@@ -198,9 +200,9 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	case m.State == directory.MemberRemoved:
 		return directory.ErrNodeRemoved
 	}
-	was := *m
-	was.State, was.Urgent, was.Since = self.State, self.Urgent, self.Since
-	if was == self {
+	registered := *m
+	registered.State, registered.Urgent, registered.Since = self.State, self.Urgent, self.Since // set by the cluster, so not compared
+	if registered == self {
 		return nil
 	}
 	return n.putMember(ctx, self)

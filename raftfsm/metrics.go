@@ -12,7 +12,7 @@ import (
 // Metrics are the Prometheus metrics of all groups of a process, labelled by group.
 type Metrics struct {
 	commands, entries, refusals, bytes, failures *prometheus.CounterVec
-	changes, early, installs, checksums          *prometheus.CounterVec
+	changes, earlyElections, installs, checksums *prometheus.CounterVec
 	commit, store, size, snapshots               *prometheus.HistogramVec
 	leader, snapshotBytes                        *prometheus.GaugeVec
 	forwards                                     *forward.Metrics
@@ -36,9 +36,9 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 			Namespace: "usher", Name: "commit_seconds", Help: "Time from the proposal of a log entry to its result.", Buckets: seconds}, group),
 		store: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "usher", Name: "log_store_seconds", Help: "Time to make entries durable.", Buckets: seconds}, group),
-		changes:  counter("leader_changes_total", "Changes of the leader, including elections that the same node won again."),
-		early:    counter("early_elections_total", "Elections that this node began because a majority had lost the leader."),
-		installs: counter("snapshot_installs_total", "Snapshots received from other nodes."),
+		changes:        counter("leader_changes_total", "Changes of the leader, including elections that the same node won again."),
+		earlyElections: counter("early_elections_total", "Elections that this node began because a majority had lost the leader."),
+		installs:       counter("snapshot_installs_total", "Snapshots received from other nodes."),
 		checksums: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "usher", Name: "checksum_comparisons_total", Help: "Comparisons of a group's replicas that this node made as its leader, by result."}, []string{"group", "result"}),
 		size: prometheus.NewHistogramVec(prometheus.HistogramOpts{
@@ -56,7 +56,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 		return m, nil
 	}
 	for _, c := range append(m.forwards.Collectors(), m.commands, m.entries, m.refusals, m.bytes, m.failures, m.commit, m.store, m.leader,
-		m.changes, m.early, m.installs, m.checksums, m.size, m.snapshots, m.snapshotBytes, m.replicas) {
+		m.changes, m.earlyElections, m.installs, m.checksums, m.size, m.snapshots, m.snapshotBytes, m.replicas) {
 		if err := reg.Register(c); err != nil {
 			return nil, err
 		}
@@ -67,7 +67,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 // groupMetrics are the metrics of one group.
 type groupMetrics struct {
 	commands, entries, refusals, bytes, failures prometheus.Counter
-	changes, early, installs                     prometheus.Counter
+	changes, earlyElections, installs            prometheus.Counter
 	commit, store, size, snapshots               prometheus.Observer
 	leads, snapshotBytes                         prometheus.Gauge
 	checksums                                    map[string]prometheus.Counter // by result
@@ -80,7 +80,7 @@ func (m *Metrics) group(no int) *groupMetrics {
 		refusals: m.refusals.WithLabelValues(l), bytes: m.bytes.WithLabelValues(l),
 		failures: m.failures.WithLabelValues(l), commit: m.commit.WithLabelValues(l),
 		store: m.store.WithLabelValues(l), leads: m.leader.WithLabelValues(l),
-		changes: m.changes.WithLabelValues(l), early: m.early.WithLabelValues(l), installs: m.installs.WithLabelValues(l), size: m.size.WithLabelValues(l),
+		changes: m.changes.WithLabelValues(l), earlyElections: m.earlyElections.WithLabelValues(l), installs: m.installs.WithLabelValues(l), size: m.size.WithLabelValues(l),
 		snapshots: m.snapshots.WithLabelValues(l), snapshotBytes: m.snapshotBytes.WithLabelValues(l),
 		checksums: make(map[string]prometheus.Counter),
 	}

@@ -19,7 +19,7 @@ import (
 type replicaCollector struct {
 	lag, term, voters, votersWanted, halted, checkouts *prometheus.Desc
 	certificate, certificates                          *prometheus.Desc // of this node; of all nodes
-	free, total, reserve, short                        *prometheus.Desc // of the data directory
+	free, total, reserve, lowOnDisk                    *prometheus.Desc // of the data directory
 	panicked                                           *prometheus.Desc
 	rooms                                              roomMetrics
 
@@ -44,7 +44,7 @@ func newReplicaCollector() *replicaCollector {
 		free:         desc("data_free_bytes", "Free bytes in the data directory's file system."),
 		total:        desc("data_total_bytes", "Size of the data directory's file system."),
 		reserve:      desc("data_reserve_bytes", "Bytes that should stay free in the data directory's file system. 0 means that no reserve is wanted."),
-		short:        desc("data_short", "1 while the data directory has less free space than the reserve, or writes to it fail because the disk is full."),
+		lowOnDisk:    desc("data_short", "1 while the data directory has less free space than the reserve, or writes to it fail because the disk is full."),
 		rooms:        newRoomMetrics(),
 	}
 }
@@ -63,7 +63,7 @@ func (f *replicaCollector) remove(g *Group) {
 
 // Describe implements prometheus.Collector.
 func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.panicked, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.short} {
+	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.panicked, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.lowOnDisk} {
 		out <- d
 	}
 	f.rooms.describe(out)
@@ -117,7 +117,7 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		gauge(f.free, float64(s.Free))
 		gauge(f.total, float64(s.Total))
 		gauge(f.reserve, float64(s.Reserve))
-		gauge(f.short, map[bool]float64{true: 1}[s.Problem != ""])
+		gauge(f.lowOnDisk, map[bool]float64{true: 1}[s.Problem != ""])
 		for _, n := range groups[0].node.ClusterHealth() {
 			if n.Certificate != nil {
 				gauge(f.certificates, float64(n.Certificate.End().Unix()), n.NodeID)
@@ -135,7 +135,7 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 func (s *replicaSummary) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
-	// A replica that has only withdrawn with its node must not raise the alert about replicas that differ.
+	// A replica that has halted only because its whole node failed must not raise the alert about replicas that differ.
 	if err := g.fsm.HaltedErr(); err != nil && err != context.Cause(g.node.faulted) {
 		s.halted, s.panicked = 1, cmp.Or(s.panicked, g.Panic())
 	}

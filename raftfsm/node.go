@@ -34,18 +34,18 @@ type Node struct {
 	lock          *disk.DirLock
 	mux           *peer.Mux
 	calls         *peer.Calls
-	port          *bootstrap.Port // of a node of a cluster; it made mux and calls. Else nil
+	port          *bootstrap.Port // owns mux and calls; nil without Config.Cluster
 	forwards      *forward.Forwarder
 	pauses        pauses
-	purger        purger
-	otherClusters otherClusters
+	purger        purger        // removes erased personal data from the files
+	otherClusters otherClusters // split-brain detection: see suspend.go
 	health        clusterHealth // of a node of a cluster
-	origin        uint64
+	origin        uint64        // random; marks the log entries that this node proposes
 	disk          *disk.Space
 	started       time.Time
 	added         addedStatus
 	wg            sync.WaitGroup // goroutines that do not belong to one group
-	jobs          *jobs.Runner   // likewise
+	jobs          *jobs.Runner   // background jobs that do not belong to one group
 	groups        []*Group
 	flushBackup   atomic.Pointer[func(context.Context) error] // see BeforePurge
 	voted         atomic.Bool                                 // see CheckVotes
@@ -126,7 +126,7 @@ func (n *Node) prepare() (err error) {
 	rand.Read(seed[:])
 	n.origin = binary.LittleEndian.Uint64(seed[:])
 	if n.cfg.InMemory {
-		reuse.Stop()
+		reuse.Stop() // a test may run in a synctest bubble, which pooled channels must not leave
 		return nil
 	}
 	if n.lock == nil {
@@ -188,7 +188,7 @@ func (n *Node) syncDataDir() error {
 	if err := disk.MakeDir(groups); err != nil {
 		return err
 	}
-	_ = disk.SyncDir(filepath.Join(n.cfg.Dir, "..")) // this user may not read it, and then has not created Dir
+	_ = disk.SyncDir(filepath.Join(n.cfg.Dir, "..")) // may be denied, but then this user has not created Dir either
 	return errors.Join(disk.SyncDir(groups), disk.SyncDir(n.cfg.Dir))
 }
 
@@ -212,7 +212,7 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 // Groups returns the number of groups, including the directory.
 func (n *Node) Groups() int { return len(n.groups) }
 
-// Ready returns nil when every group has applied what was committed when the node started or has panicked, and no other
+// Ready returns nil when every group has either applied what was committed at the node's start or halted at a panic, and no other
 // cluster takes precedence over this one: see bootstrap.Rival. Personal data that was erased before the start must be purged too.
 func (n *Node) Ready() error {
 	if err := n.CaughtUp(); err != nil {

@@ -15,9 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// A panic halts the state machine of a shard group's replica, and not its raft. So the replica still votes and stores entries: all
-// others learn that the entry is committed and halt too, nodes can be added and removed, and a skip can be logged (skip.go).
-// docs/internals/panics.md has the reasoning.
+// This file handles a panic in a shard group's state machine. The panic halts the replica's state machine, but not its Raft. So the
+// replica still votes and stores entries: all others learn that the entry is committed and halt too, nodes can be added and
+// removed, and an operator can log an entry that skips the command (skip.go). docs/internals/panics.md has the reasoning.
 
 const (
 	// superviseEvery is how often a replica that has panicked asks the others whether they have too.
@@ -126,8 +126,8 @@ func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	var unusable error
-	for _, s := range append(snapshots, &raft.SnapshotMeta{}) {
+	var snapshotErrs error
+	for _, s := range append(snapshots, &raft.SnapshotMeta{}) { // the last one stands for the empty state
 		if s.Index >= index {
 			continue // raft is installing it
 		}
@@ -138,9 +138,9 @@ func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
 				return m, err
 			}
 		}
-		unusable = errors.Join(unusable, err)
+		snapshotErrs = errors.Join(snapshotErrs, err)
 	}
-	return nil, unusable
+	return nil, snapshotErrs
 }
 
 // load restores a snapshot. One without an id stands for the empty state.
@@ -190,15 +190,15 @@ func (r *recovery) superviseOnce() bool {
 // should lead.
 func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
-	have := g.servers()
-	for id, s := range g.askReplicas(g.ctx, have) {
+	replicas := g.servers()
+	for id, s := range g.askReplicas(g.ctx, replicas) {
 		if s == nil || s.FSM < p.Index || id == g.node.cfg.NodeID {
 			continue
 		}
 		if p.Index > 0 {
 			r.warnUnrecorded(r.Witness(id, s.FSM))
 		}
-		if s.Problem == "" && slices.Contains(have.voters, id) && g.IsLeader() && g.Panic() == p {
+		if s.Problem == "" && slices.Contains(replicas.voters, id) && g.IsLeader() && g.Panic() == p {
 			if err := g.transfer(g.ctx, id); err != nil {
 				g.warn("the leadership of a halted group could not be transferred to a node that has not halted", err)
 			}

@@ -20,8 +20,8 @@ import (
 
 // This file pauses a group, here or on the node that leads it, so that a backup can freeze all groups at one moment.
 
-// Pause holds a group still: its leader proposes nothing, so the state does not change. Requests wait in the
-// leader's queue, up to its usual limit. Methods may be called from any goroutine.
+// Pause is a period in which a group's leader proposes nothing, so the state does not change. Requests wait in the leader's queue,
+// up to its usual limit. Methods may be called from any goroutine.
 type Pause struct {
 	g    *Group
 	term uint64
@@ -117,9 +117,9 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 // pauseCall is a request to a group's leader about a pause.
 type pauseCall struct {
 	Group int
-	Verb  string // pause, mark, held, resume
-	Lease time.Duration
-	Term  uint64 // for mark, held, resume: the term of the pause
+	Verb  string        // "pause", "mark" (commit a no-op entry), "held" (check that the pause lasts) or "resume"
+	Lease time.Duration // for pause: when it ends by itself
+	Term  uint64        // for mark, held, resume: the term of the pause
 }
 
 // pauseReply is the leader's response to a pauseCall.

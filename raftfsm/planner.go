@@ -20,7 +20,7 @@ const (
 	leadRetry = 15 * time.Second
 )
 
-// planner is the planning state of the node that leads the directory.
+// planner decides which nodes vote in each group and which lead it. It runs on the leader of the directory.
 type planner struct {
 	*Node
 	lastResponse map[string]time.Time // when each node last responded
@@ -28,10 +28,10 @@ type planner struct {
 	moveFailed   map[int]time.Time // by group: when its leadership could not be moved
 }
 
-// plan is the job of the directory's leader. It asks all nodes for their status, and changes which nodes vote and lead,
-// one move at a time. It plans the next move only when every group is as the directory wants it. Each term begins
-// afresh, because a new leader does not know how long a node has been silent. A move may hand over the directory itself,
-// so it outlives the term.
+// plan is the job of the directory's leader. It asks all nodes for their status, and changes which nodes vote and lead, one move at
+// a time. It plans the next move only when every group is as the directory wants it. Each term begins afresh, because a new leader
+// does not know how long a node has been silent. A move may transfer the directory's own leadership, so it uses the node's context,
+// not the term's.
 func (n *Node) plan(term *jobs.Runner) {
 	p := &planner{Node: n, lastResponse: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
 	for term.Sleep(term.Context(), planEvery) {
@@ -44,7 +44,7 @@ func (n *Node) plan(term *jobs.Runner) {
 // view is what the planner knows of the cluster in one round.
 type view struct {
 	members        []*directory.Member
-	voters         [][]string
+	voters         [][]string // the planned voters, by group
 	groups         int
 	votersPerGroup int
 	version        uint32
@@ -67,7 +67,6 @@ func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	return v, nil
 }
 
-// member returns the node with this id, or nil.
 func (v *view) member(id string) *directory.Member {
 	if i := slices.IndexFunc(v.members, func(m *directory.Member) bool { return m.NodeID == id }); i >= 0 {
 		return v.members[i]

@@ -47,26 +47,26 @@ func (n *Node) probe() {
 	}
 }
 
-// probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this
-// cluster's nodes and of all addresses on the list.
+// probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this cluster's
+// nodes and of all addresses in ClusterConfig.Join.
 func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
-	where := map[string]string{} // address → id of the node last seen there, or ""
+	nodeAt := map[string]string{} // address → id of the node last seen there, or ""
 	for _, addr := range n.cfg.Cluster.Join {
-		where[addr] = ""
+		nodeAt[addr] = ""
 	}
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
 		for _, m := range d.Members() {
 			if m.State != directory.MemberRemoved && m.Addr != "" && m.NodeID != n.cfg.NodeID {
-				where[m.Addr] = m.NodeID
+				nodeAt[m.Addr] = m.NodeID
 			}
 		}
 	})
 	for id, addr := range n.port.LastAddrs() {
-		where[addr] = id
+		nodeAt[addr] = id
 	}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for addr, id := range where {
+	for addr, id := range nodeAt {
 		wg.Go(func() {
 			h, err := n.port.Ask(ctx, addr)
 			if err != nil {
@@ -88,9 +88,9 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	return seen
 }
 
-// standing returns what this node tells others for the rule of bootstrap.Rival.
+// standing returns the facts from which nodes decide which of two clusters takes precedence: see bootstrap.Rival.
 func (n *Node) standing() bootstrap.Standing {
-	why := n.otherClusters.precedes.Load()
+	why := n.otherClusters.suspension.Load()
 	s := bootstrap.Standing{Suspended: why != nil, Lineage: n.Lineage()}
 	if why != nil && why.ReplacedBy != nil {
 		s.ReplacedBy = *why.ReplacedBy
@@ -113,10 +113,10 @@ func (n *Node) standing() bootstrap.Standing {
 	return s
 }
 
-// checkOtherClusters decides by the rule of bootstrap.Rival whether this node has to be suspended. It does nothing until
-// the groups are ready. fresh says that they were ready before the addresses were asked. Then a majority was present,
-// and a node that did not respond is really away. Without fresh, the node is never suspended.
-func (n *Node) checkOtherClusters(seen []bootstrap.Answer, fresh bool) {
+// checkOtherClusters decides by the rule of bootstrap.Rival whether this node has to be suspended. It does nothing until the groups
+// are ready. wasReady says that they were ready before the addresses were asked. Then a majority was present, and a node that did
+// not respond is really away. Without wasReady, the node is never suspended.
+func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	if n.groupsReady() != nil {
 		return
 	}
@@ -124,35 +124,35 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, fresh bool) {
 	mine.Standing = n.standing()
 	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
 	own := all[0]
-	var first *bootstrap.Rival
-	var strays []string
+	var winner *bootstrap.Rival
+	var foreignNodes []string
 	for _, o := range all[1:] {
-		if !o.Suspended && o.Precedes(own) && (first == nil || o.Precedes(first)) {
-			first = o
+		if !o.Suspended && o.Precedes(own) && (winner == nil || o.Precedes(winner)) {
+			winner = o
 		}
-		strays = append(strays, fmt.Sprintf("%s is in cluster %s", o.Nodes[0], o.Cluster))
+		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", o.Nodes[0], o.Cluster))
 	}
 	switch {
-	case first != nil && !fresh:
+	case winner != nil && !wasReady:
 		return
-	case first != nil:
-		n.suspend(&OtherClusterError{Cluster: own.Cluster, Other: first.Cluster, NodeID: first.Nodes[0].Self.NodeID, Addr: first.Nodes[0].Addr, Empty: own.Data != bootstrap.DataThere})
+	case winner != nil:
+		n.suspend(&OtherClusterError{Cluster: own.Cluster, Other: winner.Cluster, NodeID: winner.Nodes[0].Self.NodeID, Addr: winner.Nodes[0].Addr, Empty: own.Data != bootstrap.DataThere})
 	case n.otherClusters.answered(seen):
 		n.resume()
 	}
-	n.warnOfOthers(strings.Join(strays, "; "))
+	n.warnOfOthers(strings.Join(foreignNodes, "; "))
 	n.otherClusters.allAsked.Store(true)
 }
 
-// warnOfOthers sets the warning about nodes of other clusters on the list, and logs it when it changes. An empty
-// text clears it.
+// warnOfOthers sets the warning about nodes of other clusters in ClusterConfig.Join, and logs it when it changes. An empty text
+// clears it.
 func (n *Node) warnOfOthers(text string) {
 	if text == "" {
 		n.otherClusters.warning.Store(nil)
 		return
 	}
 	text = fmt.Sprintf("This node is in cluster %s, but %s. Remove wrong addresses from the list. To move a node to another cluster, "+keepData+".", n.cfg.Cluster.Joined.Cluster, text)
-	if was := n.otherClusters.warning.Swap(&text); (was == nil || *was != text) && n.otherClusters.precedes.Load() == nil {
+	if was := n.otherClusters.warning.Swap(&text); (was == nil || *was != text) && n.otherClusters.suspension.Load() == nil {
 		n.cfg.Logger.Warn("usher: the list of addresses leads to another cluster", "problem", text)
 	}
 }

@@ -20,9 +20,9 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// Personal data that has left the state is still in older log entries, snapshots and archived events. Each node purges these for
-// itself, and reports that to the directory. An erasure concerns all groups, because a log also has the claims that lost. Details
-// that are removed from one booking concern only its group: see shard.State.NoteRemoval.
+// This file purges erased personal data from a node's files: older log entries, snapshots and archived events still have it. Each
+// node purges its own files, and reports that to the directory. There are two causes. An erasure (of a person or an event) concerns
+// all groups, because a log also has the claims that lost. A removal (of details from one booking) concerns only its group.
 
 const (
 	// EraseWithin is the default of Config.EraseWithin.
@@ -76,8 +76,8 @@ type backlog struct {
 	due      int64              // when the first of the erasures must be purged, unix ms; 0: there is none
 }
 
-// backlog compares the state with what was purged; nil stands for what the directory has. It leaves out halted replicas, which
-// can take no snapshot.
+// backlog compares the state with what was purged; if purged is nil, it uses this node's last report to the directory. It leaves
+// out halted replicas, which can take no snapshot.
 func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	n := p.node
 	var erasures []*directory.Erasure
@@ -247,6 +247,7 @@ func (g *Group) beginPurge() (c logCut, err error) {
 		return c, err
 	}
 	c.index = max(c.index, g.Applied())
+	// Commit no-op entries until the log's present file has ended, and purgeTrailing entries follow it.
 	for known, after := false, 0; after < purgeTrailing; {
 		if !known {
 			c.boundary, known = g.logFiles().Boundary(c.index)
@@ -261,8 +262,8 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	if err := g.Snapshot(); err != nil {
 		return c, err
 	}
-	if has := g.snapshotIndex(); has <= max(c.boundary, c.index) {
-		return c, fmt.Errorf("the snapshot ends at entry %d, and must have entry %d", has, max(c.boundary, c.index)+1)
+	if snapshotEnd := g.snapshotIndex(); snapshotEnd <= max(c.boundary, c.index) {
+		return c, fmt.Errorf("the snapshot ends at entry %d, and must have entry %d", snapshotEnd, max(c.boundary, c.index)+1)
 	}
 	return c, nil
 }

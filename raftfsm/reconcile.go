@@ -134,7 +134,7 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 			return "node " + id + " gets a replica, without a vote", awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
 		}
 	}
-	next, waits, short := g.nextToPromote(ctx, w, &have)
+	next, waitReason, voterMissing := g.nextToPromote(ctx, w, &have)
 	if next != "" {
 		return "node " + next + " has caught up and gets a vote", awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
 	}
@@ -143,8 +143,8 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 			return g.removeServer(ctx, w, id)
 		}
 	}
-	if short || len(want) == 0 {
-		return waits, nil
+	if voterMissing || len(want) == 0 {
+		return waitReason, nil
 	}
 	for _, id := range have.voters {
 		if !slices.Contains(want, id) {
@@ -154,24 +154,24 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 	return "", nil
 }
 
-// nextToPromote returns the next wanted voter that has caught up but has no vote yet. short is true if any wanted voter
-// has no vote. waits describes one that is reachable and is still catching up. For unreachable nodes there is no waits:
-// the planner replaces them.
-func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (next, waits string, short bool) {
+// nextToPromote returns the next wanted voter that has caught up but has no vote yet. voterMissing is true if any wanted voter has
+// no vote. waitReason describes one that is reachable and is still catching up. For unreachable nodes it is empty: the planner
+// replaces them.
+func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (next, waitReason string, voterMissing bool) {
 	for _, id := range w.voters[g.no] {
 		if slices.Contains(have.voters, id) {
 			continue
 		}
-		short = true
+		voterMissing = true
 		follows, reachable := g.hasCaughtUp(ctx, w, id)
 		if follows && slices.Contains(have.others, id) {
 			return id, "", true
 		}
 		if reachable && !follows {
-			waits = "node " + id + " is still catching up"
+			waitReason = "node " + id + " is still catching up"
 		}
 	}
-	return "", waits, short
+	return "", waitReason, voterMissing
 }
 
 func awaitChange(f raft.IndexFuture, what string) error {

@@ -33,20 +33,20 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 		return "", err
 	}
 	var lost []string
-	var as string
+	var newID string
 	var version uint32
 	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		version, lost, as = d.ClusterVersion(), d.JoinedAs(m.NodeID), d.Replacement(&m)
+		version, lost, newID = d.ClusterVersion(), d.JoinedAs(m.NodeID), d.Replacement(&m)
 	}); err != nil {
 		return "", err
 	}
 	if version < ReplacementVersion {
 		return "", fmt.Errorf("%w: the cluster's version is %d, but %d is needed to replace node %q: upgrade all nodes first", outcome.ErrStarting, version, ReplacementVersion, m.NodeID)
 	}
-	if len(as) > directory.MaxNodeName {
-		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", as, directory.MaxNodeName)
+	if len(newID) > directory.MaxNodeName {
+		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", newID, directory.MaxNodeName)
 	}
-	lost = slices.DeleteFunc(lost, func(id string) bool { return id == as })
+	lost = slices.DeleteFunc(lost, func(id string) bool { return id == newID })
 	if id, err := n.waitUntilSilent(ctx, lost); err != nil {
 		return "", err
 	} else if id != "" {
@@ -56,18 +56,18 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 		if err := n.SetNode(ctx, id, directory.MemberRemoved, true, true); err != nil {
 			return "", err
 		}
-		n.cfg.Logger.Warn("usher: a node has lost its data: its old id is removed permanently, and it joins under a new one", "removed", id, "joins_as", as)
+		n.cfg.Logger.Warn("usher: a node has lost its data: its old id is removed permanently, and it joins under a new one", "removed", id, "joins_as", newID)
 	}
-	return as, nil
+	return newID, nil
 }
 
 // waitUntilSilent waits until none of the members has responded for lostAfter, and returns "". If one is still alive
 // after lostTimeout, it returns that member's id.
 func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error) {
 	begun := time.Now()
-	for quiet := begun; len(ids) > 0 && time.Since(quiet) < lostAfter; {
+	for silentSince := begun; len(ids) > 0 && time.Since(silentSince) < lostAfter; {
 		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id) }); at >= 0 {
-			if quiet = time.Now(); quiet.Sub(begun) > lostTimeout {
+			if silentSince = time.Now(); silentSince.Sub(begun) > lostTimeout {
 				return ids[at], nil
 			}
 		}

@@ -38,10 +38,10 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 	return nil
 }
 
-// checkVotersWithout returns an error if no node that may vote would be left without this one. With replaced it
-// also returns an error if the node votes and too few nodes would be left to take its place.
-func (n *Node) checkVotersWithout(id string, replaced bool) error {
-	left, wanted, votes := 0, 0, false
+// checkVotersWithout returns an error if no node that may vote would be left without this one. With needsReplacement it also
+// returns an error if the node votes and too few nodes would be left to take its place.
+func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
+	eligible, wanted, votes := 0, 0, false
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
 		wanted = d.VotersWanted()
 		for _, v := range d.Membership().Voters {
@@ -49,15 +49,15 @@ func (n *Node) checkVotersWithout(id string, replaced bool) error {
 		}
 		for _, m := range d.Members() {
 			if m.NodeID != id && m.State == directory.MemberActive && !m.ReadReplica {
-				left++
+				eligible++
 			}
 		}
 	})
-	if err == nil && left == 0 {
+	if err == nil && eligible == 0 {
 		err = fmt.Errorf("usher: without node %q the cluster would have no voters", id)
 	}
-	if err == nil && replaced && votes && left < wanted {
-		err = fmt.Errorf("usher: each group needs %d voters, but without node %q the cluster has only %d: add a node first, or force the removal", wanted, id, left)
+	if err == nil && needsReplacement && votes && eligible < wanted {
+		err = fmt.Errorf("usher: each group needs %d voters, but without node %q the cluster has only %d: add a node first, or force the removal", wanted, id, eligible)
 	}
 	return err
 }
@@ -69,20 +69,20 @@ func (n *Node) waitDrained(ctx context.Context, id string) error {
 		if err != nil {
 			return err
 		}
-		var in, selling []int
+		var votesIn, selling []int
 		for _, g := range v.Groups {
 			if slices.Contains(g.Voters, id) || slices.Contains(g.Wanted, id) || g.Leader == "" {
-				in = append(in, g.Group)
+				votesIn = append(votesIn, g.Group)
 				if g.Selling {
 					selling = append(selling, g.Group)
 				}
 			}
 		}
-		if len(in) == 0 {
+		if len(votesIn) == 0 {
 			return nil
 		}
 		if !clock.Sleep(ctx, reconcileEvery) {
-			err := fmt.Errorf("node %q is still draining: groups in which it votes: %v", id, in)
+			err := fmt.Errorf("node %q is still draining: groups in which it votes: %v", id, votesIn)
 			if len(selling) > 0 {
 				return fmt.Errorf("%w; groups on sale, which move only if you allow moves during sales: %v", err, selling)
 			}

@@ -17,23 +17,26 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file has what a continuous backup needs of a node: the vector clock, and read access to logs and snapshots. Package continuous
-// has the rest.
+// This file has what a continuous backup (package continuous) needs of a node: read access to logs and snapshots, and the vector
+// clock. The causes of an entry are the entries of all groups that its proposer knew to be committed. Each entry records them as a
+// vector clock, so that the backup can merge the logs of all groups in a consistent order.
 
-// Causes returns the vector clock of the node's process.
+// Causes returns the vector clock of the node's process: the last entry of each group that it knows to be committed.
 func (n *Node) Causes() *command.VectorClock { return n.cfg.Causes }
 
 // position returns the last entry that the replica has applied.
 func (g *Group) position() command.Position {
 	index := g.Applied()
-	return command.Position{Index: index, Term: g.Term()} // the term last, so that it is not before the entry's
+	return command.Position{Index: index, Term: g.Term()} // the term is read last, so that it is not older than the entry's
 }
 
 // followCauses makes the process's vector clock include what this replica applies. It is called once raft has started.
 func (g *Group) followCauses() {
 	g.node.cfg.Causes.Follow(g.no, g.position)
+	// When Raft installs a snapshot, it clears only a monotonic log store (one that allows no gaps). Any other store may still have
+	// uncommitted entries below a snapshot that was installed before this start.
 	if !g.aheadLog.IsMonotonic() && !g.node.cfg.isAlone() {
-		g.installed.CompareAndSwap(0, g.snapshotIndex()) // the snapshot may have come from a leader
+		g.installedUpTo.CompareAndSwap(0, g.snapshotIndex())
 	}
 }
 
@@ -42,12 +45,12 @@ func (g *Group) followCauses() {
 // overwritten.
 func (g *Group) noteInstall(req *raft.InstallSnapshotRequest) {
 	g.node.cfg.Causes.Learn(g.no, command.Position{Index: req.LastLogIndex, Term: req.Term})
-	g.installed.Store(max(g.installed.Load(), req.LastLogIndex))
+	g.installedUpTo.Store(max(g.installedUpTo.Load(), req.LastLogIndex))
 }
 
 // followInstall raises Applied to an installed snapshot. In a quiet group no later entry would, and a backup could not begin there.
 func (g *Group) followInstall() {
-	if g.installed.Load() > g.Applied() && !g.Halted() {
+	if g.installedUpTo.Load() > g.Applied() && !g.Halted() {
 		g.appliedBySnapshot()
 	}
 }
@@ -65,8 +68,9 @@ func (g *Group) enableCauses() {
 	})
 }
 
-// checkEntry verifies an entry from the log's files or from a leader. One with a vector clock proves that all nodes can read them.
-// After a restart, the directory shows that only once it has a leader, and an entry without a vector is a gap in the backup.
+// checkEntry verifies an entry from the log's files or from a leader. An entry with a vector clock proves that all nodes can read
+// vector clocks, so checkEntry enables them. After a restart, enableCauses may have to wait until the directory has a leader, and
+// each entry that is written without a vector clock meanwhile would be a gap in the backup.
 func (g *Group) checkEntry(data []byte) error {
 	err := command.CheckEntry(data)
 	if causes := g.node.cfg.Causes; err == nil && !causes.Enabled() && command.HasCauses(data) {
@@ -83,7 +87,7 @@ func (g *Group) ReadEntry(index uint64, l *raft.Log) error {
 	if err := g.sealedLog.Read(index, l); err != nil {
 		return err
 	}
-	if index <= g.installed.Load() {
+	if index <= g.installedUpTo.Load() { // the entry may never have been committed: see noteInstall
 		return raft.ErrLogNotFound
 	}
 	return nil
@@ -92,9 +96,9 @@ func (g *Group) ReadEntry(index uint64, l *raft.Log) error {
 // OpenSnapshot returns the newest snapshot, as raft stores it, and its last entry. If that is before the entry atLeast, it first tries
 // to take a new one. Without a snapshot it returns 0 and nil.
 func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, err error) {
-	var notTaken error
+	var snapshotErr error
 	if g.snapshotIndex() < atLeast {
-		notTaken = g.Snapshot()
+		snapshotErr = g.Snapshot()
 	}
 	metas, err := g.snapshots.List()
 	if err != nil || len(metas) == 0 {
@@ -102,7 +106,7 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 	}
 	meta, in, err := g.snapshots.Open(metas[0].ID)
 	if err != nil {
-		return 0, nil, errors.Join(err, notTaken)
+		return 0, nil, errors.Join(err, snapshotErr)
 	}
 	return meta.Index, in, nil
 }
@@ -110,14 +114,14 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 // ErrOldCluster is the error of BackupID until all nodes can read vector clocks.
 var ErrOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", Version16)
 
-// BackupID returns the directory's backup ID, which it sets if there is none.
+// BackupID returns the random ID under which the cluster owns its backup location. It creates one if the directory has none.
 func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 	const poll = 5 * time.Millisecond
 	isOld := func(m *directory.Member) bool {
 		return m.State != directory.MemberRemoved && m.Version < Version16
 	}
-	for old := false; !n.Causes().Enabled(); { // a new cluster takes a moment to raise its version
-		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { old = slices.ContainsFunc(d.Members(), isOld) }); err != nil || old {
+	for hasOldNode := false; !n.Causes().Enabled(); { // a new cluster takes a moment to raise its version
+		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) }); err != nil || hasOldNode {
 			return id, cmp.Or(err, ErrOldCluster)
 		}
 		if !clock.Sleep(ctx, poll) {

@@ -22,8 +22,8 @@ import (
 // SkipRequest names the command at which a group has halted.
 type SkipRequest struct {
 	Group    int    `json:"group"`
-	Index    uint64 `json:"index"`
-	Position uint32 `json:"position"`
+	Index    uint64 `json:"index"`    // of the log entry
+	Position uint32 `json:"position"` // of the command in that entry, from 1
 }
 
 // Skipped is the result of Skip.
@@ -107,7 +107,6 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	return &Skipped{Panic: *p, Next: next}, nil
 }
 
-// await waits until raft has completed f.
 func (g *Group) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- f.Error() }()
@@ -156,7 +155,7 @@ func (r SkipRequest) objection(s *Status) string {
 		return "has halted " + s.Panic.Place()
 	case s.Panic != nil:
 		return s.Panic.Objection
-	case s.FSM >= r.Index:
+	case s.FSM >= r.Index: // FSM is the last entry that its state machine has applied
 		return "has applied the entry"
 	case s.Problem != "":
 		return "has halted for another reason"

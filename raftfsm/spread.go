@@ -24,7 +24,7 @@ type LeadSpread struct {
 	Leads map[string]int
 }
 
-// LeadMove is a group whose lead was to move from one node to another.
+// LeadMove is a group whose leadership was to move from one node to another.
 type LeadMove struct {
 	Group   int
 	From    string
@@ -41,7 +41,7 @@ type LeftOut struct {
 const (
 	// spreadInterval is the interval between two moves, so that writes delayed by one are done before the next.
 	spreadInterval = 250 * time.Millisecond
-	// spreadTries is how many times a move of a group's lead is tried, because an election may interfere.
+	// spreadTries is how many times a leadership transfer is tried, because an election may interfere.
 	spreadTries = 3
 	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that cannot lead yet.
 	spreadTimeout = 5 * time.Second
@@ -51,7 +51,7 @@ const (
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
-	tries, last := map[int]int{}, time.Now()
+	tries, lastMovedAt := map[int]int{}, time.Now()
 	for {
 		v, err := n.viewCluster(ctx)
 		if err != nil {
@@ -60,12 +60,12 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 		leads := n.leads(v)
 		for g, tried := range tries {
 			if tried == spreadTries {
-				leads[g].Able = nil
+				leads[g].Able = nil // without candidates, NextLead leaves the group alone
 			}
 		}
 		g, to, ok := directory.NextLead(v.zones(), leads, true)
 		if !ok {
-			if soon := out.conclude(v); !soon || time.Since(last) > spreadTimeout {
+			if soon := out.conclude(v); !soon || time.Since(lastMovedAt) > spreadTimeout {
 				return out, nil
 			}
 			if !clock.Sleep(ctx, spreadInterval) {
@@ -73,7 +73,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			}
 			continue
 		}
-		last = time.Now()
+		lastMovedAt = time.Now()
 		move := LeadMove{Group: g, From: leads[g].Leader, To: to}
 		if err := n.moveLead(ctx, g, to); err == nil {
 			out.Moved = append(out.Moved, move)
@@ -100,14 +100,14 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 		}
 		for _, id := range r.Voters {
 			s.Leads[id] += 0 // so that nodes without leads are listed too
-			unable, passes := v.whyNotLead(id, g)
-			why[id], soon = cmp.Or(why[id], unable), soon || passes
+			reason, isTransient := v.whyNotLead(id, g)
+			why[id], soon = cmp.Or(why[id], reason), soon || isTransient
 		}
 		s.Leads[leader]++
 	}
 	for id := range s.Leads {
-		if short := v.diskWarning(id); why[id] == "" && s.Leads[id] == 0 {
-			why[id] = short
+		if diskProblem := v.diskWarning(id); why[id] == "" && s.Leads[id] == 0 {
+			why[id] = diskProblem
 		}
 		if why[id] != "" {
 			s.LeftOut = append(s.LeftOut, LeftOut{id, why[id]})

@@ -37,7 +37,7 @@ type NodeStatus struct {
 	Gateways []Gateway `json:"gateways,omitempty"`
 }
 
-// Gateway is engine.Gateway, which documents the fields.
+// Gateway is a gateway that is connected to this node. engine.Gateway documents the fields.
 type Gateway struct {
 	Address string    `json:"address"`
 	KeyName string    `json:"key_name,omitempty"`
@@ -176,9 +176,9 @@ const lagEvery = time.Second
 
 // leaderChanges detects changes of the leader.
 type leaderChanges struct {
-	last   string // "" if there is no leader
-	known  bool   // there has been a leader before
-	lagged time.Time
+	last          string // "" if there is no leader
+	known         bool   // there has been a leader before
+	lagMeasuredAt time.Time
 }
 
 // changed reports whether a node has begun to lead since the last call. The first leader ever seen does not count.
@@ -187,9 +187,9 @@ func (l *leaderChanges) changed(leader string) bool {
 	if leader == l.last {
 		return false
 	}
-	was := l.known
+	hadLeader := l.known
 	l.last, l.known = leader, l.known || leader != ""
-	return leader != "" && was
+	return leader != "" && hadLeader
 }
 
 // updateLag counts changes of the leader, and measures the lag every lagEvery.
@@ -197,8 +197,8 @@ func (g *Group) updateLag() {
 	if g.leaderChanges.changed(g.Leader()) {
 		g.metrics.changes.Inc()
 	}
-	if now := time.Now(); now.Sub(g.leaderChanges.lagged) >= lagEvery {
-		g.leaderChanges.lagged = now
+	if now := time.Now(); now.Sub(g.leaderChanges.lagMeasuredAt) >= lagEvery {
+		g.leaderChanges.lagMeasuredAt = now
 		g.lag.Store(g.lagNow())
 	}
 }
@@ -209,8 +209,8 @@ func (g *Group) lagNow() uint64 {
 	if g.notApplied(commit) == 0 {
 		return 0
 	}
-	has := max(g.Applied(), g.snapshotIndex())
-	return commit - min(commit, has)
+	applied := max(g.Applied(), g.snapshotIndex())
+	return commit - min(commit, applied)
 }
 
 // notApplied returns the last command up to index that the state machine has not applied yet, or 0 if there is
@@ -220,7 +220,7 @@ func (g *Group) notApplied(index uint64) uint64 {
 	if index <= g.Applied() {
 		return 0
 	}
-	for has := max(g.Applied(), g.snapshotIndex()); index > has; index-- {
+	for applied := max(g.Applied(), g.snapshotIndex()); index > applied; index-- {
 		var l raft.Log
 		if err := g.aheadLog.GetLog(index, &l); errors.Is(err, raft.ErrLogNotFound) {
 			return 0 // compacted: a snapshot has it

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Stop is the first half of Close: the node hands over its leadership, and leaves all groups. That takes a few heartbeat
-// timeouts at most, whatever is blocked. An owner that cannot call Close yet may call Stop before.
+// Stop is the first half of Close: the node hands over its leadership, and leaves all groups. That takes a few heartbeat timeouts
+// at most, whatever is blocked. The application may call Stop early if it cannot call Close yet.
 func (n *Node) Stop() {
 	n.stopped.Do(func() {
 		n.mu.Lock()
@@ -45,7 +45,7 @@ func (g *Group) stop() {
 // fail stops the node because of err; only the first call counts. It may be called from any goroutine and does not
 // wait. All replicas withdraw from their groups, whether or not the owner calls Close after Done.
 func (n *Node) fail(err error) {
-	n.setFault(&outcome.Fault{Cause: err}) // first: the logger may write to the disk that hangs, and Close may have begun
+	n.setFault(&outcome.Fault{Cause: err}) // before anything else: logging may block on a hung disk, and Close may have begun
 	err = n.disk.Explain(err)
 	n.mu.Lock()
 	if n.ended {

@@ -20,8 +20,8 @@ import (
 
 // This file prevents a split brain: a node stops serving requests if another cluster takes precedence, or has replaced its own.
 
-// ErrOtherCluster means that the list of addresses leads to another cluster, which takes precedence over this
-// node's, or that a restored cluster has replaced this node's.
+// ErrOtherCluster means that an address in ClusterConfig.Join leads to another cluster, which takes precedence over this node's, or
+// that a restored cluster has replaced this node's.
 var ErrOtherCluster = errors.New("usher: the addresses lead to another cluster")
 
 // OtherClusterError says why a node is suspended: it serves no requests until an operator has decided. It matches
@@ -46,13 +46,13 @@ func (e *OtherClusterError) Error() string {
 		return fmt.Sprintf("usher: this node's cluster was replaced by one that was restored from its data at %s: this node serves no requests. "+
 			"To let it join the restored cluster, "+keepData, time.UnixMilli(e.ReplacedBy.At).UTC().Format(time.RFC3339))
 	}
-	has := "with charts or events of its own"
+	contents := "with charts or events of its own"
 	if e.Empty {
-		has = "which is empty"
+		contents = "which is empty"
 	}
 	return fmt.Sprintf("usher: this node is in cluster %s, %s, but node %q at %s is in cluster %s, which takes precedence: this node serves no requests. "+
 		"If this is the right cluster, stop the other one, and remove %s from this node's list of addresses. To let this node join the other cluster, "+keepData,
-		e.Cluster, has, e.NodeID, e.Addr, e.Other, e.Addr)
+		e.Cluster, contents, e.NodeID, e.Addr, e.Other, e.Addr)
 }
 
 // Is matches ErrOtherCluster and outcome.ErrStarting.
@@ -60,17 +60,17 @@ func (e *OtherClusterError) Is(target error) bool {
 	return target == ErrOtherCluster || target == outcome.ErrStarting
 }
 
-// otherClusters is what a node knows of other clusters at the addresses of its list.
+// otherClusters is what a node knows of other clusters at the addresses in ClusterConfig.Join.
 type otherClusters struct {
-	mu       sync.Mutex                        // held while precedes and its file change
-	allAsked atomic.Bool                       // all addresses have been asked once
-	precedes atomic.Pointer[OtherClusterError] // why the node is suspended; nil if it is not
-	warning  atomic.Pointer[string]            // for operators: nodes on the list that belong to other clusters
+	mu         sync.Mutex                        // held while suspension and its file change
+	allAsked   atomic.Bool                       // all addresses have been asked once
+	suspension atomic.Pointer[OtherClusterError] // why the node is suspended; nil if it is not
+	warning    atomic.Pointer[string]            // for operators: the nodes there that belong to other clusters
 }
 
 // err returns nil if the node may serve requests.
 func (l *otherClusters) err() error {
-	if e := l.precedes.Load(); e != nil {
+	if e := l.suspension.Load(); e != nil {
 		return e
 	}
 	if !l.allAsked.Load() {
@@ -82,13 +82,13 @@ func (l *otherClusters) err() error {
 // answered reports whether the node that caused the suspension has responded, and said which cluster it
 // belongs to, or that it has none.
 func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
-	was := l.precedes.Load()
+	was := l.suspension.Load()
 	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr && s.Known() })
 }
 
 // problem returns a text about other clusters for operators, or "".
 func (l *otherClusters) problem() string {
-	if e := l.precedes.Load(); e != nil {
+	if e := l.suspension.Load(); e != nil {
 		return e.Error()
 	}
 	if s := l.warning.Load(); s != nil {
@@ -104,14 +104,14 @@ const otherClusterFile = "OTHER-CLUSTER"
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
-	if was := n.otherClusters.precedes.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) {
+	if was := n.otherClusters.suspension.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) {
 		return
 	}
-	n.otherClusters.precedes.Store(e)
+	n.otherClusters.suspension.Store(e)
 	if f := n.cfg.OnSuspend; f != nil {
 		f()
 	}
-	if e.ReplacedBy != nil { // no more payments and webhooks either, and no vote for a node that has not heard yet
+	if e.ReplacedBy != nil { // leave all groups: that stops payments and webhooks, and no node gets this one's vote
 		for _, g := range n.groups {
 			g.proposer.Fail(e)
 			g.leave(e)
@@ -134,7 +134,7 @@ func (n *Node) resume() {
 	if n.Replaced() != nil {
 		return
 	}
-	if n.otherClusters.precedes.Swap(nil) != nil {
+	if n.otherClusters.suspension.Swap(nil) != nil {
 		n.cfg.Logger.Info("usher: no other cluster takes precedence any more: this node serves requests again")
 	}
 	if err := disk.Remove(filepath.Join(n.cfg.Dir, otherClusterFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -142,8 +142,8 @@ func (n *Node) resume() {
 	}
 }
 
-// restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the other
-// cluster's address off the list, the node serves requests again, unless its cluster was replaced.
+// restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the other cluster's
+// address out of ClusterConfig.Join, the node serves requests again, unless its cluster was replaced.
 func (n *Node) restoreSuspension() {
 	if n.cfg.InMemory {
 		return
@@ -172,7 +172,7 @@ func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
 	return a, own
 }
 
-// Lineage returns the lineage of the node's cluster.
+// Lineage returns the public identifiers of the node's cluster, and of the clusters that it was restored from.
 func (n *Node) Lineage() directory.Lineage {
 	a, own := n.ancestry()
 	return a.Lineage(own)
@@ -185,7 +185,8 @@ func (n *Node) YieldTo(l directory.Lineage) {
 	}
 }
 
-// meet is YieldTo for another node, which its certificate vouches for. The nodes of a replaced cluster also tell each other.
+// meet is like YieldTo, but for the Hello of another node. That needs no proof, because the node's certificate authenticates it.
+// The other node may belong to the replacing cluster, or may only have heard of it.
 func (n *Node) meet(other bootstrap.Answer) {
 	switch s, own := &other.Standing, n.Lineage(); {
 	case s.Lineage.Replaces(own):
@@ -205,7 +206,7 @@ func (n *Node) clusterID() directory.ID128 {
 
 // Replaced returns an *OtherClusterError if a restored cluster has replaced this node's, and otherwise nil.
 func (n *Node) Replaced() error {
-	if e := n.otherClusters.precedes.Load(); e != nil && e.ReplacedBy != nil {
+	if e := n.otherClusters.suspension.Load(); e != nil && e.ReplacedBy != nil {
 		return e
 	}
 	return nil

@@ -47,7 +47,7 @@ type Cut struct {
 // current leaders by group number, so the directory's is the first. Take calls find again for each attempt. The caller
 // must close the Cut.
 func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
-	var last error
+	var lastErr error
 	for try := range cutTries {
 		if try > 0 && !clock.Sleep(ctx, cutBackoff) {
 			break
@@ -59,12 +59,12 @@ func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 				return c, nil
 			}
 		}
-		last = err
+		lastErr = err
 		if ctx.Err() != nil || errors.Is(err, outcome.ErrClosed) || errors.Is(err, outcome.ErrHalted) {
 			break
 		}
 	}
-	return nil, fmt.Errorf("usher: the groups could not be paused together for the backup: %w", last)
+	return nil, fmt.Errorf("usher: the groups could not be paused together for the backup: %w", lastErr)
 }
 
 // cutOnce is one attempt. It freezes the first group only when all groups have paused, so that
@@ -149,7 +149,6 @@ func (c *Cut) Write(w io.Writer, m Manifest) (err error) {
 	return Write(w, m, groups)
 }
 
-// streamWriter is an io.WriterTo that copies a stream and closes it.
 type streamWriter struct{ in io.ReadCloser }
 
 func (s streamWriter) WriteTo(w io.Writer) (int64, error) {

@@ -26,7 +26,7 @@ var ErrBadBackup = errors.New("usher: corrupt backup")
 // maxWindow limits the window, in bytes, that a compressed stream can make the decoder allocate.
 const maxWindow = 32 << 20
 
-// reader decodes a backup. Errors are sticky.
+// reader decodes a backup, whose layout is described in write.go. After the first error, all its methods fail with that error.
 type reader struct {
 	r     *bufio.Reader
 	sha   hash.Hash
@@ -48,7 +48,7 @@ func newReader(r io.Reader) *reader {
 
 func (b *reader) fail(format string, args ...any) error {
 	if b.err == nil {
-		place := "at byte " + commas(b.off)
+		place := "at byte " + withThousandsCommas(b.off)
 		if b.group >= 0 {
 			place += fmt.Sprintf(", group %d", b.group)
 		}
@@ -57,8 +57,7 @@ func (b *reader) fail(format string, args ...any) error {
 	return b.err
 }
 
-// commas formats a number with commas between thousands.
-func commas(n int64) string {
+func withThousandsCommas(n int64) string {
 	s := strconv.FormatInt(n, 10)
 	for at := len(s) - 3; at > 0; at -= 3 {
 		s = s[:at] + "," + s[at:]
@@ -87,7 +86,7 @@ func (b *reader) readFull(into []byte) bool {
 
 // failReading records an error of the input stream. It does not wrap ErrBadBackup, because the backup may be intact.
 func (b *reader) failReading(err error) {
-	b.err = fmt.Errorf("usher: reading the backup at byte %s: %w", commas(b.off), err)
+	b.err = fmt.Errorf("usher: reading the backup at byte %s: %w", withThousandsCommas(b.off), err)
 }
 
 // readSummed reads n bytes and adds them to the checksum. It returns nil after an error.
@@ -183,7 +182,7 @@ func (b *reader) next() {
 		}
 		return
 	}
-	data := b.readSummed(10)
+	data := b.readSummed(10) // a length of 0 begins the trailer: the group's number (2 bytes) and its size (8)
 	if data == nil {
 		return
 	}

@@ -18,7 +18,7 @@ type RecoverReport struct {
 	LogStore store.Kind
 	Voters   []string // of group 0, according to the data directory
 	Groups   []RecoverGroup
-	// Warnings lists what may be lost, and bundles of which groups have different states.
+	// Warnings lists what may be lost, and the multi-event reservations (bundles) on whose state the groups disagree.
 	Warnings []string
 }
 
@@ -28,15 +28,15 @@ type RecoverGroup struct {
 	// Known is the last entry that is known to be committed. Later entries were recovered too,
 	// although they may never have been acknowledged.
 	Known uint64
-	Time  int64
+	Time  int64 // the group's time at its last entry, unix ms
 }
 
-// Recover creates a data directory from that of one stopped node, for a cluster that has permanently lost its quorum.
-// It replays the snapshot and the whole log. Entries that other nodes acknowledged but this node never received are
-// lost, so the new directory begins a new era. The old directory is not modified. If it is corrupt, Recover fails; use
-// another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
+// Recover creates a data directory from that of one stopped node, for a cluster that has permanently lost its quorum. It replays
+// the snapshot and the whole log. Entries that other nodes acknowledged but this node never received are lost, so the new directory
+// begins a new era: its epochs, ids and fencing tokens differ from the old cluster's. The old directory is not modified. If it is
+// corrupt, Recover fails; use another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
 func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
-	asked := f.LogStore
+	requestedStore := f.LogStore
 	if err := f.Check(); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 	if len(old.Groups) < 2 {
 		return nil, fmt.Errorf("%w: %s has no group besides the directory", disk.ErrDamaged, from)
 	}
-	if asked == "" {
+	if requestedStore == "" {
 		f.LogStore = old.Groups[0].LogStore
 	}
 	rep := recovered(old)

@@ -27,7 +27,7 @@ func RenameVoter(dir string, groups int, kind store.Kind, nodeID string) error {
 }
 
 func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
-	if there, err := store.HasState(dir); err != nil || !there {
+	if hasState, err := store.HasState(dir); err != nil || !hasState {
 		return err // never opened, so there is nothing to rename
 	}
 	s, err := store.Open(dir, kind, 0, false)
@@ -59,6 +59,6 @@ func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
 	if err != nil {
 		return err
 	}
-	only := raft.Configuration{Servers: []raft.Server{raftnet.Server(nodeID, raft.Voter)}}
-	return store.NewSealedLog(s.Log, command.CheckEntry, nil).StoreLog(&raft.Log{Index: last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(only)})
+	soleVoter := raft.Configuration{Servers: []raft.Server{raftnet.Server(nodeID, raft.Voter)}}
+	return store.NewSealedLog(s.Log, command.CheckEntry, nil).StoreLog(&raft.Log{Index: last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(soleVoter)})
 }

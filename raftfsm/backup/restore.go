@@ -44,9 +44,10 @@ type NewFolder struct {
 	Finish func(groups int, store store.Kind) error
 }
 
-// Restore creates a data directory from a backup, for a cluster of one node. It verifies the whole backup before it
-// writes anything. The restored state begins a new era, see shard.State.BeginEra. If the restore fails or the machine
-// crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
+// Restore creates a data directory from a backup, for a cluster of one node. It verifies the whole backup before it writes
+// anything. The restored state begins a new era, with new epochs, ids and fencing tokens: see shard.State.BeginEra. If the restore
+// fails or the machine crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError,
+// ErrFolderInUse.
 func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
 	if err := f.Check(); err != nil {
 		return nil, err
@@ -105,7 +106,6 @@ func (f NewFolder) BeginEras(states []machine.Machine) error {
 	return nil
 }
 
-// ctxReader is a reader that fails when its context has ended.
 type ctxReader struct {
 	ctx context.Context
 	r   io.Reader
@@ -155,8 +155,8 @@ func (f *NewFolder) checkEmpty() error {
 	return nil
 }
 
-// write creates the data directory. all writes the groups, including group 0; groups is the number of shard groups.
-func (f *NewFolder) write(groups int, all func() error) (err error) {
+// write creates the data directory. writeGroups writes the groups, including group 0; groups is the number of shard groups.
+func (f *NewFolder) write(groups int, writeGroups func() error) (err error) {
 	lock, err := disk.LockDir(f.Dir)
 	if err != nil {
 		return err
@@ -172,7 +172,7 @@ func (f *NewFolder) write(groups int, all func() error) (err error) {
 	if err := disk.MakeDir(filepath.Join(f.Dir, "groups")); err != nil {
 		return err
 	}
-	if err := all(); err != nil {
+	if err := writeGroups(); err != nil {
 		return err
 	}
 	if f.Finish != nil {
@@ -232,9 +232,9 @@ func (f *NewFolder) writeSnapshot(dir string, index uint64, m machine.Machine) e
 	if err != nil {
 		return err
 	}
-	only := raft.Configuration{Servers: []raft.Server{raftnet.Server(f.NodeID, raft.Voter)}}
+	soleVoter := raft.Configuration{Servers: []raft.Server{raftnet.Server(f.NodeID, raft.Voter)}}
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(f.NodeID)) // Create needs a transport only to encode the address
-	sink, err := snaps.Create(raft.SnapshotVersionMax, index, restoredTerm, only, 1, trans)
+	sink, err := snaps.Create(raft.SnapshotVersionMax, index, restoredTerm, soleVoter, 1, trans)
 	if err != nil {
 		return errors.Join(err, trans.Close())
 	}

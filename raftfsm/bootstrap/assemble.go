@@ -51,7 +51,7 @@ func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
 	if err := cfg.check(); err != nil {
 		return Joined{}, err
 	}
-	last := ""
+	lastReported := ""
 	for {
 		j, why, err := p.assembleOnce(ctx, &cfg)
 		if err != nil {
@@ -60,10 +60,10 @@ func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
 		if j != nil {
 			return *j, nil
 		}
-		if why != last && cfg.Report != nil {
+		if why != lastReported && cfg.Report != nil {
 			cfg.Report(why)
 		}
-		last = why
+		lastReported = why
 		if !clock.Sleep(ctx, askEvery) {
 			return Joined{}, fmt.Errorf("%w: no cluster yet: %s: %w", outcome.ErrStarting, why, ctx.Err())
 		}
@@ -127,11 +127,11 @@ func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 // clear which cluster is meant.
 func chooseCluster(seen []Answer) (r *Rival, why string) {
 	all := Rivals(seen)
-	wrong := ""
+	suspendedReason := ""
 	for _, o := range all {
 		switch {
 		case o.Suspended:
-			wrong = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
+			suspendedReason = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
 		case r == nil || o.outweighs(r) > 0:
 			r, why = o, ""
 		case o.outweighs(r) == 0:
@@ -139,7 +139,7 @@ func chooseCluster(seen []Answer) (r *Rival, why string) {
 		}
 	}
 	if r == nil {
-		why = wrong
+		why = suspendedReason
 	}
 	return r, why
 }
@@ -160,20 +160,20 @@ func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replace
 		return &s.Joined, "", nil
 	}
 	var all []string
-	var refused error
+	var refusedErr error
 	for _, s := range r.Nodes {
 		j, why, err := p.joinAt(ctx, s.Addr, joinRequest{self, replaceLost})
 		switch {
-		case j != nil || err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers)):
+		case j != nil || err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers)): // joined, or refused permanently
 			return j, "", err
 		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
-			refused = err
+			refusedErr = err
 		default:
 			all = append(all, why)
 		}
 	}
 	if len(all) == 0 {
-		return nil, "", refused
+		return nil, "", refusedErr
 	}
 	return nil, strings.Join(all, "; "), nil
 }
@@ -187,14 +187,14 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 	var missing []string
-	among := false
+	isBootstrapNode := false
 	for i, addr := range addrs {
 		if errs[i] != nil {
 			missing = append(missing, fmt.Sprintf("%s (%v)", addr, errs[i]))
 			continue
 		}
 		h := &hellos[i]
-		among = among || sameNode(&h.Self, &mine.Self)
+		isBootstrapNode = isBootstrapNode || sameNode(&h.Self, &mine.Self)
 		for k := range i {
 			if errs[k] == nil && hellos[k].Self.NodeID == h.Self.NodeID {
 				return nil, "", fmt.Errorf("usher: %s and %s are both node %q: each needs an id and an address of its own", addrs[k], addr, h.Self.NodeID)
@@ -210,7 +210,7 @@ func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined,
 	switch {
 	case len(missing) > 0:
 		return nil, fmt.Sprintf("waiting for %d of the %d nodes that should bootstrap the cluster: %s", len(missing), len(addrs), strings.Join(missing, "; ")), nil
-	case !among:
+	case !isBootstrapNode:
 		return nil, "waiting for the cluster: this node is not a bootstrap node, and those have not formed the cluster yet", nil
 	}
 	return newCluster(hellos[:len(addrs)]), "", nil

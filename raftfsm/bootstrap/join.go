@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// StillAnswers is part of the text of a final rejection, after which the joining node asks no other node. It must not
-// change: between nodes, only the text distinguishes this ErrNodeWiped from others.
+// StillAnswers is in the text of the error that refuses to replace a member because that member still responds. The joining node
+// then asks no other node. The text must not change: between nodes, only it distinguishes this ErrNodeWiped from others.
 const StillAnswers = "still answers"
 
 // replaceTimeout replaces joinTimeout when the cluster first has to remove a lost member.

@@ -61,7 +61,7 @@ type PortConfig struct {
 	// Security is the port's TLS. nil means plaintext, which is for loopback only.
 	Security *peertls.Security
 	Logger   *slog.Logger
-	// Self describes the node: its id, incarnation and address.
+	// Self describes the node: its id, its address, and its incarnation (the id of its data directory).
 	Self directory.Member
 	// Joined is the cluster stored in the node's directory. If Cluster is zero, the node is in no cluster and will call
 	// Assemble; Groups and Voters are then those of a cluster that it would bootstrap.
@@ -76,7 +76,7 @@ type Hello struct {
 	Joined
 	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
 	Assembling bool `json:",omitempty"`
-	// Standing is what the rule of Rival needs.
+	// Standing has the facts that decide which of two clusters takes precedence: see rivals.go.
 	Standing Standing
 }
 
@@ -131,7 +131,6 @@ func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 // Close closes the port and its connections.
 func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
 
-// changeHello changes what the node says about itself.
 func (p *Port) changeHello(change func(*Hello)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

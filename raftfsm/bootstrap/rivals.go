@@ -9,10 +9,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// All addresses of a list should lead to one cluster. Sometimes they lead to several: new nodes bootstrapped a cluster
-// while the one with the data was down, a machine came back with another one's volume, or a backup was restored twice.
-// Then only one cluster may serve requests, because the nodes of the others would deny holds and bookings that exist.
-// Every node decides by the same rule which cluster takes precedence:
+// All addresses in Config.Join should lead to one cluster. Sometimes they lead to several: new nodes bootstrapped a cluster while
+// the one with the data was down, a machine came back with another one's volume, or a backup was restored twice. Then only one
+// cluster may serve requests, because the nodes of the others would deny holds and bookings that exist. Every node decides by the
+// same rule which cluster takes precedence:
 //
 //  1. A cluster that was restored to replace the other. Or one that has a majority, if the other is a copy of it: a staging
 //     copy therefore cannot take its original out of service.

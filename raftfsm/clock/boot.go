@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// bootTrust is how long a reading of the boot clock is extended by the other clocks.
+	// bootTrust is how long a reading of the boot clock is extrapolated with the monotonic clock, before it is read again.
 	bootTrust = time.Millisecond
 	// bootSlack is how much less than the others the boot clock may count and still be correct, since they are not read at
 	// the same moment. The leader lease has a larger safety margin.
@@ -16,8 +16,8 @@ const (
 	bootLost = time.Minute
 )
 
-// Boot measures the time since boot, mostly with clocks that a process reads without a system call: where
-// those are slow, one costs more than a claim.
+// Boot measures the time since boot, sleep included, for the leader lease. Reading the boot clock is a system call, which can cost
+// more than a claim. So Boot mostly extrapolates its last reading with the monotonic and wall clocks, which need none.
 //
 // Only sleep makes the boot clock and the monotonic clock differ. It moves the wall clock too, by the same amount and
 // in the same kernel step, before any process runs again. So as long as the wall and monotonic clocks advance together,
@@ -40,10 +40,10 @@ func NewBoot(c Clock) *Boot { return &Boot{clock: c} }
 // bootReading is read in this order. Time that passes in between makes boot late and the leader lease look older, which
 // is safe.
 type bootReading struct {
-	mono  time.Duration
-	wall  time.Time
-	given time.Duration // what the machine's boot clock said
-	boot  time.Duration // given + ahead
+	mono time.Duration
+	wall time.Time
+	raw  time.Duration // what the machine's boot clock said
+	boot time.Duration // raw + ahead
 }
 
 // Latest returns an upper bound on the time since boot, for measuring how long ago something happened.
@@ -52,17 +52,17 @@ func (c *Boot) Latest() time.Duration {
 	mono, wall := c.clock.Monotonic(), c.clock.Wall()
 	if r != nil {
 		passed := mono - r.mono
-		apart := wall.Sub(r.wall) - passed
-		if 0 <= passed && passed < bootTrust && -bootTrust < apart && apart < bootTrust {
+		drift := wall.Sub(r.wall) - passed
+		if 0 <= passed && passed < bootTrust && -bootTrust < drift && drift < bootTrust {
 			return r.boot + passed
 		}
 	}
-	_, given := c.clock.Boot()
+	_, raw := c.clock.Boot()
 	if r != nil {
-		c.catchUp(mono-r.mono, wall.Sub(r.wall), given-r.given)
+		c.catchUp(mono-r.mono, wall.Sub(r.wall), raw-r.raw)
 	}
-	boot := given + time.Duration(c.ahead.Load())
-	c.last.Store(&bootReading{mono, wall, given, boot})
+	boot := raw + time.Duration(c.ahead.Load())
+	c.last.Store(&bootReading{mono, wall, raw, boot})
 	return boot
 }
 
@@ -84,6 +84,6 @@ func (c *Boot) catchUp(mono, wall, boot time.Duration) {
 // Earliest returns a lower bound on the time since boot, for recording when something began.
 func (c *Boot) Earliest() time.Duration {
 	ahead := c.ahead.Load() // read first, so that a catchUp in between cannot make the result late
-	_, given := c.clock.Boot()
-	return given + time.Duration(ahead)
+	_, raw := c.clock.Boot()
+	return raw + time.Duration(ahead)
 }

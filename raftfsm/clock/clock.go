@@ -54,14 +54,14 @@ type Logical struct {
 	adopt  atomic.Bool  // the next entry is the first since the start that is not replayed
 
 	replayed atomic.Bool
-	ahead    lead // only for Follow
+	ahead    aheadStreak // only for Follow
 }
 
-// lead is a run of entries that the clock was ahead of.
-type lead struct {
-	least int64         // milliseconds beyond followBeyond; 0: there is no such run
-	stamp int64         // of the first entry
-	since time.Duration // when that was applied
+// aheadStreak describes consecutive entries whose stamps this clock was ahead of.
+type aheadStreak struct {
+	minExcess int64         // the least that it was ahead beyond followBeyond, in ms; 0: there is no streak
+	stamp     int64         // of the first entry
+	since     time.Duration // when that was applied
 }
 
 // anchor ties a logical time to a reading of the monotonic clock. It is replaced, never changed.
@@ -90,38 +90,38 @@ func (l *Logical) EndReplay() {
 	l.replayed.Store(true)
 }
 
-// Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than the
-// leader's, whose lead would otherwise grow for as long as it follows, and expire holds early once this replica is elected.
+// Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than
+// the leader's, which would otherwise get further and further ahead, and expire holds early once this replica is elected.
 //
 // An entry that is only late looks the same, as after an outage. So the clock must have been ahead of all entries for followFor, and
 // these must have arrived at about the pace of their stamps, unlike a backlog.
 func (l *Logical) Follow(stamp int64, own bool) {
 	if own || !l.replayed.Load() {
-		l.ahead = lead{}
+		l.ahead = aheadStreak{}
 		return
 	}
 	mono, a := l.clock.Monotonic(), l.anchor.Load()
 	excess := a.at(mono) - stamp - followBeyond.Milliseconds()
 	if excess <= 0 {
-		l.ahead = lead{}
+		l.ahead = aheadStreak{}
 		return
 	}
-	if l.ahead.least == 0 {
-		l.ahead = lead{excess, stamp, mono}
+	if l.ahead.minExcess == 0 {
+		l.ahead = aheadStreak{excess, stamp, mono}
 	}
-	l.ahead.least = min(l.ahead.least, excess)
+	l.ahead.minExcess = min(l.ahead.minExcess, excess)
 	elapsed, stamped := (mono - l.ahead.since).Milliseconds(), stamp-l.ahead.stamp
 	if elapsed < followFor.Milliseconds() {
 		return
 	}
-	if 5*max(elapsed-stamped, stamped-elapsed) <= elapsed {
-		now := a.at(mono) - l.ahead.least
+	if 5*max(elapsed-stamped, stamped-elapsed) <= elapsed { // the entries arrived at the pace of their stamps, within 20%
+		now := a.at(mono) - l.ahead.minExcess
 		if l.anchor.CompareAndSwap(a, &anchor{now, mono}) {
 			l.last.Store(now)
-			excess -= l.ahead.least
+			excess -= l.ahead.minExcess
 		}
 	}
-	l.ahead = lead{excess, stamp, mono}
+	l.ahead = aheadStreak{excess, stamp, mono}
 }
 
 // Applied advances the clock to the time of an entry that was just applied, in unix milliseconds. An earlier time
@@ -133,12 +133,12 @@ func (l *Logical) Applied(stamp int64) {
 	for {
 		a := l.anchor.Load()
 		ahead := a.at(mono) - stamp
-		back := adopt && ahead > adoptBeyond.Milliseconds()
-		if ahead >= 0 && !back {
+		setBack := adopt && ahead > adoptBeyond.Milliseconds()
+		if ahead >= 0 && !setBack {
 			return
 		}
 		if l.anchor.CompareAndSwap(a, &anchor{stamp, mono}) {
-			if back {
+			if setBack {
 				l.last.Store(stamp)
 			}
 			return
@@ -148,7 +148,7 @@ func (l *Logical) Applied(stamp int64) {
 
 // Now returns the time in unix milliseconds. It never goes back, except after EndReplay and in Follow.
 func (l *Logical) Now() int64 {
-	return l.rise(l.anchor.Load().at(l.clock.Monotonic()))
+	return l.neverLower(l.anchor.Load().at(l.clock.Monotonic()))
 }
 
 // Stamp returns the time that a leader puts into an entry: now, moved towards the wall clock by at most a
@@ -160,13 +160,13 @@ func (l *Logical) Stamp() int64 {
 		n := a.at(mono)
 		s := n + slew(n-a.logical, l.clock.Wall().UnixMilli()-n)
 		if s == n {
-			return l.rise(n)
+			return l.neverLower(n)
 		}
 		// The anchor keeps the fraction of a millisecond that has passed. Without it, each correction would
 		// lose as much as it corrects.
 		whole := time.Duration(n-a.logical) * time.Millisecond
 		if l.anchor.CompareAndSwap(a, &anchor{s, a.mono + whole}) {
-			return l.rise(s)
+			return l.neverLower(s)
 		}
 	}
 }
@@ -176,7 +176,7 @@ func (a *anchor) at(mono time.Duration) int64 {
 	return a.logical + max(0, (mono-a.mono).Milliseconds())
 }
 
-func (l *Logical) rise(t int64) int64 {
+func (l *Logical) neverLower(t int64) int64 {
 	for {
 		last := l.last.Load()
 		if t <= last {

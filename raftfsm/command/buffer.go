@@ -5,7 +5,7 @@ import "github.com/usherhq/usher/shard"
 // Buffer is an Envelope with memory for the most frequent commands, so that these need no allocation. Cmd may point into the
 // Buffer: copy only the Envelope.
 type Buffer struct {
-	encoded []byte // set by Prepare. It is empty for a hold, but still read, so it shares the Envelope's cache line
+	encoded []byte // set by Prepare; empty for a hold. It is always read, so it comes first, in the Envelope's cache line
 	Envelope
 	hold    shard.Hold
 	release shard.Release
@@ -20,7 +20,7 @@ func (b *Buffer) SetHold() *shard.Hold {
 // SetRelease makes a copy of c the command.
 func (b *Buffer) SetRelease(c shard.Release) { b.release, b.Cmd = c, &b.release }
 
-// Prefetch reads each cache line that a hold takes. The result has no meaning.
+// Prefetch loads a hold's memory into the CPU cache. The result only keeps the compiler from dropping the reads.
 func (b *Buffer) Prefetch() int {
 	return len(b.encoded) + int(b.hold.Event) + len(b.hold.Holder) + int(b.hold.Key.Hash[15])
 }
@@ -36,8 +36,8 @@ func (b *Buffer) Clear() {
 // encodedKept is how many bytes of memory a Buffer keeps for the next command.
 const encodedKept = 512
 
-// Prepare reports whether the command may be proposed, as Encode does. It encodes on the caller's goroutine, so that the one
-// that builds entries only has to copy. A hold without terms is as quick to encode as to copy.
+// Prepare reports whether the command may be proposed, as Encode does. It encodes on the caller's goroutine, so that the one that
+// builds entries only has to copy. A hold without Terms (pricing) is only validated, because it is as quick to encode as to copy.
 func (b *Buffer) Prepare() bool {
 	b.encoded = b.encoded[:0]
 	if h, ok := b.Cmd.(*shard.Hold); ok && b.Terms == nil {

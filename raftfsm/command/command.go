@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Aliases of the state machines' types, for packages that propose commands.
+// Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: the caller's API key, a
+// former idempotency key of the request, the terms (pricing) of a claim, and an admission from a waiting room.
 type (
 	Command  = opcode.Command
 	Envelope = group.Envelope
@@ -68,7 +69,7 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	buf = appendAdmission(buf, e)
 	if h, ok := e.Cmd.(*shard.Hold); ok && holdFits(h) {
 		buf = appendHold(buf, h)
-	} else if op.Office {
+	} else if op.Office { // box office commands have their own range of op numbers
 		buf, err = enc.fields.EncodeNested(append(buf, opcode.PrefixOffice, op.Number), e.Cmd, boxoffice.MaxCommand)
 	} else {
 		buf, err = enc.fields.Encode(append(buf, op.Number), e.Cmd, op.Number)

@@ -43,7 +43,8 @@ func Begin(buf []byte) []byte {
 // End completes an entry that Begin started.
 func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
 
-// EndAfter is End for an entry whose commands may depend on the entries that the clock knows of. The clock may be nil.
+// EndAfter is like End, but also records the entry's causes: the last entry of each group that its commands may depend on, taken
+// from the vector clock. causes may be nil.
 func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	buf[0], buf[1] = entryVersion, 0
 	if causes.Complete() {
@@ -64,7 +65,7 @@ func HasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 // entry without a proposer has no causes, because it concerns only its own group. The entry must have passed CheckEntry.
 func Causes(data []byte, into Vector) (causes Vector, known bool) {
 	if !HasCauses(data) {
-		return into[:0], binary.LittleEndian.Uint64(data[10:]) == 0
+		return into[:0], binary.LittleEndian.Uint64(data[10:]) == 0 // Head.Origin 0: no proposer
 	}
 	_, vector, err := SplitVector(data[entryHeader : len(data)-EntryTrailer])
 	if err == nil {

@@ -17,7 +17,7 @@ import (
 const (
 	opHold      = 1
 	opRelease   = 3
-	opHoldFlags = 11
+	opHoldFlags = 11 // a hold with the flags Lease, Buyer and Admitted
 	opClaim     = 12
 )
 
@@ -32,14 +32,14 @@ func appendHold(buf []byte, h *shard.Hold) []byte {
 	if len(h.Holder) < math.MaxUint8 {
 		buf = append(buf, byte(len(h.Holder)))
 	} else {
-		buf = wire.PutU16(append(buf, math.MaxUint8), uint16(len(h.Holder)))
+		buf = wire.PutU16(append(buf, math.MaxUint8), uint16(len(h.Holder))) // 255 says that a 2-byte length follows
 	}
 	buf = wire.PutU32s(append(buf, h.Holder...), h.Seats)
 	if number == opHoldFlags {
 		buf = wire.PutBool(append(buf, wire.Bit(h.Lease, 1)|wire.Bit(h.Buyer, 2)), h.Admitted)
 	}
 	if h.Key.IsZero() {
-		return append(buf, 0)
+		return append(buf, 0) // no idempotency key
 	}
 	return append(append(append(buf, 1), h.Key.Hash[:]...), h.Key.Print[:]...)
 }
@@ -66,7 +66,7 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 		return 0
 	}
 	end := at + 2 + 4*int(binary.LittleEndian.Uint16(b[at:]))
-	if len(b) < end+3 { // room for two flags and the mark of a key. Fields reads a hold without flags at the end of an entry
+	if len(b) < end+3 { // two bytes of flags, and one that says whether a key follows; Fields reads shorter input
 		return 0
 	}
 	h.Event, h.TTL, h.Holder = binary.LittleEndian.Uint32(b), int64(binary.LittleEndian.Uint32(b[4:])), b[head:at:at]
@@ -77,7 +77,7 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 	}
 	h.Seats = seats
 	if number == opHoldFlags {
-		if b[end] > 3 || b[end+1] > 1 {
+		if b[end] > 3 || b[end+1] > 1 { // unknown flags
 			return 0
 		}
 		h.Lease, h.Buyer, h.Admitted = b[end]&1 != 0, b[end]&2 != 0, b[end+1] == 1

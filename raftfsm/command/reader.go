@@ -24,7 +24,7 @@ type Reader struct {
 	block  *block    // made by NextBlock
 }
 
-// lastTerms are the terms of the last claim that had some.
+// lastTerms caches the last decoded terms, which say what the seats of a claim cost.
 type lastTerms struct {
 	decoded *boxoffice.Terms
 	encoded []byte
@@ -43,16 +43,16 @@ const blockSize = 32
 type block struct {
 	buffers [blockSize]Buffer
 	claims  [blockSize]claimMemory
-	reused  [2][256]opcode.Reusable // by number; the second half is for the box office
+	reused  [2][256]opcode.Reusable // by op number; [1] has the commands of the box office
 
 	last     lastTerms
-	terms    [blockSize]termsMemory // used in turns, because a claim may share the last terms of the block before
+	terms    [blockSize]termsMemory // a ring, because a claim may share the last terms of the block before
 	newTerms uint                   // how many were decoded
 }
 
 // claimMemory is what a command of a block may need besides its Buffer.
 type claimMemory struct {
-	former [16]byte
+	former [16]byte // for Envelope.FormerKey
 	shard.Claim
 }
 
@@ -111,7 +111,7 @@ func (r *Reader) NextBlock() []Buffer {
 	return all
 }
 
-// next is Next. Unless claim is nil, the command and its prefixes may be in claim and in r.block.
+// next implements Next and NextBlock. NextBlock passes claim, and the command then reuses that memory and r.block's.
 func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false

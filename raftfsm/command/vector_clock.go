@@ -44,7 +44,7 @@ func (c *VectorClock) Learn(group int, p Position) {
 	c.raise(group, p)
 }
 
-// Merge learns the vector of another process. That one has found vectors enabled in the cluster, so Merge enables them too.
+// Merge records the vector of another process. That process sends one only if all nodes can read it, so Merge also calls Enable.
 func (c *VectorClock) Merge(v Vector) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,6 +95,6 @@ func (c *VectorClock) Blind() (end func()) {
 	return func() { c.blind.Add(-1) }
 }
 
-// Complete reports whether the present vector covers the causes of all commands that the process is proposing. If not, their
-// entry must have no vector, which says that its causes are unknown.
+// Complete reports whether the present vector covers all entries that the commands being proposed may depend on. If not, their
+// entry must have no vector, which says that its dependencies are unknown.
 func (c *VectorClock) Complete() bool { return c.Enabled() && c.blind.Load() == 0 }

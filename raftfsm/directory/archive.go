@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// The placement of an event is seldom needed once the event exists, and its settings can take kilobytes. So those of old events go
-// to an archive, like the events themselves. No result, digest or snapshot depends on that.
+// This file evicts the placements of old events from memory to an archive on disk. A placement has an event's group and the command
+// that created it, which can take kilobytes and is seldom needed again. No result, digest or snapshot depends on eviction.
 
 // Listed is the part of an event's entry that always stays in memory. It is replaced, never changed.
 type Listed struct {
@@ -20,17 +20,17 @@ type Listed struct {
 	Series   string
 	Group    uint16
 	Active   bool
-	measured bool // the footprint may differ from the first one
+	measured bool // Reserve or Measure has set Footprint, so snapshots must store it
 	SeriesNo uint32
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
 	Footprint
 	ReservedAt int64  // unix ms of the last Reserve; 0: the footprint has been measured since
-	by         *Scope // of the event's creator; nil unless it is in a series, since ended events keep this record in memory
+	by         *Scope // the venues of the event's creator; to save memory, nil unless it is in a series
 
 	index     uint8        // of its placement in stored
 	placement *Placement   // nil: it is in stored
-	stored    frame.Stored // has several placements, because they are much alike
+	stored    frame.Stored // an archived batch of placements, which compress well together
 }
 
 func (d *Directory) listed(p *Placement) *Listed {
@@ -87,8 +87,8 @@ func (l *Listed) mustPlacement() *Placement {
 
 // Eviction has placements that may be archived, as they were when EvictablePlacements returned them.
 type Eviction struct {
-	was    []*Placement
-	stored frame.Stored
+	placements []*Placement
+	stored     frame.Stored
 }
 
 // evictedTogether is how many placements are stored together.
@@ -104,7 +104,7 @@ func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []
 		}
 	}
 	for batch := range slices.Chunk(old, evictedTogether) {
-		list = append(list, Eviction{was: batch})
+		list = append(list, Eviction{placements: batch})
 	}
 	return list
 }
@@ -112,7 +112,7 @@ func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []
 // Store writes the placements to an archive. Only this process reads them again, so their encoding need not be stable.
 func (l *Eviction) Store(to frame.Archive) (err error) {
 	var data bytes.Buffer
-	if err = gob.NewEncoder(&data).Encode(l.was); err == nil {
+	if err = gob.NewEncoder(&data).Encode(l.placements); err == nil {
 		l.stored, err = to.Store(data.Bytes())
 	}
 	return err
@@ -123,7 +123,7 @@ func (l *Eviction) Store(to frame.Archive) (err error) {
 func (d *Directory) Evict(list []Eviction) int {
 	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
 	for _, l := range list {
-		for i, p := range l.was {
+		for i, p := range l.placements {
 			if at, ok := d.byID[p.Create.ID]; ok && d.events[at].placement == p {
 				next := *d.events[at]
 				next.placement, next.stored, next.index = nil, l.stored, uint8(i)

@@ -18,8 +18,8 @@ const MaxAuditRecord = 4 << 10
 
 // BeginAudit records what an operator is about to do. out.Number is the entry's number.
 type BeginAudit struct {
-	Share   uint64
-	Routine bool // see AuditRoutine
+	Share   uint64 // identifies the caller: see AuditShareOf
+	Routine bool   // the action comes with every sale or guest: see AuditRoutine
 	Action  string
 }
 
@@ -161,19 +161,20 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 	for i := range l.chunks {
 		all = append(all, &l.chunks[i])
 	}
-	for some := range slices.Chunk(l.entries, auditEntriesInCommand) {
-		all = append(all, &AuditEntries{l.last, some})
+	for batch := range slices.Chunk(l.entries, auditEntriesInCommand) {
+		all = append(all, &AuditEntries{l.last, batch})
 	}
 	return all
 }
 
-// Newest returns the entries, the newest first. A record of a chunk is an entry's Action, also if it has a result.
+// Newest returns the entries, the newest first. Each record in the older format (audit_chunks.go) becomes an entry of its own, with
+// its text in Action, even if it records a result.
 func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
-	return func(see func(*AuditEntry) bool) {
+	return func(yield func(*AuditEntry) bool) {
 		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *AuditEntry) int { return cmp.Compare(b.Number, a.Number) })
-		newerThan := func(number uint32) bool {
+		yieldNewerThan := func(number uint32) bool {
 			for ; len(entries) > 0 && entries[0].Number > number; entries = entries[1:] {
-				if !see(entries[0]) {
+				if !yield(entries[0]) {
 					return false
 				}
 			}
@@ -181,11 +182,11 @@ func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 		}
 		for _, c := range slices.Backward(l.chunks) {
 			for _, r := range slices.Backward(c.records()) {
-				if !newerThan(r.Number) || !see(r) {
+				if !yieldNewerThan(r.Number) || !yield(r) {
 					return
 				}
 			}
 		}
-		newerThan(0)
+		yieldNewerThan(0)
 	}
 }

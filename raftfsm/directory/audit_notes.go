@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// notes indexes the changes that have an AuditRecord.Note, pending or not, by the note's seller, each of its venues, and their number. The
-// venue "" stands for all. The index follows from the entries, so it is not stored.
+// notes indexes the audit entries that have a note: the JSON data of an action that only the audit log records. The keys are the
+// note's seller, each of its venues ("" stands for all), and the entry's number. The index is derived, so no snapshot has it.
 type notes map[string]map[string]map[uint32]*AuditEntry
 
 // noteSubject returns where an entry is in the index; no venues if it is not there.
@@ -57,8 +57,8 @@ func (n notes) remove(e *AuditEntry) {
 	}
 }
 
-// Notes returns the changes whose note is of this seller in any letter case, and of one of these venues or of all. An empty argument selects any. The
-// entries have no order, and one of several venues may repeat.
+// Notes returns the entries whose note has this seller, ignoring case, and either one of these venues or no venue. An empty
+// argument matches everything. The entries are in no order, and one with several venues may appear more than once.
 func (l *auditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
 	selected := l.notes
 	if seller != "" {

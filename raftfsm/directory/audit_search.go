@@ -12,12 +12,13 @@ const searchedAtOnce = 1024
 // AuditSearch selects entries of the audit log. The log has the sales of all organizers, so a search does not copy it, and holds
 // the directory's lock only briefly. Its functions run under that lock.
 type AuditSearch struct {
-	// Skips reports whether to leave out a whole share, given its oldest entry. It may be nil.
+	// Skips reports whether to leave out a whole share (one caller's entries in one pool), given its oldest entry. It may be nil.
 	Skips   func(*Directory, *AuditEntry) bool
 	Selects func(*AuditEntry) bool
 }
 
-// Run returns a log with the selected entries, and with all records of chunks. view calls its argument with the directory.
+// Run returns the selected entries, and all records in the older format (chunks). view calls its argument under the directory's
+// lock.
 func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err error) {
 	add := func(entries []*AuditEntry) {
 		for _, e := range entries {
@@ -32,7 +33,7 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 		add(d.audit.entries.Pending())
 	})
 	var share auditShareID
-	var left int
+	var left int // the share is read backwards: its entries below this index are still unread
 	step := func(d *Directory) {
 		entries := d.audit.entries.Of(share)
 		if len(entries) > 0 && s.Skips != nil && s.Skips(d, entries[0]) {

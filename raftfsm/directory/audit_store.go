@@ -45,8 +45,8 @@ type AuditEntry struct {
 	Result  string // empty if there is none
 }
 
-// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 16, a result is an entry of its own, with Of. The log
-// reads it only for its indexes.
+// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 16, a result is an entry of its own, and Of is the
+// number of its action. The log reads it only for its indexes.
 type AuditRecord struct {
 	KeyID     string `json:"k,omitempty"`
 	Session   string `json:"e,omitempty"`
@@ -59,7 +59,7 @@ type AuditRecord struct {
 	Privilege string `json:"p,omitempty"`
 	Of        uint32 `json:"of,omitempty"`
 	Status    int    `json:"s,omitempty"`
-	Made      string `json:"m,omitempty"`
+	Made      string `json:"m,omitempty"`    // path of the resource that the call created
 	Note      string `json:"note,omitempty"` // from cluster version 16 on
 }
 

@@ -24,7 +24,8 @@ var (
 	ErrChartReplaced = errors.New("usher: the chart was stored or deleted by another request")
 )
 
-// ChartVersion is one chart that an id has stood for, now or earlier.
+// ChartVersion is a chart document that has, or once had, a chart id. Documents are stored by their sum, a SHA-256. NameChart gives
+// one an id, and so adds a version.
 type ChartVersion struct {
 	ChartID string
 	Sum     [32]byte
@@ -167,7 +168,7 @@ type NameChart struct {
 	Sum     [32]byte
 	By      Scope
 	Dated   bool // the version gets a StoredAt
-	// Conditional requires that the id stands for If, or for no chart if that is zero, or already for Sum.
+	// Conditional makes it a compare-and-swap: the id's current sum must be If (zero: the id is unused), or already Sum.
 	Conditional bool
 	If          [32]byte
 }
@@ -224,8 +225,8 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	if len(c.By) > 0 {
 		v.Venue = venue
-		if again := func(i int) bool { return d.names[i].Sum == c.Sum }; slices.ContainsFunc(d.byName[c.ChartID], again) {
-			d.removeNames(func(old ChartVersion) bool { return old.ChartID == c.ChartID && old.Sum == c.Sum }) // it counts once, so it is stored once
+		if sameSum := func(i int) bool { return d.names[i].Sum == c.Sum }; slices.ContainsFunc(d.byName[c.ChartID], sameSum) {
+			d.removeNames(func(old ChartVersion) bool { return old.ChartID == c.ChartID && old.Sum == c.Sum }) // it moves to the end
 		}
 	}
 	d.addName(v)
@@ -330,33 +331,33 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	if out.Err = err; err != nil {
 		return
 	}
-	stays := map[[32]byte]bool{current: c.OldVersions}
+	keep := map[[32]byte]bool{current: c.OldVersions}
 	for _, l := range d.events {
 		for _, u := range l.Charts {
 			if u.ChartID != c.ChartID || !c.By.has(l.Venue()) {
 				continue
 			}
-			if stays[u.Sum] = true; !c.OldVersions {
+			if keep[u.Sum] = true; !c.OldVersions {
 				out.Err = fmt.Errorf("%w: %s", ErrChartInUse, l.ID)
 				return
 			}
 		}
 	}
-	var gone shard.Sums
+	var removedSums shard.Sums
 	d.removeNames(func(v ChartVersion) bool {
-		if v.ChartID != c.ChartID || stays[v.Sum] {
+		if v.ChartID != c.ChartID || keep[v.Sum] {
 			return false
 		}
-		gone = append(gone, v.Sum)
+		removedSums = append(removedSums, v.Sum)
 		return true
 	})
 	deletion := Deletion{Venue: venue, Key: c.Key, At: now}
 	if draft != nil {
 		delete(d.drafts, c.ChartID)
-		gone, deletion.Epoch = append(gone, draft.sums()...), draft.Origin
+		removedSums, deletion.Epoch = append(removedSums, draft.sums()...), draft.Origin
 	}
-	d.charts.Drop(d.unused(gone)...)
-	if len(gone) > 0 { // a deletion of nothing leaves no record, since no quota bounds those
+	d.charts.Drop(d.unused(removedSums)...)
+	if len(removedSums) > 0 { // a deletion of nothing leaves no record, since no quota bounds those
 		d.addDeletion(deletion)
 	}
 }

@@ -15,8 +15,8 @@ import (
 // boxoffice.DeleteEvent.
 type RemoveEvent struct {
 	ID        string
-	Placement [16]byte
-	Key       [16]byte
+	Placement [16]byte // Listed.Nonce, which tells the event from others that had its id
+	Key       [16]byte // hash of the request's idempotency key; zero: none
 }
 
 var opRemoveEvent = opcode.Define[RemoveEvent](opcode.Op{Number: 84, Since: shard.IsolationVersion})
@@ -60,8 +60,8 @@ func unindex(index map[string][]string, name, eventID string) {
 	}
 }
 
-// Deletion is kept for as long as idempotency keys are. A late retry of the deletion then does not delete what has the id
-// by then, and one of a creation does not bring the event or the draft back.
+// Deletion records that an event, a chart or a draft was deleted, for as long as idempotency keys are kept. So a late retry of the
+// deletion does not delete a successor with the same id, and a late retry of the creation does not bring it back.
 type Deletion struct {
 	Venue   string
 	Key     [16]byte // hash of the deletion's idempotency key; zero: none
@@ -110,7 +110,7 @@ func (d *Directory) wasDeleted(now int64, c *shard.CreateEvent) bool {
 var ErrGroupFull = fmt.Errorf("%w: the group of the event's series, or every group, has reached its limit of %d events, deleted ones included",
 	inventory.ErrBadRequest, shard.MaxEvents)
 
-// Tombstones is how a snapshot has the number of events that were deleted in a group.
+// Tombstones stores in a snapshot how many events a group has deleted. They still count towards shard.MaxEvents.
 type Tombstones struct{ Group, Count uint32 }
 
 var opTombstones = opcode.Define[Tombstones](opcode.Op{Number: 126, Since: shard.IsolationVersion, SnapshotOnly: true})

@@ -19,7 +19,7 @@ type PlaceEvent struct {
 	Series  string // events of one series share a group; empty: none
 	ChartID string
 	Create  shard.CreateEvent // the command that creates the event in its group
-	By      Scope
+	By      Scope             // the caller's venues
 	// SeriesNo tells series of one name apart. The directory chooses it, see [Directory.Series].
 	SeriesNo uint32
 	// Avoid has bit n−1 set if group n has halted. Such a group gets the event only if it has the series, or if all have halted.
@@ -93,30 +93,30 @@ func (c *ActivateEvent) Fields(f *fields.Fields) {
 type Placement struct {
 	PlaceEvent
 	Group    uint16 // 1…groups
-	Active   bool
-	PlacedAt int64 // unix ms of log time
+	Active   bool   // its group has created the event
+	PlacedAt int64  // unix ms of log time
 }
 
-// Directory is the state of group 0: charts by their sums and ids, events by group, and the nodes. Methods
-// that change nothing may run at the same time.
+// Directory is the state of group 0: charts by their ids and SHA-256 sums, events by group, and the nodes. Methods that change
+// nothing may run at the same time.
 type Directory struct {
 	nodes     Membership
 	groups    int
 	time      int64
 	charts    shard.Charts
-	names     []ChartVersion    // in order of naming; the last of an id counts
-	byName    map[string][]int  // positions in names
-	drafts    map[string]*Draft // by chart id
-	events    []*Listed         // in order of creation
-	byID      map[string]int
+	names     []ChartVersion      // in order of naming; the last of an id counts
+	byName    map[string][]int    // positions in names
+	drafts    map[string]*Draft   // by chart id
+	events    []*Listed           // in order of creation
+	byID      map[string]int      // positions in events
 	load      []int               // events in each group; [0] stays 0
 	removed   []uint32            // deleted events in each group, whose tombstones count towards shard.MaxEvents
 	series    map[string][]string // ids of events by the name of their series, in order of creation
-	byVenue   map[string][]string // likewise
+	byVenue   map[string][]string // ids of events by venue, in order of creation
 	quotas    map[string]Amounts  // by venue; only those with a limit of their own
 	deletions []Deletion          // the oldest first; never changed in place
 	era       Era
-	ring      keyring
+	ring      keyring // the API keys
 	sessions  sessions
 	audit     auditLog
 	erasures  erasures
@@ -125,9 +125,9 @@ type Directory struct {
 	chartLists   chartLists
 
 	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.
-	totals map[string]Amounts // by venue: the sum of its events' amounts
-	named  map[[32]byte]bool  // the sums in names
-	lent   atomic.Int64       // length of the prefix of events that may be read without the directory's lock: see Events
+	totals    map[string]Amounts // by venue: the sum of its events' amounts
+	named     map[[32]byte]bool  // the sums in names
+	sharedLen atomic.Int64       // length of the prefix of events that may be read without the directory's lock: see Events
 }
 
 // New returns the empty directory of a cluster with so many shard groups.
@@ -158,7 +158,7 @@ func (d *Directory) Listed(eventID string) *Listed {
 
 // Events returns all events in order of creation. The slice must not be written to. Later changes do not affect it.
 func (d *Directory) Events() []*Listed {
-	d.lent.Store(int64(len(d.events)))
+	d.sharedLen.Store(int64(len(d.events)))
 	return slices.Clip(d.events)
 }
 
@@ -243,9 +243,9 @@ func (d *Directory) add(l *Listed) {
 func (d *Directory) replace(changed ...*Listed) {
 	for _, l := range changed {
 		at := d.byID[l.ID]
-		if int64(at) < d.lent.Load() {
+		if int64(at) < d.sharedLen.Load() { // copy on write
 			d.events = slices.Clone(d.events)
-			d.lent.Store(0)
+			d.sharedLen.Store(0)
 		}
 		count(d.totals, d.events[at], -1)
 		count(d.totals, l, 1)

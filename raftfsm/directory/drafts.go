@@ -31,7 +31,7 @@ type DraftDocument struct {
 	Bytes uint32 // before compression
 }
 
-// DraftContent is what a save says. The directory interprets only its documents.
+// DraftContent is what the chart designer saves of an unfinished chart. The directory interprets only Design and Pictures.
 type DraftContent struct {
 	Base             [32]byte // the version of the chart that the design began from; zero: none
 	Name             string
@@ -62,7 +62,7 @@ func (d *Directory) hasDocuments(c *DraftContent) bool {
 	return d.Chart(c.Design.Sum) != nil && (c.Pictures == DraftDocument{} || d.Chart(c.Pictures.Sum) != nil)
 }
 
-// Draft is unfinished work on the chart with an id, which need not exist. It is replaced, never changed.
+// Draft is unfinished work on a chart. The chart id need not have a version yet. A Draft is replaced, never changed.
 type Draft struct {
 	ChartID string
 	Venue   string // as in ChartVersion
@@ -173,7 +173,7 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 	switch {
 	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)):
 		return nil, ErrDraftChanged
-	case old != nil && old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent:
+	case old != nil && old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent: // a retry of the latest save
 		return old, nil
 	case old != nil && old.Revision != c.IfRevision:
 		return nil, ErrDraftChanged

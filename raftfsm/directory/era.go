@@ -10,12 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Era is set by a restore, for events that the backup lacks or has only half. The old cluster may have
-// created and sold them. If the same request creates them here, Era gives them another epoch, secret and
-// tokens than they had there.
+// Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created and sold events that the
+// backup lacks, or has only in the directory. If the same request creates them here, Era gives them another epoch, secret and
+// fencing tokens than they had there.
 type Era struct {
-	Salt [16]byte
-	Base uint64 // fencing tokens of later events begin above it; 0: never restored
+	Salt [16]byte // mixed into the epochs and secrets of later events
+	Base uint64   // fencing tokens of later events begin above it; 0: never restored
 	// BackupID is the name under which the cluster owns the location of its continuous backup; zero until it first has one. A
 	// restore clears it, because the restored cluster has another history from then on. Snapshots have it as a SetBackupID.
 	BackupID ID128
@@ -106,8 +106,8 @@ func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	return c
 }
 
-// UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. That of the request follows from its idempotency
-// key, so an earlier event with the id may have had it. The secret is random.
+// UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. c.Epoch is derived from the idempotency key, so an
+// earlier event with the same id may have had it. Mixing in the random secret makes it unique.
 func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("unique epoch\x00"), c.Secret[:], c.Epoch[:]))
 	return [16]byte(h[:])

@@ -11,8 +11,9 @@ import (
 // MaxErasedRecords bounds NoteErased.Records.
 const MaxErasedRecords = 1000
 
-// NoteErased lists records that an erasure by e-mail address has found. A restore needs them, because a record may have had another
-// address at the cut. It is idempotent. A note without records shows that the erasure has found nothing.
+// NoteErased lists records that an erasure by e-mail address has found. A restore to an earlier time repeats the erasure, and needs
+// the list because a record may have had another address then. It is idempotent. A note without records shows that the erasure has
+// found nothing.
 type NoteErased struct {
 	ID      [16]byte // of the erasure
 	Records []ErasedRecord
@@ -22,7 +23,7 @@ type NoteErased struct {
 type ErasedRecord struct {
 	Group, Kind   uint8 // Kind is that of a group.EraseItem
 	Event, Number uint32
-	Tag           uint64 // tells it from the records that have its number after other restores
+	Tag           uint64 // identifies the record, since its number may be reused after a restore
 }
 
 var opNoteErased = opcode.Define[NoteErased](opcode.Op{Number: 206, Since: shard.LineageVersion})
@@ -46,7 +47,7 @@ func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
 	if at < 0 || slices.ContainsFunc(x.list[at].Notes, func(n *NoteErased) bool { return len(c.Records) == 0 || slices.Equal(n.Records, c.Records) }) {
 		return
 	}
-	x.list = slices.Clone(x.list)
+	x.list = slices.Clone(x.list) // a snapshot in progress may still read the old slice
 	d.RestoreErased(c)
 }
 

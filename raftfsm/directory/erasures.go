@@ -97,9 +97,9 @@ type Erasure struct {
 	Number uint32 // counts from 1
 	Found  Found
 	Erased bool // the state has nothing more to erase, except for the options of Payments
-	// Payments were in progress, and their providers may need their options until they end.
+	// Payments are the checkouts that were in progress. Their payment options stay until they end, as the provider may need them.
 	Payments []CheckoutAt
-	// Sequence is set once nothing is left in the state. It counts from 1, in that order.
+	// Sequence is 0 until nothing is left in the state. It then numbers the erasures from 1, in the order in which they finished.
 	Sequence   uint32
 	FinishedAt int64 // when Sequence was set, unix ms
 	// Notes has what it has found. In a snapshot they follow the erasure.
@@ -146,7 +146,7 @@ func (e *Erasure) Fields(f *fields.Fields) {
 type AdvanceErasure struct {
 	ID       [16]byte
 	Erased   bool
-	Found    Found        // so far; no count falls
+	Found    Found        // the totals so far; a count never decreases
 	Payments []CheckoutAt // replace the earlier ones. If there are none and Erased is set, the erasure gets its sequence number
 }
 

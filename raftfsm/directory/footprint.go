@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Events change in their groups, and quotas are kept here. So whoever makes an event grow first reserves the memory, with Reserve.
-// The group's leader reports what the event really has, with Measure. That also returns what a failed change has reserved.
+// This file tracks how much of its venue's quota each event uses. Events change in their groups, but the directory has the quotas.
+// So a change that makes an event grow first reserves the memory, with Reserve. The group's leader later reports the real size,
+// with Measure, which also releases what a failed change has reserved.
 
 // Footprint is what an event takes of its venue's quota.
 type Footprint struct {
@@ -24,9 +25,9 @@ type Footprint struct {
 
 // ChartUse is a chart that an event needs.
 type ChartUse struct {
-	ChartID   string // empty: the event has left the chart, and keeps it for the prices of earlier holds
-	Sum, Plan [32]byte
-	Changed   bool // the event has moved to the chart, so its seats have their own numbers and their own index
+	ChartID   string   // empty: the event has left the chart, and keeps it for the prices of earlier holds
+	Sum, Plan [32]byte // hashes of the chart's document and of its seating plan
+	Changed   bool     // the event has moved to the chart, so its seats have their own numbers and their own index
 }
 
 // chartLists has the last distinct values of Footprint.Charts. Most events are on the same few charts as their neighbors, and a
@@ -64,7 +65,7 @@ func (p *Footprint) list(f *fields.Fields) {
 	f.Bool(&p.Archived)
 }
 
-// Covers reports whether p has at least as much of everything as other, which is in memory.
+// Covers reports whether p has at least as much of everything as other, which must not be archived.
 func (p *Footprint) Covers(other *Footprint) bool {
 	return !p.Archived && p.Seats >= other.Seats && p.Settings >= other.Settings && len(p.lacks(other)) == 0
 }
@@ -175,7 +176,7 @@ func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 	d.replace(changed...)
 }
 
-// StoredFootprint is how a snapshot has a footprint other than the one that follows from the event's placement.
+// StoredFootprint stores in a snapshot a footprint other than the one that follows from the event's placement.
 type StoredFootprint struct {
 	EventFootprint
 	ReservedAt int64

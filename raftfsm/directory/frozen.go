@@ -22,7 +22,7 @@ type Frozen struct {
 	Era    Era
 	Keys   []*Key // in order of creation
 	Audit  AuditLog
-	// Keyless is [Directory.Keyless].
+	// Keyless is when calls without an API key were last accepted although there were keys, in unix ms; 0: never.
 	Keyless int64
 	// Sessions are in order of creation.
 	Sessions []*Session
@@ -71,15 +71,15 @@ func (d *Directory) Check() error {
 		name string
 		no   uint32
 	}
-	load, firsts := make([]int, d.groups+1), make(map[series]*Listed)
+	load, firstOfSeries := make([]int, d.groups+1), make(map[series]*Listed)
 	totals := make(map[string]Amounts)
 	for i, p := range d.events {
 		count(totals, p, 1)
 		if d.byID[p.ID] != i {
 			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.ID, i, d.byID[p.ID])
 		}
-		first := cmp.Or(firsts[series{p.Series, p.SeriesNo}], p)
-		if firsts[series{p.Series, p.SeriesNo}] = first; p.Series != "" && first.Group != p.Group {
+		first := cmp.Or(firstOfSeries[series{p.Series, p.SeriesNo}], p)
+		if firstOfSeries[series{p.Series, p.SeriesNo}] = first; p.Series != "" && first.Group != p.Group {
 			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.ID, p.Series, p.Group, first.Group)
 		}
 		load[p.Group]++

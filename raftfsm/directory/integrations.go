@@ -60,7 +60,7 @@ type Webhook struct {
 	ID             [10]byte
 	Venue, URL     string
 	OtherVenues    []string // that a booking over several events may include
-	News, Imported bool
+	News, Imported bool     // also send event notifications; also send the imports of bookings
 	Secret         string
 	OldSecret      string   // also signs, until OldUntil
 	OldUntil       int64    // unix ms
@@ -106,7 +106,7 @@ func (c *PutWebhook) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply returns ErrConflict unless the webhook is as the command expects it, and so also for a retry.
+// apply returns ErrConflict unless the webhook has the revision c.Replaces. A retry of an applied command therefore gets it too.
 func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	x := &d.integrations
 	at := x.indexOf(c.ID)

@@ -25,8 +25,8 @@ const (
 	MaxKeyVenues = 100
 )
 
-// Key authenticates a caller. The directory does not know its secret, only the hash. It has signing keys in full,
-// because every node must verify what was signed with them.
+// Key is an API key. The directory does not know its secret, only the hash. It has signing keys in full, because every node must
+// verify what was signed with them.
 type Key struct {
 	ID      string // public
 	Name    string // several keys may have one, so that a key can be replaced
@@ -63,7 +63,7 @@ func (c *PutKey) Fields(f *fields.Fields) {
 	nameFields(f, &c.Venues)
 	f.Limit(len(c.Venues) <= MaxKeyVenues && !slices.ContainsFunc(c.Venues, func(v string) bool { return len(v) > MaxKeyText }))
 	f.Array(c.Secret[:])
-	times := uint8(3)
+	times := uint8(3) // the format has the number of timestamps that follow
 	fields.Fixed8(f, &times)
 	f.Require(times == 3, "a key must have three timestamps")
 	fields.Fixed64(f, &c.Created)

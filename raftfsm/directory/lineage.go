@@ -41,8 +41,8 @@ func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
 	return Ancestry{ClusterNames{joinAncestors(a.Replaced.Clusters, own.Clusters), joinAncestors(a.Replaced.Secrets, own.Secrets)}, max(at, a.At+1), a.CopyOf}
 }
 
-// Copy returns the ancestry of a copy of the cluster with a and own. It has no secret of theirs, so neither the copy nor anything
-// that is restored from it can replace them.
+// Copy returns the ancestry of a copy of the cluster with ancestry a and the names own. It has none of their secrets, so neither
+// the copy nor anything that is restored from it can replace the original.
 func (a Ancestry) Copy(own ClusterNames) Ancestry {
 	return Ancestry{CopyOf: joinAncestors(a.CopyOf, a.Replaced.public(), own.public())}
 }
@@ -71,7 +71,8 @@ func (a Ancestry) Lineage(own ClusterNames) Lineage {
 	return Lineage{inHex(own.public()), inHex(a.Replaced.public()), a.At, inHex(a.CopyOf), a.Replaced.proofs(a.At)}
 }
 
-// Verifies reports whether l comes from a restore that had a backup of the cluster with a and own, or of one that it replaces.
+// Verifies reports whether l comes from a restore that had a backup of the cluster with ancestry a and the names own, or of one
+// that it replaces.
 func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
 	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
 }

@@ -112,7 +112,7 @@ func (p *voterPlan) replace(int) (int, []string) {
 		for at, id := range p.groups[g].Voters {
 			n := p.byID[id]
 			gone := n == nil || n.Dead
-			if !gone && n.Eligible || p.groups[g].Selling && !gone && !n.Urgent {
+			if !gone && n.Eligible || p.groups[g].Selling && !gone && !n.Urgent { // it may stay, or its move waits for the sale's end
 				continue
 			}
 			if to := p.candidate(g, id); to != "" {

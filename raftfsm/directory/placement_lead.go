@@ -60,7 +60,7 @@ func (s *leaderPlan) relieve() (int, string, bool) {
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		l := &s.groups[g]
 		if l.Leader != "" && len(l.Able) > 0 && s.movable(g) && !slices.Contains(l.Able, l.Leader) {
-			return g, slices.MinFunc(l.Able, s.lighter), true
+			return g, slices.MinFunc(l.Able, s.compareLoad), true
 		}
 	}
 	return 0, "", false
@@ -70,8 +70,8 @@ func (s *leaderPlan) relieve() (int, string, bool) {
 // move directly, or each node along a path passes one group to the next. The last step of a path comes first, so that
 // no node on it ever leads more groups than the first.
 func (s *leaderPlan) even() (int, string, bool) {
-	heavy := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.lighter(a, b) })
-	for _, from := range heavy {
+	busiestFirst := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.compareLoad(a, b) })
+	for _, from := range busiestFirst {
 		if s.leads[from] < 2 {
 			break
 		}
@@ -89,15 +89,15 @@ func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) 
 		var next []string
 		for _, a := range reached {
 			for _, b := range s.nodes {
-				if _, seen := before[b]; !seen && s.between(a, b) >= 0 {
+				if _, seen := before[b]; !seen && s.transferableGroup(a, b) >= 0 {
 					before[b] = a
 					next = append(next, b)
 				}
 			}
 		}
 		if len(next) > 0 {
-			if to = slices.MinFunc(next, s.lighter); s.leads[from]-s.leads[to] >= 2 {
-				return s.between(before[to], to), to, true
+			if to = slices.MinFunc(next, s.compareLoad); s.leads[from]-s.leads[to] >= 2 {
+				return s.transferableGroup(before[to], to), to, true
 			}
 		}
 		reached = next
@@ -105,9 +105,9 @@ func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) 
 	return 0, "", false
 }
 
-// between returns a group that from leads and to could lead, or −1. It prefers groups that are not selling,
-// and takes the directory last.
-func (s *leaderPlan) between(from, to string) int {
+// transferableGroup returns a group that from leads and to could lead, or −1. It prefers groups that are not selling, and takes the
+// directory last.
+func (s *leaderPlan) transferableGroup(from, to string) int {
 	best := -1
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		l := &s.groups[g]
@@ -126,9 +126,9 @@ func (s *leaderPlan) between(from, to string) int {
 
 func (s *leaderPlan) movable(g int) bool { return s.duringSales || !s.groups[g].Selling }
 
-// lighter orders nodes by the number of groups that they lead, then by the number that their zones lead.
-func (s *leaderPlan) lighter(a, b string) int {
+// compareLoad orders nodes by the number of groups that they lead, then by the number that their zones lead.
+func (s *leaderPlan) compareLoad(a, b string) int {
 	return cmp.Or(cmp.Compare(s.leads[a], s.leads[b]), cmp.Compare(s.zoneLeads[s.zone(a)], s.zoneLeads[s.zone(b)]), cmp.Compare(a, b))
 }
 
-func (s *leaderPlan) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) }
+func (s *leaderPlan) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) } // no zone: a unique one

@@ -15,8 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A limit that an admin has set for a venue binds every caller. The default binds only callers who are limited to some venues, and
-// all these venues share it: a key of a hundred venues gets no more memory than a key of one.
+// This file enforces the quotas of venues. A limit that an admin has set for a venue applies to every caller. The default applies
+// only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory than
+// a key of one.
 
 // Resource is what a quota limits. The numbers are in the log.
 type Resource uint8
@@ -43,7 +44,7 @@ type Amounts [Resources]int64
 // Defaults are the limits of a venue without its own. Replicas must agree on them, so a change needs a new cluster version.
 var Defaults = Amounts{Events: 5_000, Seats: 10_000_000, SettingsBytes: 32 << 20, Charts: 2_000, ChartBytes: 128 << 20, Deletions: 10_000}
 
-// In the limits of a venue, Default stands for the default, and Unchanged for the limit that a SetQuota finds.
+// Special values of a limit: Default selects the one in Defaults, and Unchanged makes SetQuota keep the present one.
 const (
 	Default   = -1
 	Unchanged = -2
@@ -153,7 +154,7 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	_, before := d.usage(venue, by, growth{}, withCharts)
 	_, after := d.usage(venue, by, g, withCharts)
 	if after[Events] > before[Events] || after[Charts] > before[Charts] {
-		after[Deletions]++ // what is added can be deleted
+		after[Deletions]++ // reserve room for the record of its later deletion
 	}
 	for r, limit := range d.Limits(venue) {
 		if limit == Default && len(by) > 0 {

@@ -7,7 +7,7 @@ import (
 )
 
 // Scope has the venues of the caller of a command. It is empty for a caller who has all venues, and for every caller while the
-// cluster has nodes without it.
+// cluster has nodes of a release that cannot read scopes.
 type Scope []string
 
 func (s *Scope) list(f *fields.Fields) { nameFields(f, (*[]string)(s)) }
@@ -22,21 +22,21 @@ func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s,
 // That is the series of this name that has an event at the venue. Otherwise it is the oldest one whose events are all the caller's.
 // For a caller with all venues, it is the oldest one with an event whose creator had the venue too. Otherwise the series is new.
 func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no uint32) {
-	var all [][]*Listed // in the order of their oldest events
-	at := make(map[uint32]int)
+	var sameName [][]*Listed // in the order of their oldest events
+	indexByNo := make(map[uint32]int)
 	for _, id := range d.series[name] {
 		l := d.Listed(id)
-		if _, known := at[l.SeriesNo]; !known {
-			at[l.SeriesNo], all = len(all), append(all, nil)
+		if _, known := indexByNo[l.SeriesNo]; !known {
+			indexByNo[l.SeriesNo], sameName = len(sameName), append(sameName, nil)
 		}
-		all[at[l.SeriesNo]] = append(all[at[l.SeriesNo]], l)
+		sameName[indexByNo[l.SeriesNo]] = append(sameName[indexByNo[l.SeriesNo]], l)
 		no = max(no, l.SeriesNo+1)
 	}
-	found := slices.IndexFunc(all, func(series []*Listed) bool {
+	found := slices.IndexFunc(sameName, func(series []*Listed) bool {
 		return slices.ContainsFunc(series, func(l *Listed) bool { return l.Venue() == venue })
 	})
 	if found < 0 {
-		found = slices.IndexFunc(all, func(series []*Listed) bool {
+		found = slices.IndexFunc(sameName, func(series []*Listed) bool {
 			if len(by) == 0 {
 				return slices.ContainsFunc(series, func(l *Listed) bool { return l.by.has(venue) })
 			}
@@ -46,5 +46,5 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	if found < 0 {
 		return nil, no
 	}
-	return all[found], all[found][0].SeriesNo
+	return sameName[found], sameName[found][0].SeriesNo
 }

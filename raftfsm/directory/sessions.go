@@ -20,10 +20,11 @@ var (
 	ErrLinkEnded       = fmt.Errorf("%w: the link was already used, has expired, or was revoked", apikey.ErrUnauthenticated)
 )
 
-// The limits of sessions. One that was revoked counts until it is forgotten, since every group remembers it as long.
+// The limits of sign-in sessions. A revoked one counts until its ForgetAt, since every group remembers the revocation that long.
 const (
 	MaxSessions = 20_000
-	// MaxOwnSessions is how many of them people may start themselves. The rest are for links, so that an admin can always get in.
+	// MaxOwnSessions is how many of them people may start themselves. The rest are for one-time sign-in links, so that an admin can
+	// always get in.
 	MaxOwnSessions = 18_000
 	// MaxSessionsEach is how many may be started with one key, or by one user of an identity provider.
 	MaxSessionsEach = 500
@@ -187,7 +188,7 @@ func (c *UseLink) Fields(f *fields.Fields) {
 
 func (c *UseLink) apply(d *Directory, _ int64, out *shard.Result) {
 	switch link := d.Session(c.ID); {
-	case link != nil && link.Started != 0 && link.Secret == c.Secret:
+	case link != nil && link.Started != 0 && link.Secret == c.Secret: // a retry
 	case link == nil || link.Started != 0 || link.Revoked != 0 || link.Secret != c.Token || c.At <= 0 || c.At >= link.Expires:
 		out.Err = ErrLinkEnded
 	default:

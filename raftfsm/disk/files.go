@@ -60,17 +60,17 @@ func SyncTree(dir string) error {
 		switch {
 		case err != nil:
 		case e.IsDir():
-			syncs.Go(func() error { return ifWritten(SyncDir(path)) })
+			syncs.Go(func() error { return ignoreInaccessible(SyncDir(path)) })
 		case e.Type().IsRegular():
-			syncs.Go(func() error { return ifWritten(syncFile(path)) })
+			syncs.Go(func() error { return ignoreInaccessible(syncFile(path)) })
 		}
-		return ifWritten(err)
+		return ignoreInaccessible(err)
 	})
 	return errors.Join(err, syncs.Wait())
 }
 
-// ifWritten drops the errors about what this user cannot have written, such as lost+found.
-func ifWritten(err error) error {
+// ignoreInaccessible drops the errors about what this user cannot have written, such as lost+found.
+func ignoreInaccessible(err error) error {
 	if errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist) {
 		return nil
 	}

@@ -46,11 +46,11 @@ type Space struct {
 	read    func(folder string) (FileSystem, error)
 	log     *slog.Logger
 
-	mu       sync.Mutex
-	fs       FileSystem
-	short    string                 // why there is too little space, for SpaceStatus.Problem; "" if there is enough
-	failed   map[string]failedWrite // writes that the full disk prevented, by what was written
-	reported spaceState
+	mu           sync.Mutex
+	fs           FileSystem
+	shortageText string                 // why there is too little space, for SpaceStatus.Problem; "" if there is enough
+	failed       map[string]failedWrite // writes that the full disk prevented, by what was written
+	reported     spaceState
 }
 
 // failedWrite is a write for which WhyFull gave a reason.
@@ -101,7 +101,7 @@ func (s *Space) refresh() {
 	defer s.mu.Unlock()
 	if err == nil { // otherwise keep the old numbers
 		s.fs = now
-		s.short = s.shortage()
+		s.shortageText = s.shortage()
 	}
 	maps.DeleteFunc(s.failed, func(_ string, f failedWrite) bool { return time.Now().After(f.until) })
 	s.report()
@@ -110,7 +110,7 @@ func (s *Space) refresh() {
 // shortage returns why there is too little space, or "" if there is enough. The caller holds s.mu.
 func (s *Space) shortage() string {
 	want := s.wanted()
-	if s.short != "" {
+	if s.shortageText != "" {
 		want += want / 8 // hysteresis, so that the warning does not flap with every file
 	}
 	switch fs := &s.fs; {
@@ -134,13 +134,13 @@ func (s *Space) wanted() uint64 {
 	return min(defaultReserve, s.fs.Total/reserveShare)
 }
 
-// NoteWrite records the result of a recurring write. If WhyFull knows why it failed, the failure is logged and
-// NoteWrite returns true. It remains a problem until the same write succeeds, or for the duration stays.
-func (s *Space) NoteWrite(what string, err error, stays time.Duration) (full bool) {
+// NoteWrite records the result of a recurring write. If WhyFull knows why it failed, the failure is logged and NoteWrite returns
+// true. It remains a problem until the same write succeeds, or until validFor has passed.
+func (s *Space) NoteWrite(what string, err error, validFor time.Duration) (full bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if full = WhyFull(err) != ""; full {
-		s.failed[what] = failedWrite{err, time.Now().Add(stays)}
+		s.failed[what] = failedWrite{err, time.Now().Add(validFor)}
 	} else if err == nil {
 		delete(s.failed, what)
 	}
@@ -155,7 +155,7 @@ func (s *Space) report() {
 	switch {
 	case len(s.failed) > 0:
 		now = spaceFailing
-	case s.short != "":
+	case s.shortageText != "":
 		now = max(s.reported, spaceLow) // no line just because writes succeed again
 	}
 	if now == s.reported {
@@ -174,7 +174,7 @@ func (s *Space) problem() string {
 	for what, f := range s.failed {
 		return fmt.Sprintf("%s could not be written (%v): %s", what, f.err, s.remedy(WhyFull(f.err)))
 	}
-	return s.short
+	return s.shortageText
 }
 
 // remedy returns what is wrong with the data directory and what to do. why is a result of WhyFull. The caller holds

@@ -14,8 +14,8 @@ import (
 type Report struct {
 	State  raft.RaftState   `json:"state"`
 	Term   uint64           `json:"term"`
-	Stance raftnet.Stance   `json:"stance"`
-	Log    raftnet.Position `json:"log"` // its end
+	Stance raftnet.Stance   `json:"stance"` // whether it still follows the leader, has given up on it, or is electing
+	Log    raftnet.Position `json:"log"`    // the last entry of its log
 }
 
 // Report returns this replica's report. It does not wait for Raft's main loop.
@@ -23,7 +23,7 @@ func (w *Watcher) Report() Report {
 	if w.Transport.Fenced() { // it neither leads nor votes, whatever its Raft believes
 		return Report{State: raft.Shutdown}
 	}
-	// In the order in which an election changes them, so that none goes unnoticed.
+	// The fields are read in the order in which an election changes them, so that no election goes unnoticed.
 	_, stance := w.Transport.Contact()
 	return Report{Stance: stance, State: w.Raft.State(), Term: w.Raft.CurrentTerm(), Log: raftnet.LastEntry(w.Raft)}
 }
@@ -67,7 +67,7 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 	return p
 }
 
-// elects reports whether a node should stand: no election has begun, a majority would vote for it, and no voter that
+// elects reports whether a node should stand for election: no election has begun, a majority would vote for it, and no voter that
 // responded is a better candidate. Voters with the same reports choose the same node, so they do not split the vote.
 func (p poll) elects(node string) bool {
 	var best string

@@ -32,7 +32,8 @@ type Watcher struct {
 	Group     int
 	Raft      *raft.Raft
 	Transport *raftnet.Transport
-	// VoteHold is that of Transport, and Timeout is Raft's HeartbeatTimeout, which must be longer.
+	// VoteHold is how long a replica withholds its vote after a message from the leader. Timeout is Raft's HeartbeatTimeout, which
+	// must be longer.
 	VoteHold, Timeout time.Duration
 	// Enabled reports whether all nodes keep their leases within VoteHold.
 	Enabled func() bool
@@ -89,8 +90,8 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 	}
 }
 
-// replace gives up on the leader, and stands when it is this replica's turn. It returns when the group has a leader
-// again, or after Timeout.
+// replace gives up on the leader, and starts an election if this replica is the best candidate. It returns when the group has a
+// leader again, or after Timeout.
 func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause) {
 	w.Transport.GiveUp(last) // if this fails, the stance shows it
 	for end := time.Now().Add(w.Timeout); time.Now().Before(end); {
@@ -99,7 +100,7 @@ func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause
 			return
 		}
 		contact, stance := w.Transport.Contact()
-		if contact.Leader == last.Leader && stance == raftnet.Loyal {
+		if contact.Leader == last.Leader && stance == raftnet.Loyal { // the leader was heard again
 			return
 		}
 		// GiveUp again, because the leader may have been heard during the poll.

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// A bundle is a reservation over several events. Its home group decides its state and tells the other groups, the guests, which
+// each keep a record of their own holds. This file checks that these records agree.
+
 // checkBundles checks that the groups of a node agree on their bundles. It checks only clusters
 // of one voter: with several voters, the groups of one replica may be at different moments.
 func (in *inspection) checkBundles() {
@@ -25,7 +28,7 @@ func (in *inspection) checkBundles() {
 	}
 }
 
-// BundleProblems returns the contradictions between the states of all groups about their common bundles. A consistent cut has none.
+// BundleProblems returns the contradictions between the states of all groups about their common bundles. A backup has none.
 func BundleProblems(machines []machine.Machine) []string { return bundleProblems(seatStates(machines)) }
 
 // seatStates returns the seats of each group, and nil for the directory and for groups that could not be read.
@@ -52,7 +55,7 @@ func bundleProblems(states []*shard.State) (problems []string) {
 				continue
 			}
 			var why string
-			if b.Home == 0 {
+			if b.Home == 0 { // this group is the home
 				why = homeProblem(states, group, &b)
 			} else {
 				why = guestProblem(states, group, &b)
@@ -71,25 +74,25 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 		return ""
 	}
 	for _, p := range b.Parts {
-		if p.Group == 0 || int(p.Group) >= len(states) || states[p.Group] == nil {
+		if p.Group == 0 || int(p.Group) >= len(states) || states[p.Group] == nil { // the home's own part, or an unreadable group
 			continue
 		}
 		joined, ok := states[p.Group].JoinedBundle(shard.Txn{Home: uint16(home), Bundle: b.Number})
-		has := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == p.Event && q.Hold == p.Hold })
-		if !has {
+		hasHold := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == p.Event && q.Hold == p.Hold })
+		if !hasHold {
 			return fmt.Sprintf("it is held or booked, but group %d does not have hold %d of event %d", p.Group, p.Hold, p.Event)
 		}
 	}
 	return ""
 }
 
-// guestProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the
-// home has yet to tell this group. It returns "" if there is no problem.
+// guestProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the home has yet
+// to tell this group, which is then in home.Pending. It returns "" if there is no problem.
 func guestProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
 	}
-	home, ok := states[b.Home].Bundle(b.At)
+	home, ok := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
 	switch {
 	case !ok && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
 		return fmt.Sprintf("it exists here, but group %d, which decides, does not have it", b.Home)

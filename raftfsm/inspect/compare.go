@@ -24,27 +24,27 @@ func (in *inspection) compare(ctx context.Context) error {
 		}
 	}
 	for no := range groups {
-		same := make([]*storedGroup, len(in.replicas))
+		copies := make([]*storedGroup, len(in.replicas))
 		for i, r := range in.replicas {
-			same[i] = r.groups[no]
+			copies[i] = r.groups[no]
 		}
-		if err := in.compareGroup(ctx, same); err != nil {
+		if err := in.compareGroup(ctx, copies); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (in *inspection) compareGroup(ctx context.Context, same []*storedGroup) error {
-	if slices.ContainsFunc(same, func(g *storedGroup) bool { return g.m == nil }) {
+func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) error {
+	if slices.ContainsFunc(copies, func(g *storedGroup) bool { return g.m == nil }) {
 		return nil // already reported as a problem
 	}
-	index := in.lastCommon(same)
+	index := in.lastCommon(copies)
 	if index == 0 {
 		return nil
 	}
-	c := Comparison{Group: same[0].no, Index: index}
-	for _, g := range same {
+	c := Comparison{Group: copies[0].no, Index: index}
+	for _, g := range copies {
 		m, err := g.stateAt(ctx, index)
 		if err != nil {
 			return err
@@ -73,42 +73,42 @@ func (g *storedGroup) stateAt(ctx context.Context, index uint64) (machine.Machin
 
 // lastCommon returns the index of the last entry up to which all logs are equal, or 0 if there is none.
 // The ends of logs may differ if they were never committed. Other differences are reported as a problem.
-func (in *inspection) lastCommon(same []*storedGroup) uint64 {
-	low, high, known := uint64(1), same[0].report.Last, uint64(0)
-	for _, g := range same {
+func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
+	low, high, committed := uint64(1), copies[0].report.Last, uint64(0)
+	for _, g := range copies {
 		low = max(low, g.first)
 		high = min(high, g.report.Last)
-		known = max(known, g.report.Known)
+		committed = max(committed, g.report.Known)
 	}
 	agreed := uint64(0)
 	for i := high; i >= low && i > 0; i-- {
-		equal, sameTerm, all := marksAt(same, i)
-		if agreed == 0 && (sameTerm || !all) {
+		equal, sameTerm, inAllLogs := marksAt(copies, i)
+		if agreed == 0 && (sameTerm || !inAllLogs) {
 			agreed = i // by Raft's log matching, all entries before it are equal too
 		}
-		if !all || equal {
+		if !inAllLogs || equal {
 			continue
 		}
-		if i <= known || i <= agreed {
-			in.problem("group %d: the replicas have different entries at %d, which was committed or precedes one they share", same[0].no, i)
+		if i <= committed || i <= agreed {
+			in.problem("group %d: the replicas have different entries at %d, which was committed or precedes one they share", copies[0].no, i)
 			return 0
 		}
 	}
 	return agreed
 }
 
-// marksAt compares the entries at index i. all is false if a log lacks the entry because a
-// snapshot replaced it. Such an entry was committed.
-func marksAt(same []*storedGroup, i uint64) (equal, sameTerm, all bool) {
-	first, ok := same[0].mark(i)
-	equal, sameTerm, all = true, true, ok
-	for _, g := range same[1:] {
+// marksAt compares the entries at index i. inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an
+// entry was committed.
+func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) {
+	first, ok := copies[0].mark(i)
+	equal, sameTerm, inAllLogs = true, true, ok
+	for _, g := range copies[1:] {
 		m, ok := g.mark(i)
-		all = all && ok
+		inAllLogs = inAllLogs && ok
 		equal = equal && m == first
 		sameTerm = sameTerm && m.term == first.term
 	}
-	return equal, sameTerm, all
+	return equal, sameTerm, inAllLogs
 }
 
 // checkPlacements checks that each event that is active in the directory group exists in its own group. It needs the

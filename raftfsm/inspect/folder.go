@@ -78,23 +78,23 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 	if !ok {
 		return nil
 	}
-	for _, gone := range m.Dir.Freeze().Deletions {
+	for _, deletion := range m.Dir.Freeze().Deletions {
 		for group, other := range r.Machines {
 			seats, ok := other.(*machine.Seats)
 			if !ok {
 				continue
 			}
-			no, found := seats.State.Find(gone.EventID)
-			if !found || seats.State.Event(no).CreatedAt() > gone.At {
+			no, found := seats.State.Find(deletion.EventID)
+			if !found || seats.State.Event(no).CreatedAt() > deletion.At {
 				continue
 			}
 			// The clocks of groups differ, so the time alone does not rule out the event that has the id now.
-			if p := m.Dir.Placement(gone.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Event(no)) {
+			if p := m.Dir.Placement(deletion.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Event(no)) {
 				continue
 			}
 			var out command.Result
-			if seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: gone.EventID, Placement: gone.Epoch}}, &out); out.Err != nil {
-				warnings = append(warnings, fmt.Sprintf("event %s was deleted, but group %d has an earlier state of it: %v", gone.EventID, group, out.Err))
+			if seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out); out.Err != nil {
+				warnings = append(warnings, fmt.Sprintf("event %s was deleted, but group %d has an earlier state of it: %v", deletion.EventID, group, out.Err))
 			}
 		}
 	}

@@ -118,14 +118,14 @@ type storedGroup struct {
 	stores   *store.Stores
 	log      *store.SealedLog
 	snaps    []*storedSnapshot // valid ones, newest first
-	marks    []entryMark       // of the entries from first on that could be read
+	marks    []entryMark       // term and hash of each readable entry, from the index first on
 	first    uint64
 	config   raft.Configuration
 	report   GroupReport
 	m        machine.Machine // at report.Applied
 	problems []string
 	panicked error  // why the last replay ended, if that was a panic
-	warning  string // of replayUpToPanic
+	warning  string // says which entries replayUpToPanic has left out
 }
 
 func (in *inspection) open(dir string) error {

@@ -32,8 +32,8 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 	return m, nil
 }
 
-// replayUpToPanic follows a replay that has panicked. It returns the state before the entry at which the node had halted, if its
-// record says that nothing later was applied. Otherwise it returns nil, and the problem stays.
+// replayUpToPanic is called after a replay has panicked. It returns the state before the entry at which the node had halted, if the
+// node's store.UnappliedFile says that nothing later was applied. Otherwise it returns nil, and the problem stays.
 func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
 	cause := g.panicked
 	record, err := store.OpenUnapplied(g.dir, 0, 0)

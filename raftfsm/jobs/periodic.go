@@ -16,9 +16,9 @@ type periodic struct {
 	last time.Duration // when it last ran, by Scheduler.Now
 }
 
-// Poll runs job at every interval, and at every CatchUp. job does what the state says is due, so an extra run must be
-// harmless. It returns in how long it next has work, or Never; 0 asks for another round because the state has changed.
-// Only CatchUp uses that value.
+// Poll runs job at every interval, and at every CatchUp. job does what the state says is due, so an extra run must be harmless. It
+// returns the time until it next has work, or Never; 0 asks for another round because the state has changed. Only CatchUp uses that
+// value.
 func (r *Runner) Poll(interval time.Duration, job func() (next time.Duration)) {
 	r.startPeriodic(interval, &periodic{job: job})
 }
@@ -65,7 +65,7 @@ func (p *periodic) run(gap time.Duration) (next time.Duration) {
 	return p.job()
 }
 
-// remove takes a cancelled job from the Scheduler, after a run that CatchUp has begun.
+// remove takes a cancelled job out of the Scheduler. If CatchUp is running the job, it waits for that run to end.
 func (p *periodic) remove() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

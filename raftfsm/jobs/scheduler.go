@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// Never is a time that does not come.
+// Never is an infinite duration. As a deadline or as the result of a job, it means that nothing is due.
 const Never time.Duration = math.MaxInt64
 
 // Scheduler keeps the time of an engine's jobs, and knows which of them are at work. Its methods may be called from any
@@ -19,7 +19,7 @@ type Scheduler struct {
 	clock clock.Clock // nil: real time
 
 	mu       sync.Mutex
-	changed  sync.Cond     // active, or a Runner's goroutines, have reached 0
+	changed  sync.Cond     // signalled when active, or a Runner's count of goroutines, reaches 0
 	ahead    time.Duration // Now − real time; it never falls
 	offset   time.Duration // the clock − real time, when they were last read
 	lag      time.Duration // by how much the clock has fallen behind real time, at most maxJitter
@@ -87,8 +87,8 @@ func (s *Scheduler) addActive(n int) {
 	}
 }
 
-// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns in how long one next has.
-// It wakes the tasks that are due, but does not wait for them, so a payment provider may call it.
+// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns the time until the next is due. It wakes
+// the tasks that are due, but does not wait for them, so a payment provider may call it.
 func (s *Scheduler) CatchUp() (next time.Duration) {
 	for next <= 0 {
 		s.mu.Lock()

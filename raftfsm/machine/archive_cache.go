@@ -17,11 +17,11 @@ const (
 	alwaysKept = 4
 )
 
-// parseCache caches the parsed form of the most recently read data.
+// parseCache is an LRU cache of decoded values from the archive, which has the ended events that were evicted from memory.
 type parseCache struct {
 	mu    sync.Mutex
 	list  []parsed // the newest first
-	limit int      // of the sizes in list
+	limit int      // bounds the sum of the sizes in list, in bytes
 }
 
 type parsed struct {

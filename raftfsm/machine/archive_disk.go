@@ -37,7 +37,7 @@ var (
 		return z
 	}}}
 	unpackers = reuse.Pool{Pool: sync.Pool{New: func() any {
-		z, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true)) // likewise
+		z, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true)) // fails only for invalid options
 		return z
 	}}}
 )
@@ -63,8 +63,8 @@ type diskArchive struct {
 	mu      sync.Mutex // guards the fields below
 	file    *os.File   // nil until something is stored; closed once it is unreachable
 	size    int64
-	current *generation
-	wiped   []extent
+	current *generation // of everything stored or kept since the last Wipe: see archive_wipe.go
+	wiped   []extent    // the parts of the file that Wipe has overwritten
 }
 
 // archiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
@@ -84,7 +84,6 @@ func (a *diskArchive) open() (err error) {
 	return err
 }
 
-// Store stores data, compressed.
 func (a *diskArchive) Store(data []byte) (frame.Stored, error) {
 	packed := pack(data)
 	if a.dir == "" {
@@ -109,7 +108,6 @@ type inMemory struct {
 	packed []byte
 }
 
-// Load returns the stored data.
 func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
 
 // Parsed implements frame.Stored.
@@ -119,9 +117,9 @@ func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
 
 type inFile struct {
 	in  atomic.Pointer[generation]
-	at  int64
+	at  int64 // offset in the file
 	len uint32
-	sum uint32
+	sum uint32 // CRC-32C of the compressed bytes
 }
 
 func (s *inFile) end() int64 { return s.at + int64(s.len) }
@@ -130,7 +128,7 @@ func (s *inFile) end() int64 { return s.at + int64(s.len) }
 func (s *inFile) Load() ([]byte, error) {
 	packed := make([]byte, s.len)
 	_, err := s.in.Load().file.ReadAt(packed, s.at)
-	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // after the read, which Wipe may have overtaken
+	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // checked after the read, since Wipe may run during it
 		packed = wiped
 	} else if err != nil {
 		return nil, err

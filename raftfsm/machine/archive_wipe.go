@@ -10,9 +10,9 @@ import (
 
 // This file overwrites stale data in the archive's file, so that erased personal data leaves the disk.
 
-// generation is shared by everything that was stored or kept since the last Wipe. The next one moves what it keeps to a new
-// generation, and leaves a copy of the rest here. So the copy is freed with the last reference to wiped data, and the archive needs
-// no list of what it has stored, which would add a quarter to the memory of an ended event.
+// generation keeps wiped data readable for as long as something refers to it. Each stored value (inFile) points to a generation.
+// Wipe moves the values that it keeps to a new generation, and leaves an in-memory copy of the rest in the old one, which the
+// garbage collector frees with the last wiped value. A list of all values would add a quarter to the memory of an ended event.
 type generation struct {
 	*diskArchive
 	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten

@@ -65,7 +65,6 @@ type countedWriter struct {
 	n int64
 }
 
-// Write counts the bytes that the underlying writer accepted.
 func (w *countedWriter) Write(b []byte) (int, error) {
 	n, err := w.Writer.Write(b)
 	w.n += int64(n)

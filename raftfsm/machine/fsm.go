@@ -75,8 +75,8 @@ type FSM struct {
 	term               atomic.Uint64         // term of that entry; stored after applied
 	signal             appliedSignal         // raised when applied grows
 	bytes              atomic.Int64          // size of the entries applied since the last snapshot
-	Notes              DigestNotes
-	archiveMu          sync.Mutex // held during ArchiveEnded; taken before mu
+	Notes              DigestNotes           // recent digests of the state, for the comparison of replicas
+	archiveMu          sync.Mutex            // held during ArchiveEnded; taken before mu
 
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine
@@ -84,12 +84,12 @@ type FSM struct {
 	prefetch    inventory.Prefetch
 	wanted      [][]command.Result // where the results of the entry's next commands go, see ResultTable
 	unwanted    command.Result     // receives results that nobody waits for
-	dirty       []uint32
-	changed     []uint32 // events whose settings changed in the last batch
-	digestAsked bool     // the entry being applied has a shard.Checksum
-	position    uint32   // of the command being applied in its entry, from 1; 0: none is
-	replaced    bool     // the last batch has discarded or rebuilt the state
-	changeCount uint64   // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
+	dirty       []uint32           // events whose seats changed in the last batch
+	changed     []uint32           // events whose settings changed in the last batch
+	digestAsked bool               // the entry being applied has a shard.Checksum
+	position    uint32             // of the command being applied in its entry, from 1; 0: none is
+	replaced    bool               // the last batch has discarded or rebuilt the state
+	changeCount uint64             // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
 }
 
 var _ raft.BatchingFSM = (*FSM)(nil)
@@ -129,7 +129,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// applyOne locks for one entry only, because that alone can make readers wait for thousands of claims.
+// applyOne takes the lock for one entry, not for the batch: even one entry can make readers wait for thousands of claims.
 func (f *FSM) applyOne(l *raft.Log) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -183,7 +183,7 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	f.wanted = f.results.take(r.Head)
 	seats, _ := f.machine.(*Seats)
 	for first, block := uint32(1), r.NextBlock(); len(block) > 0; block = r.NextBlock() {
-		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
+		for i := 0; seats != nil && skipped == nil && i < len(block); i++ { // load the claims' memory into the CPU cache
 			f.position = first + uint32(i)
 			seats.Prefetch(&f.prefetch, &block[i].Envelope)
 		}
@@ -328,8 +328,8 @@ func (f *FSM) AppliedTerm() uint64 { return f.term.Load() }
 // which entry a snapshot ends with.
 func (f *FSM) RaiseApplied(index uint64) {
 	for {
-		has := f.applied.Load()
-		if has >= index || f.applied.CompareAndSwap(has, index) {
+		current := f.applied.Load()
+		if current >= index || f.applied.CompareAndSwap(current, index) {
 			return
 		}
 	}
@@ -402,8 +402,8 @@ func (f *FSM) announceReplaced() {
 	f.noteChangeCount(f.machine.changeCount())
 }
 
-func (f *FSM) noteChangeCount(moves uint64) {
-	f.changeCount = moves
+func (f *FSM) noteChangeCount(count uint64) {
+	f.changeCount = count
 	if f.onCheckoutsChanged != nil {
 		f.onCheckoutsChanged()
 	}
@@ -461,7 +461,6 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	return nil
 }
 
-// Release frees the frozen state.
 func (s *fsmSnapshot) Release() { s.frozen = nil }
 
 // ResultTable has, for each entry of this process's proposer, the slices into which the FSM writes the

@@ -12,15 +12,15 @@ import (
 
 // Machine is the state machine of a group. The FSM holds its lock during every call.
 type Machine interface {
-	Advance(stamp int64) int64
-	Now() int64
+	Advance(stamp int64) int64 // moves the time forward to an entry's stamp, and returns it
+	Now() int64                // the time of the last entry, unix ms
 	// Apply applies a command at the time now. It returns false if this machine has no such command.
 	Apply(now int64, e *command.Envelope, out *command.Result) bool
 	// Freeze returns the present state. It can be written while the machine applies more commands.
 	Freeze() io.WriterTo
 	// Restore replaces the state by a snapshot's. On an error the state stays as it was.
 	Restore(r io.Reader) error
-	// BeginEra begins a new era, after the state has been restored from a backup.
+	// BeginEra is called after a restore from a backup, so that later epochs, ids and fencing tokens differ from the old cluster's.
 	BeginEra(seed [32]byte, at int64) error
 	Digest() uint64
 	Check() error

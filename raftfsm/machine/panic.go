@@ -92,8 +92,8 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	}
 }
 
-// ViewOrHalt is View for code that every leader runs by itself, and that would therefore end one node after the other. A
-// panic in do halts the replica.
+// ViewOrHalt is View for code that every leader runs by itself, where a panic would crash one node after the other. A panic in do
+// only halts the replica.
 func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()

@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Skips has the commands that a replay leaves out: their positions, from 1, by the index of their entry.
+// Skips has the commands that a replay leaves out, because an operator has skipped them after a panic: their positions, from 1, by
+// the index of their entry.
 type Skips map[uint64][]uint32
 
 // Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
@@ -29,7 +30,7 @@ func (s *Skips) Note(l *raft.Log) (index uint64) {
 	return c.Index
 }
 
-// skipIn returns the skip that an entry has, unless it is void.
+// skipIn returns the skip in an entry, or nil. A skip counts only if it was logged in the term in which the leader checked it.
 func skipIn(l *raft.Log) *command.Skip {
 	if c := command.SkipIn(l.Data); c != nil && l.Type == raft.LogCommand && c.Term == l.Term {
 		return c
@@ -37,7 +38,7 @@ func skipIn(l *raft.Log) *command.Skip {
 	return nil
 }
 
-// checkSkipped halts the replica if l skips a command that the state has.
+// checkSkipped halts the replica if l skips a command that this state has already applied.
 func (f *FSM) checkSkipped(l *raft.Log) error {
 	if c := skipIn(l); c != nil && !slices.Contains(f.skips[c.Index], c.Position) {
 		return f.haltAt(l, notSkipped(c.Index))
@@ -79,7 +80,7 @@ func Replay(ctx context.Context, group int, m Machine, from, to uint64, read fun
 		return nil
 	}
 	var skips Skips
-	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second pass meets the same error, and gets that far
+	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second pass stops at the same error, and returns it
 	for index := range skips {
 		if index <= from {
 			return from, notSkipped(index)

@@ -65,7 +65,7 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 	return f.HaltedErr()
 }
 
-// beginAnew follows the replacement of the state, and resumes a replica that had panicked. The caller holds the lock.
+// beginAnew is called after the state was replaced. It resumes a replica that had panicked. The caller holds the lock.
 func (f *FSM) beginAnew() {
 	f.Notes.Forget()
 	f.clock.Applied(f.machine.Now())

@@ -77,13 +77,13 @@ var Numbered = map[uint16]error{
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more
 // specific.
 var byNumber = slices.SortedFunc(maps.Keys(Numbered), func(a, b uint16) int {
-	special := func(no uint16) int {
+	rank := func(no uint16) int {
 		if errors.Unwrap(Numbered[no]) != nil {
 			return 0
 		}
 		return 1
 	}
-	return cmp.Or(cmp.Compare(special(a), special(b)), cmp.Compare(a, b))
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b))
 })
 
 // Number returns the number of err itself, or else of the first error in byNumber that err wraps. It is 0 if
@@ -105,12 +105,12 @@ func Number(err error) uint16 {
 
 // remoteError is an error that another node sent.
 type remoteError struct {
-	text string
-	is   error // the error in Numbered that it stands for; may be nil
+	text     string
+	sentinel error // the error in Numbered that it stands for; may be nil
 }
 
 func (e *remoteError) Error() string { return e.text }
-func (e *remoteError) Unwrap() error { return e.is }
+func (e *remoteError) Unwrap() error { return e.sentinel }
 
 // maxErrorText bounds the text of an error on the wire, in bytes.
 const maxErrorText = 1024
@@ -148,11 +148,11 @@ func Read(b []byte) (remote error, rest []byte, err error) {
 	if b = b[5:]; int(outcome) >= len(wireOutcomes) || n > maxErrorText || n > len(b) {
 		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, n, len(b))
 	}
-	text, is := string(b[:n]), Numbered[no]
-	if is != nil && is.Error() == text {
-		remote = is
+	text, sentinel := string(b[:n]), Numbered[no]
+	if sentinel != nil && sentinel.Error() == text {
+		remote = sentinel
 	} else {
-		remote = &remoteError{text, is}
+		remote = &remoteError{text, sentinel}
 	}
 	if outcome != 0 {
 		remote = &Error{wireOutcomes[outcome], remote}

@@ -62,7 +62,7 @@ func FuzzPeerError(f *testing.F) {
 		}
 		if again := Append(nil, told); !bytes.Equal(again, raw[:len(raw)-len(rest)]) {
 			var r *remoteError
-			if errors.As(told, &r) && r.is == nil {
+			if errors.As(told, &r) && r.sentinel == nil {
 				return // this release does not know the number
 			}
 			t.Fatalf("%x was read as %v", raw, told)

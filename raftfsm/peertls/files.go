@@ -95,9 +95,9 @@ const minFileAge = 2 * time.Second
 // sameAs reports whether the files have not changed since l. later is their metadata now.
 func (l fileStats) sameAs(later fileStats) bool {
 	for i, was := range l.infos {
-		is := later.infos[i]
-		if was == nil || is == nil || !os.SameFile(was, is) || was.Size() != is.Size() ||
-			!was.ModTime().Equal(is.ModTime()) || l.at.Sub(was.ModTime()) < minFileAge {
+		current := later.infos[i]
+		if was == nil || current == nil || !os.SameFile(was, current) || was.Size() != current.Size() ||
+			!was.ModTime().Equal(current.ModTime()) || l.at.Sub(was.ModTime()) < minFileAge {
 			return false
 		}
 	}

@@ -23,7 +23,7 @@ type material struct {
 
 // newMaterial parses and checks c as of now; errors name the file.
 func newMaterial(f Files, c contents, now time.Time) (*material, error) {
-	chain, err := parseCertificates(f.Cert, c[0])
+	chain, err := parseCertificates(f.Cert, c[0]) // c has the certificate, the key and the CA, in this order
 	if err != nil {
 		return nil, err
 	}
@@ -96,12 +96,12 @@ func (m *material) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, now
 	if len(chain) == 0 {
 		return nil, fmt.Errorf("%w: there is none", ErrUntrusted)
 	}
-	between := x509.NewCertPool()
+	intermediates := x509.NewCertPool()
 	for _, c := range chain[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
 	verified, err := chain[0].Verify(x509.VerifyOptions{
-		Roots: m.roots, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage},
+		Roots: m.roots, Intermediates: intermediates, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage},
 	})
 	if err != nil {
 		return nil, explain(err, usage)
@@ -128,8 +128,8 @@ func explain(err error, usage x509.ExtKeyUsage) error {
 	return fmt.Errorf("%w: %w", ErrUntrusted, err)
 }
 
-// endOf returns when the last of the chains expires. A chain expires when any of its certificates does, counting from
-// position from: 0 is the node's own, and 1 its issuer. A CA that is its own node has one certificate for both.
+// endOf returns when the last of the chains expires. A chain expires when any of its certificates does, counting from position
+// from: 0 is the node's own, and 1 its issuer. If the node uses the CA's own certificate, that counts for both.
 func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {

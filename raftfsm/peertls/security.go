@@ -80,8 +80,8 @@ func (s *Security) current() *material {
 // reload uses the files' contents if they are new and valid. Invalid ones are tried again at the next check:
 // the files may be half replaced, or a certificate may become valid later. The caller holds mu.
 func (s *Security) reload(now time.Time) {
-	is := s.files.stat(now)
-	if s.seen.sameAs(is) {
+	stats := s.files.stat(now)
+	if s.seen.sameAs(stats) {
 		return
 	}
 	c, err := s.files.read()
@@ -102,7 +102,7 @@ func (s *Security) reload(now time.Time) {
 		s.inUse.Store(m)
 		s.log.Info("peer certificates: reloaded", "cert", s.files.Cert, "not_after", m.notAfter)
 	}
-	s.seen, s.refused = is, ""
+	s.seen, s.refused = stats, ""
 }
 
 // refuse logs why the new files are not used, once for each fault.

@@ -11,8 +11,8 @@ import (
 // bitmap for every claim of a busy event would cost more than the memory it saves.
 const claimsKept = 64
 
-// claims marks the seats of one event that entries in flight claim. A seat is marked
-// only once, because further claims of it are parked.
+// claims is a bitmap of the seats of one event that log entries in flight claim. A seat is marked only once: the proposer holds
+// further claims of it back (parks them) until that entry is decided.
 type claims struct {
 	bits  []uint64 // by seat number
 	marks int      // bits that are set

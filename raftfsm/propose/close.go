@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// drainWait is how long Close waits for the entries in flight. It passes only without a quorum, or on a stalled disk.
+// drainWait is how long Close waits for the entries in flight. It expires only without a quorum, or on a stalled disk.
 const drainWait = time.Second
 
 // Close stops the proposer: new requests fail, and so do those that are not in an entry yet. It lets the entries in flight
@@ -37,17 +37,17 @@ func (p *Proposer) Wait() {
 
 // endsWithin waits for the proposer's goroutines, and reports whether they have ended in time.
 func (p *Proposer) endsWithin(d time.Duration) bool {
-	landed := make(chan struct{})
+	ended := make(chan struct{})
 	go func() {
 		p.wg.Wait()
-		close(landed)
+		close(ended)
 	}()
-	late := time.NewTimer(d)
-	defer late.Stop()
+	timeout := time.NewTimer(d)
+	defer timeout.Stop()
 	select {
-	case <-landed:
+	case <-ended:
 		return true
-	case <-late.C:
+	case <-timeout.C:
 		return false
 	}
 }
@@ -63,7 +63,7 @@ func (p *Proposer) Fail(err error) {
 	}
 }
 
-// stopTaking makes new requests fail with the err of its first call, and ends refusals from memory.
+// stopTaking makes new requests fail with the err of its first call, and suspends the leader lease.
 func (p *Proposer) stopTaking(err error) {
 	p.lease.suspend()
 	p.mu.Lock()
@@ -96,8 +96,8 @@ func (p *Proposer) failAll(rs []*Request, err error) {
 	}
 }
 
-// failQueued fails all requests that are pending or parked with outcome.NotApplied. Those in flight are completed by
-// awaitEntries when raft ends them.
+// failQueued fails all requests that are queued, or parked (waiting for the result of an entry in flight), with outcome.NotApplied.
+// Those in flight are completed by awaitEntries when raft ends them.
 func (p *Proposer) failQueued(reason error) {
 	err := &outcome.Error{Outcome: outcome.NotApplied, Err: reason}
 	p.mu.Lock()

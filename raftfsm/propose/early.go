@@ -30,8 +30,8 @@ type EarlyCheck struct {
 	decided, passed int // claims that are not counted yet
 }
 
-// EarlyCheck returns the check for claims that have come by now. It returns false while the check does not pay, because few
-// claims lose.
+// EarlyCheck returns a check that is valid for the claims that arrived before this call. It returns false while the check is off,
+// because few claims lose.
 func (p *Proposer) EarlyCheck() (EarlyCheck, bool) {
 	if p.earlyCredit.Load() <= 0 {
 		return EarlyCheck{}, false
@@ -49,12 +49,12 @@ const (
 	Decided                // the claim has its result
 )
 
-// Run checks a claim for each of the verdicts. claim returns the command of claim i and the memory for its result. Unless marks is
-// nil, a claim is to be proposed only if it can mark its seats. No entry is applied meanwhile, so claim must not block, and there
-// should not be more than some dozens. The caller must call Count afterwards.
+// Run checks len(verdicts) claims, and fills in their verdicts. claim returns the command of claim i and the memory for its result.
+// Unless marks is nil, a claim is to be proposed only if no concurrent caller has marked one of its seats. No entry is applied
+// meanwhile, so claim must not block, and there should not be more than some dozens. The caller must call Count afterwards.
 func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Envelope, *shard.Result)) {
 	clear(verdicts)
-	// To wait for an entry that is being applied costs less than to propose several claims, but more than to propose one.
+	// If an entry is being applied, waiting for the lock is cheaper than proposing several claims, but not than proposing one.
 	p, wait := c.p, len(verdicts) > 1
 	if wait && p.fsm.Applied() < c.committed {
 		runtime.Gosched() // let the entry be applied that was just committed
@@ -65,7 +65,7 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 	}
 	defer p.fsm.UnlockSeats()
 	defer leaveToLog()
-	for i := 0; s.fresh && s.applied >= c.committed && i < len(verdicts); i++ {
+	for i := 0; s.fresh && s.applied >= c.committed && i < len(verdicts); i++ { // needs a recent lease and an up-to-date state
 		cmd, out := claim(i)
 		if s.Decided(s.now, cmd, out) {
 			verdicts[i] = Decided

@@ -15,14 +15,14 @@ type entry struct {
 	data      []byte // the commands of requests
 	requests  []*Request
 	results   []command.Result // of requests; written by the FSM's goroutine before the future ends
-	holds     []*Request       // those that carry Holds, whose commands follow
+	holds     []*Request       // requests that each carry many claims (Holds); their commands follow data
 	holdBytes int              // length of these commands
-	parked    []*Request       // claims of seats that this or an earlier entry claims
-	marks     []seatMark       // those seats
+	parked    []*Request       // claims that wait for this entry, because it or an earlier one claims their seats
+	marks     []seatMark       // the seats that this entry claims
 	work      int              // cost of applying the entry, see commandsInEntry
 	proposed  time.Duration    // boot clock, before raft got the entry
 	future    raft.ApplyFuture
-	causes    *command.VectorClock // may be nil
+	causes    *command.VectorClock // gives the entry its vector clock; may be nil
 	overhead  int                  // bytes that followed the commands when this memory was last encoded
 }
 
@@ -51,9 +51,9 @@ func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result)
 		h.Count += uint32(len(r.holds.Results))
 	}
 	e.head = h
-	commands := len(data)
+	commandsEnd := len(data)
 	data = command.EndAfter(data, h, e.causes)
-	e.overhead = len(data) - commands
+	e.overhead = len(data) - commandsEnd
 	return data, results
 }
 

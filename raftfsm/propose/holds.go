@@ -6,17 +6,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a result or
-// all have the same error. Each consists of its bytes in the log and its result. A Request for each takes so much
-// memory that a crowd's requests do not fit into the CPU's cache.
+// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a result or all have the
+// same error. Only the encoded command and the result of each claim are kept: with a Request for each, a busy sale would not fit
+// into the CPU's cache.
 //
-// Holds are not compared with committed state or with entries in flight: the state machine refuses those that have lost. That
-// pays while few lose. Else an EarlyCheck finds most of them before.
+// Holds are not compared with committed state or with entries in flight: the state machine refuses those that have lost. That is
+// cheaper while few lose. When many do, the caller's EarlyCheck rejects most of them first.
 type Holds struct {
 	Results []command.Result // one for each claim, in order; valid when Await has returned nil
 
 	commands []byte // encoded
-	work     int    // as in entry
+	work     int    // cost of applying the commands, see commandsInEntry
 	p        *Proposer
 	request  *Request
 }

@@ -41,14 +41,14 @@ func (l *latencies) sample(now time.Duration) time.Duration {
 	return now
 }
 
-// record records the latency of a claim right before it completes. came is the result of sample.
-func (l *latencies) record(came, now time.Duration) {
-	if came == 0 {
+// record records the latency of a claim right before it completes. arrivedAt is the result of sample.
+func (l *latencies) record(arrivedAt, now time.Duration) {
+	if arrivedAt == 0 {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.ring[l.next] = latency{now, max(now-came, 0)}
+	l.ring[l.next] = latency{now, max(now-arrivedAt, 0)}
 	l.next = (l.next + 1) % len(l.ring)
 }
 
@@ -67,7 +67,7 @@ func (l *latencies) p99(now time.Duration) time.Duration {
 		return 0
 	}
 	slices.Sort(took)
-	return took[(len(took)*99+99)/100-1]
+	return took[(len(took)*99+99)/100-1] // nearest rank: 99% of the count, rounded up
 }
 
 // ClaimLatency returns the 99th percentile of the time from a claim's arrival at this leader to its result, over a

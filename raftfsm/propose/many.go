@@ -37,12 +37,12 @@ func NewBatch(rs []*Request) *Batch {
 func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
 	b.outstanding = outstanding
 	n := len(b.Requests)
-	over := min(int(outstanding.Add(int64(n)))-limit, n)
-	if over <= 0 {
+	excess := min(int(outstanding.Add(int64(n)))-limit, n)
+	if excess <= 0 {
 		return b.Requests
 	}
-	b.Refuse(b.Requests[n-over:], outcome.ErrOverload)
-	return b.Requests[:n-over]
+	b.Refuse(b.Requests[n-excess:], outcome.ErrOverload)
+	return b.Requests[:n-excess]
 }
 
 // Refuse fails requests of the batch that were not queued.
@@ -57,7 +57,6 @@ func (b *Batch) Fail(rs []*Request, err error) {
 	}
 }
 
-// finishUnqueued completes a request that was not queued.
 func (r *Request) finishUnqueued(err error) {
 	r.state.Store(requestTaken)
 	r.Finish(err)
@@ -85,12 +84,12 @@ func (b *Batch) await(ctx context.Context, until []time.Time) {
 		<-b.done // much cheaper than a select
 		return
 	}
-	var late <-chan time.Time
+	var timeout <-chan time.Time
 	for {
 		if until != nil {
 			t := time.NewTimer(time.Until(b.nextDeadline(until)))
 			defer t.Stop()
-			late = t.C
+			timeout = t.C
 		}
 		select {
 		case <-b.done:
@@ -98,7 +97,7 @@ func (b *Batch) await(ctx context.Context, until []time.Time) {
 		case <-ctx.Done():
 			b.withdraw(ctx.Err(), func(int) bool { return true })
 			return
-		case now := <-late:
+		case now := <-timeout:
 			b.withdraw(context.DeadlineExceeded, func(i int) bool { return !until[i].After(now) })
 			if b.remaining.Load() == 0 {
 				return
@@ -117,10 +116,10 @@ func (b *Batch) nextDeadline(until []time.Time) (next time.Time) {
 	return next
 }
 
-// withdraw abandons the incomplete requests that which selects.
-func (b *Batch) withdraw(why error, which func(i int) bool) {
+// withdraw abandons the incomplete requests for whose index selects returns true.
+func (b *Batch) withdraw(why error, selects func(i int) bool) {
 	for i, r := range b.Requests {
-		if !r.isOver() && which(i) && r.abandon(why) {
+		if !r.isOver() && selects(i) && r.abandon(why) {
 			b.remaining.Add(-1)
 		}
 	}

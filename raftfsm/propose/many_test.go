@@ -121,13 +121,13 @@ func TestRequestAgain(t *testing.T) {
 		b.failAll(many.Requests, &outcome.Error{Outcome: failed, Err: outcome.ErrNoQuorum})
 		many.Await(t.Context(), nil)
 		want := failed
-		if r.maybe {
+		if r.mayBeApplied {
 			want = outcome.Unknown
 		}
 		wantOutcome(t, "repeated", r, outcome.ErrNoQuorum, want)
 		r.Again()
 	}
-	if !r.maybe || !r.IsClaim() {
+	if !r.mayBeApplied || !r.IsClaim() {
 		t.Errorf("%+v", r)
 	}
 }

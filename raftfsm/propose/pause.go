@@ -6,13 +6,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Pause is a period in which a Proposer proposes nothing. Requests wait in its queue.
+// Pause is a period in which a Proposer proposes nothing, so that a backup can freeze the state. Requests wait in its queue.
 type Pause struct {
 	p           *Proposer
 	quiet       chan struct{} // closed by run when nothing is in flight
 	ended       chan struct{} // closed when the pause ends, which may be before quiet is closed
 	quietClosed bool          // quiet is closed; only run uses this field
-	lease       *time.Timer
+	lease       *time.Timer   // ends the pause if its caller does not; unrelated to the leader lease
 }
 
 // Pause begins a pause. The pause ends by itself after the lease, because its caller may have failed. The error is

@@ -59,10 +59,10 @@ type Observer interface {
 	Answered(took time.Duration, err error)
 }
 
-// Proposer packs the commands of many callers into few log entries. One goroutine takes
-// all pending requests, refuses lost claims from committed state (lease.go), parks
-// claims of seats that an entry in flight also claims, and makes one entry of the rest.
-// There is no timer: requests gather while raft writes the entry before (fsync).
+// Proposer packs the commands of many callers into few log entries. One goroutine takes all pending requests, refuses lost claims
+// from committed state (lease.go), parks claims of seats that an entry in flight also claims, and makes one entry of the rest. A
+// parked claim waits until that entry is decided, and is then queued again. There is no timer: requests gather while raft writes
+// the entry before (fsync).
 type Proposer struct {
 	raft      *raft.Raft
 	leads     func() bool   // whether raft is in the state Leader
@@ -91,7 +91,7 @@ type Proposer struct {
 	queued      int          // commands of pending
 	closed      error        // why no more requests are accepted; nil: they are
 	outstanding atomic.Int64 // callers inside Propose: pending, parked or in flight
-	_           [64]byte     // likewise for the fields below, which the proposer's goroutine writes
+	_           [64]byte     // padding: keeps the fields below, which the proposer's goroutine writes, off that cache line
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
 	answered   chan *entry // entries that raft has completed; capacity entriesInFlight, so a send never blocks
@@ -105,8 +105,8 @@ type Proposer struct {
 	batch      []*Request // taken from pending, being processed
 	refused    []*Request
 	claimed    map[uint32]*claims // seats claimed in flight, by event
-	spare      []*entry
-	lastSpare  []*Request
+	spare      []*entry           // completed entries, for reuse
+	lastSpare  []*Request         // a former slice of pending, which requeue reuses
 }
 
 // New starts a Proposer. The caller must end it with Close and Wait.
@@ -324,11 +324,11 @@ func (p *Proposer) findLost(batch []*Request, s *leasedState, committed uint64) 
 // claimed in an undecided entry: it has probably lost, but that is not certain yet.
 func (p *Proposer) pack(e *entry, r *Request) {
 	if r.mayHaveLost() && p.isClaimed(&r.Envelope) {
-		waits := e
+		awaited := e
 		if len(e.requests) == 0 {
-			waits = p.inFlight[len(p.inFlight)-1] // e has no claims, so an entry in flight has the seat
+			awaited = p.inFlight[len(p.inFlight)-1] // e has no claims, so an entry in flight has the seat
 		}
-		waits.parked = append(waits.parked, r)
+		awaited.parked = append(awaited.parked, r)
 		return
 	}
 	if !r.Take() {

@@ -17,20 +17,20 @@ import (
 // Request is a command to be proposed, and then its result. Get one from NewRequest, and call
 // Free when the result has been read.
 type Request struct {
-	state       atomic.Uint32
-	fetched     uint8         // has no meaning, but keeps the compiler from leaving out the reads of fetch
-	maybe       bool          // an earlier proposal of the request may have been applied, see Again
-	NeedsLog    bool          // the claim goes through the log even if it has lost, so the proposer need not check it
-	batch       *Batch        // nil: the caller waits for this request alone
-	holds       *Holds        // proposed in place of Cmd; nil: Cmd is
-	done        chan struct{} // capacity 1; unused in a batch
-	err         error         // valid in state requestDone
-	withdrawn   error         // valid in state requestAbandoned
-	arrivedAt   time.Duration // arrival of a claim that is timed, boot clock; else 0
-	commitIndex uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
-	seats       []uint32      // reusable memory for the seats of a hold, at first fewSeats
-	fewSeats    [4]uint32
-	shortHolder [40]byte
+	state        atomic.Uint32
+	fetched      uint8         // has no meaning, but keeps the compiler from leaving out the reads of fetch
+	mayBeApplied bool          // an earlier proposal of the request may have been applied, see Again
+	NeedsLog     bool          // the claim goes through the log even if it has lost, so the proposer need not check it
+	batch        *Batch        // nil: the caller waits for this request alone
+	holds        *Holds        // proposed in place of Cmd; nil: Cmd is
+	done         chan struct{} // capacity 1; unused in a batch
+	err          error         // valid in state requestDone
+	withdrawn    error         // valid in state requestAbandoned
+	arrivedAt    time.Duration // arrival of a claim that is timed, boot clock; else 0
+	commitIndex  uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
+	seats        []uint32      // reusable memory for the seats of a hold, at first fewSeats
+	fewSeats     [4]uint32
+	shortHolder  [40]byte // inline memory for the holder: see OwnHold
 
 	Result command.Result // valid when Propose returned nil
 	// The Buffer has the command. It is last, because claims use only its first fields.
@@ -55,14 +55,14 @@ var requests = reuse.Pool{Pool: sync.Pool{New: func() any {
 func NewRequest() *Request {
 	r := requests.Get().(*Request)
 	r.state.Store(requestQueued)
-	r.err, r.withdrawn, r.maybe, r.NeedsLog, r.batch, r.arrivedAt, r.commitIndex = nil, nil, false, false, nil, 0, 0
+	r.err, r.withdrawn, r.mayBeApplied, r.NeedsLog, r.batch, r.arrivedAt, r.commitIndex = nil, nil, false, false, nil, 0, 0
 	return r
 }
 
-// Again prepares a request of a batch that failed for another proposal. If the first one may have been applied, Err says
-// so of all later errors.
+// Again prepares a failed request of a batch for a retry. If the failed attempt may have been applied, Err reports all later errors
+// with outcome.Unknown.
 func (r *Request) Again() {
-	r.maybe = r.maybe || outcome.Of(r.err) == outcome.Unknown
+	r.mayBeApplied = r.mayBeApplied || outcome.Of(r.err) == outcome.Unknown
 	r.state.Store(requestQueued)
 	r.err, r.arrivedAt, r.commitIndex = nil, 0, 0
 }
@@ -75,10 +75,10 @@ func (r *Request) Err() error {
 	} else {
 		err = r.err
 	}
-	if r.maybe && err == nil && r.Result.Err == apikey.ErrRevoked {
+	if r.mayBeApplied && err == nil && r.Result.Err == apikey.ErrRevoked {
 		err = r.Result.Err // unlike other rejections, it says nothing of the earlier proposal
 	}
-	if err != nil && r.maybe {
+	if err != nil && r.mayBeApplied {
 		return &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
 	return err

@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// wanted marks the seats that callers of an EarlyCheck are claiming, so that concurrent callers need not propose claims of the same
-// seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed too early.
+// wanted is a hashed bitmap of the seats that callers of an EarlyCheck are claiming, so that concurrent callers need not propose
+// claims of the same seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed
+// too early.
 type wanted [1 << 10]atomic.Uint64
 
 // Marks are the marks that one caller has set. The zero value has none.
@@ -23,7 +24,7 @@ func (m *Marks) set(in *wanted, cmd *command.Envelope) bool {
 	m.in = in
 	for i := range cmd.ClaimedItems() {
 		for _, seat := range cmd.NeededSeats(i) {
-			// The factor spreads the events. The seats of one event have different marks, if they are less than 65,536.
+			// The factor is a multiplicative hash of the event. Within an event, seat numbers below 65,536 never collide.
 			n := (seat + cmd.ClaimedEvent(i)*0x9E3779B1) % (64 * uint32(len(m.in)))
 			if word, bit := &m.in[n/64], uint64(1)<<(n%64); word.Load()&bit != 0 || word.Or(bit)&bit != 0 {
 				m.clearFrom(before)

@@ -10,10 +10,10 @@ type Watchdog struct {
 	Step  time.Duration // the time between two calls of Advise
 	Stuck time.Duration // how long nothing has been committed although there were requests
 
-	done         uint64
-	refused      uint64
-	gaveLeadAway bool
-	keptLead     bool // see TransferFailed
+	done            uint64 // Progress.Done at the last call
+	refused         uint64 // Progress.Refused at the last call
+	transferAdvised bool
+	transferFailed  bool
 }
 
 // Advice is what the caller of a Watchdog should do.
@@ -27,24 +27,24 @@ const (
 
 // Advise returns what to do now. It must be called once every Step.
 func (w *Watchdog) Advise(leads bool, p Progress) Advice {
-	wanted := p.InFlight > 0 || p.Refused != w.refused
-	moved := !leads || p.Done != w.done
+	hasRequests := p.InFlight > 0 || p.Refused != w.refused
+	progressed := !leads || p.Done != w.done
 	w.done, w.refused = p.Done, p.Refused
 	switch {
-	case moved:
-		w.Stuck, w.gaveLeadAway, w.keptLead = 0, false, false
+	case progressed:
+		w.Stuck, w.transferAdvised, w.transferFailed = 0, false, false
 		return DoNothing
-	case !wanted:
+	case !hasRequests:
 		return DoNothing // no requests: Stuck keeps its value
 	}
 	w.Stuck += w.Step
 	switch {
 	case w.Stuck < w.Limit:
 		return DoNothing
-	case !w.gaveLeadAway:
-		w.gaveLeadAway = true
+	case !w.transferAdvised:
+		w.transferAdvised = true
 		return GiveLeadAway
-	case w.keptLead, w.Stuck >= w.Limit+w.Limit/2:
+	case w.transferFailed, w.Stuck >= w.Limit+w.Limit/2:
 		return EndNode
 	}
 	return DoNothing
@@ -52,4 +52,4 @@ func (w *Watchdog) Advise(leads bool, p Progress) Advice {
 
 // TransferFailed reports that GiveLeadAway has failed, although the group has other voters. They can elect a leader as soon
 // as this node stops, so the watchdog waits no longer.
-func (w *Watchdog) TransferFailed() { w.keptLead = true }
+func (w *Watchdog) TransferFailed() { w.transferFailed = true }

@@ -2,8 +2,9 @@ package store
 
 import "github.com/hashicorp/raft"
 
-// GapLog lets a log that allows no gaps continue after a snapshot from the leader. Raft deletes the old entries only after it has stored
-// and restored that snapshot. If the process ends in between, they stay, and every later append would fail.
+// GapLog wraps a log store that requires consecutive indexes, and lets it continue after a snapshot from the leader. Raft deletes
+// the old entries only after it has stored and restored that snapshot. If the process ends in between, they stay, and every later
+// append would fail.
 type GapLog struct {
 	raft.LogStore
 	newestSnapshot func() (index uint64, err error)

@@ -16,7 +16,7 @@ import (
 )
 
 // Deleting entries does not remove their bytes: raft-wal keeps a segment's file until its last entry is deleted, and bbolt only
-// marks pages as free. This file removes the bytes too.
+// marks pages as free. This file removes the bytes too, so that erased personal data leaves the disk.
 
 // Purger removes the bytes of old entries from a log's files. Its methods may run together with those of the log.
 type Purger interface {
@@ -32,7 +32,7 @@ func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
 	for _, s := range *l.meta.segments.Load() {
 		switch {
 		case s.BaseIndex > index:
-		case s.SealTime.IsZero():
+		case s.SealTime.IsZero(): // the segment is still being appended to
 			l.filer.sealBelow.Store(s.ID + 1)
 			return 0, false
 		default:
@@ -70,7 +70,6 @@ type sealingWriter struct {
 	sealBelow *atomic.Uint64
 }
 
-// Append stores entries.
 func (w *sealingWriter) Append(entries []types.LogEntry) error {
 	err := w.SegmentWriter.Append(entries)
 	if err == nil && w.id < w.sealBelow.Load() {
@@ -95,7 +94,7 @@ func (l *boltLog) Purge(uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	path := l.path + ".new"
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) { // of a crash
+	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) { // a crash may have left it
 		return err
 	}
 	next, err := raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(false)})
@@ -227,7 +226,7 @@ func (s *SnapshotStore) removeBefore(index uint64, unfinishedToo bool) error {
 			continue
 		}
 		var term, last uint64
-		if _, bad := fmt.Sscanf(d.Name(), "%d-%d-", &term, &last); bad == nil && last < index {
+		if _, parseErr := fmt.Sscanf(d.Name(), "%d-%d-", &term, &last); parseErr == nil && last < index {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, d.Name())))
 		}
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// sealVersion is the first byte of an entry's seal in raft.Log.Extensions. The xxHash64 of index, term, type
-// and data follows, little-endian. The data of a command already has a checksum from the proposer. The seal
-// also covers what is known only when the leader appends the entry: a flipped bit in a term makes a log look
-// newer than it is, and one in a configuration can change who votes.
+// An entry's seal is a checksum in raft.Log.Extensions: sealVersion, and then the xxHash64 of index, term, type and data,
+// little-endian. The data of a command already has a checksum from the proposer. The seal also covers what is known only when the
+// leader appends the entry: a flipped bit in a term makes a log look newer than it is, and one in a configuration can change who
+// votes.
 const (
 	sealVersion = 1
 	sealLen     = 9
@@ -43,9 +43,9 @@ var (
 	_ raft.MonotonicLogStore = (*SealedLog)(nil)
 )
 
-// NewSealedLog wraps inner. check is called for the data of every LogCommand, from any goroutine. fence is
-// called at most once, on Raft's own goroutine. Once it has returned, nothing of this group may be sent,
-// acknowledged or trusted any more. fence must not read this log.
+// NewSealedLog wraps inner. check is called for the data of every LogCommand, from any goroutine. fence cuts the replica off when a
+// corrupt entry is read. It is called at most once, on Raft's own goroutine. Once it has returned, nothing of this group may be
+// sent, acknowledged or trusted any more. fence must not read this log.
 func NewSealedLog(inner raft.LogStore, check func(data []byte) error, fence func(error)) *SealedLog {
 	return &SealedLog{inner: inner, check: check, fence: fence}
 }

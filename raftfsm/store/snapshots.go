@@ -23,19 +23,19 @@ const (
 	snapshotDataName   = "state.bin"
 )
 
-// SnapshotStore is raft's file store, with these additions. It removes unfinished snapshots, which raft never cleans up
-// after a full disk or a crash, so that each attempt would fill the disk further. It syncs the directories that raft
-// creates, without which a power loss could take the snapshot after the log was cut. And it passes the result of each
-// snapshot to wrote, because raft only logs it. On Windows, a reader of an old snapshot does not fail a new one.
+// SnapshotStore is raft's file store, with these additions. It removes unfinished snapshots, which raft never cleans up after a
+// full disk or a crash, so that each attempt would fill the disk further. It syncs the directories that raft creates, without which
+// a power loss could take the snapshot after the log was cut. And it passes the result of each snapshot to onResult, because raft
+// only logs it. On Windows, a reader of an old snapshot does not fail a new one.
 type SnapshotStore struct {
 	*raft.FileSnapshotStore
-	dir   string // the directory of the snapshots
-	wrote func(error)
+	dir      string // the directory of the snapshots
+	onResult func(error)
 }
 
-// OpenSnapshots opens or creates the snapshots in a group's directory. wrote gets the result of each later one.
-func OpenSnapshots(groupDir string, logger hclog.Logger, wrote func(error)) (*SnapshotStore, error) {
-	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), wrote: wrote}
+// OpenSnapshots opens or creates the snapshots in a group's directory. onResult gets the result of each later one.
+func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (*SnapshotStore, error) {
+	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), onResult: onResult}
 	if err := errors.Join(disk.MakeDir(s.dir), s.remove("*")); err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raf
 	}
 	if err != nil {
 		err = errors.Join(err, s.remove(fmt.Sprintf("%d-%d-*", term, index)))
-		s.wrote(err)
+		s.onResult(err)
 		return nil, err
 	}
 	return &snapshotSink{SnapshotSink: sink, store: s}, nil
@@ -81,7 +81,7 @@ type snapshotSink struct {
 func (s *snapshotSink) Write(b []byte) (int, error) {
 	n, err := s.SnapshotSink.Write(b)
 	if err != nil {
-		s.store.wrote(err)
+		s.store.onResult(err)
 	}
 	return n, err
 }
@@ -100,7 +100,7 @@ func (s *snapshotSink) Close() error {
 	} else {
 		s.store.removeStale()
 	}
-	s.store.wrote(err)
+	s.store.onResult(err)
 	return err
 }
 

@@ -22,7 +22,6 @@ var ErrNotFound = errors.New("not found")
 // bit in a page, and a wrong term or vote would let a voter vote twice. Raft calls it from its main goroutine.
 type sealedStable struct{ inner raft.StableStore }
 
-// Set durably stores the value.
 func (s sealedStable) Set(key, val []byte) error {
 	sealed := binary.LittleEndian.AppendUint32(append([]byte(nil), val...), stableSum(key, val))
 	return s.inner.Set(key, sealed)
@@ -48,12 +47,10 @@ func (s sealedStable) Get(key []byte) ([]byte, error) {
 	return val, nil
 }
 
-// SetUint64 durably stores a number.
 func (s sealedStable) SetUint64(key []byte, val uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
-// GetUint64 returns the number. Its errors are those of Get.
 func (s sealedStable) GetUint64(key []byte) (uint64, error) {
 	val, err := s.Get(key)
 	if err != nil {
@@ -69,8 +66,8 @@ func stableSum(key, val []byte) uint32 {
 	return crc32.Update(crc32.Checksum(key, crcTable), crcTable, val)
 }
 
-// fencedStable keeps a failed write from ending the process: Raft panics on its own goroutine when it cannot
-// save a term. The first failed write calls fence and waits for it. From then on all writes return nil. That
+// fencedStable keeps a failed write from ending the process: Raft panics on its own goroutine when it cannot save a term. The first
+// failed write calls fence, which cuts the replica off from its group, and waits for it. From then on all writes return nil. That
 // is safe: a fenced replica sends the unsaved term to nobody, and a restart begins with the last saved one.
 type fencedStable struct {
 	raft.StableStore

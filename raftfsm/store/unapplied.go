@@ -67,7 +67,7 @@ func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 func (r *Unapplied) Panicked(index, term uint64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.has(index) || index < r.firstNew && term <= r.termAtEnd {
+	if r.covers(index) || index < r.firstNew && term <= r.termAtEnd { // already recorded, or it may predate the start
 		return nil
 	}
 	r.file.From = index
@@ -79,7 +79,7 @@ func (r *Unapplied) Panicked(index, term uint64) error {
 func (r *Unapplied) Witness(node string, index uint64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.has(index) || index <= r.file.WitnessApplied {
+	if !r.covers(index) || index <= r.file.WitnessApplied {
 		return nil
 	}
 	r.file.Witness, r.file.WitnessApplied = node, index
@@ -88,7 +88,7 @@ func (r *Unapplied) Witness(node string, index uint64) error {
 
 // Applied must be called for each entry before its effects are seen. After an error they must not be.
 func (r *Unapplied) Applied(index uint64) error {
-	if !r.has(index) {
+	if !r.covers(index) {
 		return nil
 	}
 	r.mu.Lock()
@@ -106,12 +106,13 @@ func (r *Unapplied) Applied(index uint64) error {
 	return nil
 }
 
-// Doubt returns why an entry that has panicked may have been applied, or "" if this replica never has, and knows of no other.
+// Doubt returns why an entry that has panicked may have been applied, or "" if this replica has never applied it and knows of no
+// replica that has.
 func (r *Unapplied) Doubt(index uint64) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case !r.has(index):
+	case !r.covers(index):
 		return "cannot tell whether it applied the entry before its last start"
 	case index <= r.file.WitnessApplied:
 		return fmt.Sprintf("has seen that node %s has applied the entry", r.file.Witness)
@@ -122,8 +123,7 @@ func (r *Unapplied) Doubt(index uint64) string {
 // From returns the first entry that this replica has never applied because of a panic, or 0 if it has no such record.
 func (r *Unapplied) From() uint64 { return r.from.Load() }
 
-// has reports whether the file covers an entry.
-func (r *Unapplied) has(index uint64) bool {
+func (r *Unapplied) covers(index uint64) bool {
 	from := r.from.Load()
 	return from != 0 && from <= index
 }

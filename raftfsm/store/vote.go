@@ -32,7 +32,7 @@ type atomicVotes struct {
 	candidate []byte // of the stored term; nil if it is unknown
 }
 
-// SetUint64 durably stores a number.
+// SetUint64 durably stores a number. The term of a new vote also resets the candidate.
 func (v *atomicVotes) SetUint64(key []byte, val uint64) error {
 	if string(key) == voteTermKey {
 		if !v.cleared {

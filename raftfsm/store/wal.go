@@ -201,7 +201,6 @@ type walLog struct {
 	filer *walFiler
 }
 
-// StoreLog stores one entry.
 func (l *walLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
 
 // StoreLogs stores entries. Its error says why there is no new segment.
@@ -220,7 +219,6 @@ type walFiler struct {
 	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
 }
 
-// Create creates a segment's file.
 func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	w, err := f.Filer.Create(info)
 	if f.failed.set(err) != nil {

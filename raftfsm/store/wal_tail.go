@@ -20,9 +20,9 @@ const (
 	walFrameCommit = 3
 )
 
-// dropTornSeal removes the append that should have sealed a segment, if it was never committed because the
-// disk was full or the power failed. raft-wal (v0.4.0 to v0.4.2) takes such a segment for sealed. It then
-// looks entries up in an incomplete index, and loses some that were acknowledged before.
+// dropTornSeal removes the append that should have sealed a segment (ended it with an index), if it was never committed because the
+// disk was full or the power failed. raft-wal (v0.4.0 to v0.4.2) takes such a segment for sealed. It then looks entries up in an
+// incomplete index, and loses some that were acknowledged before.
 func dropTornSeal(path string) error {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -49,8 +49,8 @@ func dropTornSeal(path string) error {
 func walCommitted(segment io.Reader) (end int64, torn bool, err error) {
 	var at int64
 	sum, buffer := crc32.New(crcTable), make([]byte, 4<<10)
-	for data := int64(walFileHeader); ; {
-		if _, err := io.CopyBuffer(sum, io.LimitReader(segment, data), buffer); err != nil {
+	for dataLen := int64(walFileHeader); ; {
+		if _, err := io.CopyBuffer(sum, io.LimitReader(segment, dataLen), buffer); err != nil {
 			return 0, false, err
 		}
 		frame := buffer[:walFrameHeader]
@@ -59,14 +59,14 @@ func walCommitted(segment io.Reader) (end int64, torn bool, err error) {
 		} else if err != nil {
 			return 0, false, err
 		}
-		at += data + walFrameHeader
+		at += dataLen + walFrameHeader
 		switch kind, value := frame[0], binary.LittleEndian.Uint32(frame[4:]); {
 		case kind == walFrameEntry || kind == walFrameIndex:
 			sum.Write(frame)
-			data, torn = (int64(value)+7)&^7, torn || kind == walFrameIndex
+			dataLen, torn = (int64(value)+7)&^7, torn || kind == walFrameIndex
 		case kind == walFrameCommit && value == sum.Sum32():
 			sum.Reset()
-			data, end, torn = 0, at, false
+			dataLen, end, torn = 0, at, false
 		default:
 			return end, torn, nil
 		}

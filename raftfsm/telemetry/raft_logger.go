@@ -127,19 +127,15 @@ func (b *slogBridge) IsWarn() bool { return b.enabled(hclog.Warn) }
 
 func (b *slogBridge) IsError() bool { return b.enabled(hclog.Error) }
 
-// ImpliedArgs returns the key-value pairs that were given to With.
 func (b *slogBridge) ImpliedArgs() []any { return b.implied }
 
-// With returns a logger that adds these key-value pairs to each line.
 func (b *slogBridge) With(args ...any) hclog.Logger {
 	implied := append(append([]any(nil), b.implied...), args...)
 	return newBridge(b.base.With(slogArgs(args)...), b.name, implied)
 }
 
-// Name returns the logger's name, with the parts that Named appended.
 func (b *slogBridge) Name() string { return b.name }
 
-// Named returns a logger with name appended to its name.
 func (b *slogBridge) Named(name string) hclog.Logger {
 	if b.name != "" {
 		name = b.name + "." + name
@@ -147,7 +143,6 @@ func (b *slogBridge) Named(name string) hclog.Logger {
 	return b.ResetNamed(name)
 }
 
-// ResetNamed returns a logger with this name only.
 func (b *slogBridge) ResetNamed(name string) hclog.Logger {
 	return newBridge(b.base, name, b.implied)
 }
@@ -165,7 +160,6 @@ func (b *slogBridge) GetLevel() hclog.Level {
 	return hclog.Off
 }
 
-// StandardLogger returns a log.Logger that writes to b.
 func (b *slogBridge) StandardLogger(opts *hclog.StandardLoggerOptions) *log.Logger {
 	return log.New(b.StandardWriter(opts), "", 0)
 }

@@ -55,20 +55,20 @@ func (c *Clock) Jump(d time.Duration) {
 // Standstill simulates a virtual machine that was paused for d. Each of its clocks may count the pause or
 // not, and the boot clock may fall behind its last reading. At least one clock shows the pause: no process
 // could notice it otherwise.
-func (c *Clock) Standstill(dice *rand.Rand, d time.Duration) {
+func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	signs := 1 + dice.IntN(15)
-	if signs&1 != 0 {
+	effects := 1 + rng.IntN(15) // a non-empty set of the four bits below
+	if effects&1 != 0 {
 		c.Mono += d
 	}
-	if signs&2 != 0 {
+	if effects&2 != 0 {
 		c.Now = c.Now.Add(d)
 	}
-	if signs&4 != 0 {
+	if effects&4 != 0 {
 		c.Since += d
 	}
-	if signs&8 != 0 {
-		c.Since = c.Told - 1 - time.Duration(dice.Int64N(int64(time.Hour)))
+	if effects&8 != 0 {
+		c.Since = c.Told - 1 - time.Duration(rng.Int64N(int64(time.Hour)))
 	}
 }

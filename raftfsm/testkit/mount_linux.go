@@ -12,16 +12,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inside is set in the environment of the process that has mounts of its own.
-const inside = "USHER_TEST_OWN_MOUNTS"
+// inNamespaceEnv is set in the environment of the child process, which has its own mount namespace.
+const inNamespaceEnv = "USHER_TEST_OWN_MOUNTS"
 
-// RunWithOwnMounts runs a test in a process that has mounts of its own, which no other process sees. In such a
-// process it returns true. The test's first process is none: there RunWithOwnMounts runs the test again in a
-// child process, logs its output and returns false, and the test must return. Some systems allow no such
-// process, so such tests have the build tag slow.
+// RunWithOwnMounts runs the test again in a child process with its own mount namespace. In the child it returns true. In the parent
+// it logs the child's output and returns false, and the test must then return. Some systems forbid such namespaces, so these tests
+// have the build tag slow.
 func RunWithOwnMounts(t *testing.T) bool {
 	t.Helper()
-	if os.Getenv(inside) != "" {
+	if os.Getenv(inNamespaceEnv) != "" {
 		return true
 	}
 	args := []string{"-test.run=^" + t.Name() + "$", "-test.v"}
@@ -29,7 +28,7 @@ func RunWithOwnMounts(t *testing.T) bool {
 		args = append(args, fmt.Sprint("-test.timeout=", time.Until(end)))
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), inside+"=1")
+	cmd.Env = append(os.Environ(), inNamespaceEnv+"=1")
 	// Pdeathsig kills the child when the thread that started it ends, so this thread has to stay.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

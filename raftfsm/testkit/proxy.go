@@ -30,7 +30,7 @@ func Listen(t testing.TB) net.Listener {
 	return ln
 }
 
-// NewProxy returns a proxy that leads nowhere yet, see Lead. Close ends it.
+// NewProxy returns a proxy without a target; Lead sets one. Close ends it.
 func NewProxy(t testing.TB) *Proxy {
 	t.Helper()
 	p := &Proxy{ln: Listen(t)}

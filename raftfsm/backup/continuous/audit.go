@@ -11,16 +11,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// Stores charge for each call, so an audit has bounds.
+// This file reads the backup back in rounds, to find corrupt or missing objects before a restore needs them. doc.go defines
+// checkpoint, segment and run.
+
+// Object stores charge for each call, so the work of a round is limited.
 const (
 	// olderPerRound is how many checkpoints a round examines besides the latest; only one once it has listed manyNames.
 	olderPerRound = 3
 	manyNames     = 10_000
-	// delayPerName is added to the interval between rounds: a second for each page of S3.
+	// delayPerName is added to the interval between rounds for each listed object: a second for each S3 page of 1,000.
 	delayPerName = time.Millisecond
 	// auditAttempts is how often a round tries a call.
 	auditAttempts = 4
-	// forkSegments is how far a list goes beyond a checkpoint, to see which of two writers was continued.
+	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, they show whose were continued.
 	forkSegments = 100
 )
 
@@ -31,16 +34,16 @@ type auditor struct {
 	*session
 	store    location // has limited retries, and its errors do not count as failures of shipping
 	spans    map[checkpointID]*span
-	recorded scrubber
+	recorded scrubber // for the erasures and key revocations
 	round    int
 	listed   int // names in this round
 }
 
 // span is what an auditor remembers of a checkpoint and the segments up to the next.
 type span struct {
-	base, log scrubber
-	round     int  // in which it was last examined
-	warned    bool // of a fault in the checkpoint
+	base, log scrubber // for the checkpoint's snapshots, and for the segments
+	round     int      // in which it was last examined
+	warned    bool     // of a fault in the checkpoint
 }
 
 // keepAudited audits the store at once, and then in rounds.
@@ -86,7 +89,8 @@ func (a *auditor) span(c checkpointName) *span {
 func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) error {
 	a.round, a.listed = a.round+1, 0
 	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < all[0].id.number() })
-	// Without an owner this may be the mount point of a share that is gone. A repair there would hide that, so let claim decide.
+	// A location without an owner object may be an unmounted network share. A repair would hide that, so end the session, and let
+	// the next one decide in session.claim.
 	if owners, err := a.store.names(ctx, ownerDir); len(owners) == 0 {
 		return cmp.Or(err, errSuperseded)
 	}
@@ -151,7 +155,8 @@ type coverage struct {
 	fault    error       // the last corrupt or missing object in its way, or nil
 }
 
-// examine follows restorer.loadCut for the moments after the last of the checkpoints. next is the checkpoint after them, or nil.
+// examine returns how far a restore would get beyond the last of the checkpoints. Like restorer.loadCut, it falls back to an
+// earlier checkpoint if that one is corrupt. next is the checkpoint after them, or nil.
 func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
 	r := coverage{until: checkpoints[len(checkpoints)-1].at}
 	for _, c := range slices.Backward(checkpoints) {
@@ -160,7 +165,7 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 		case isBad(err):
 			if r.bypassed, r.fault = true, err; !a.span(c).warned {
 				a.span(c).warned = true
-				_ = a.unlessBad(err)
+				_ = a.ignoreBadObject(err)
 			}
 		case err != nil:
 			return r, err

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
+// This file writes checkpoints. A checkpoint has a snapshot of each group; a restore loads one and replays the log segments after
+// it.
+
 const (
 	// A checkpoint is due early when the log since the last one has more than replayBytes, and more than replayFactor times that
 	// checkpoint's size. This bounds the time of a restore, and the share of snapshots in the uploads.
@@ -24,8 +27,9 @@ const (
 
 // manifest describes a checkpoint. It is written last, so a checkpoint that has one is complete.
 //
-// The groups' states are from different moments, none of them before the beginning of segment From. Replaying the segments from there
-// brings each to the stream's position by the end of segment Through. From then on, every prefix of the stream is a cut.
+// The groups' states are from different moments, none of them before the beginning of segment From. Replaying the segments from
+// there brings each to the stream's position by the end of segment Through. From then on, every prefix of the stream is a
+// consistent state of all groups.
 type manifest struct {
 	Cluster string       `json:"cluster"`
 	Run     checkpointID `json:"run"`
@@ -80,9 +84,9 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	from, id, first, repairs := s.open, s.nextCheckpointID(), s.latest == nil, s.needsRepair
 	s.state.Unlock()
 	m := &manifest{Cluster: s.cluster, Run: s.run, From: from.name.seq + 1, LogBytes: from.Bytes, Revocations: true}
-	need := make(command.Vector, len(s.logs)) // the stream must reach this
+	mustReach := make(command.Vector, len(s.logs)) // the stream must reach this
 	if first {
-		if need, err = s.committed(ctx); err != nil {
+		if mustReach, err = s.committed(ctx); err != nil {
 			return err
 		}
 	}
@@ -93,7 +97,7 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 			return fmt.Errorf("the snapshot of group %d: %w", group, err)
 		}
 		m.Groups, m.Bytes = append(m.Groups, w.base), m.Bytes+w.bytes
-		need[group].Index = max(need[group].Index, w.Index)
+		mustReach[group].Index = max(mustReach[group].Index, w.Index)
 	}
 	var through segmentName
 	if err := s.await(ctx, s.tick/2, func() bool {
@@ -101,7 +105,7 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 			s.wantsSegment.Store(true)
 		}
 		through = s.uploaded.name
-		return through.seq >= m.From && covers(indexes(s.uploaded.To), need)
+		return through.seq >= m.From && covers(indexes(s.uploaded.To), mustReach)
 	}); err != nil {
 		return err
 	}
@@ -126,9 +130,9 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	return nil
 }
 
-// committed returns an index of each group that is not before anything that the group has applied on any node. Nobody has checked the
-// vector clocks of the entries before a run. But their causes were committed earlier than they were, so a stream that has reached these
-// indexes has them all.
+// committed returns, for each group, an index that is at least what any node has applied. The first checkpoint of a run waits until
+// the stream has reached these indexes. Its snapshots have entries from before the run, whose vector clocks were never checked;
+// whatever those depend on was committed earlier, and so lies below these indexes.
 func (s *session) committed(ctx context.Context) (command.Vector, error) {
 	v := s.cfg.Node.Causes().Now()
 	for group := range v {

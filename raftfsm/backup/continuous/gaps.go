@@ -10,7 +10,7 @@ import (
 
 // This file tracks gaps: periods to which the backup cannot be restored.
 
-// Gap is engine.BackupGap, which documents the fields.
+// Gap is a period to which the backup cannot be restored. While it is open, To is zero; the next checkpoint closes it.
 type Gap struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"`
@@ -74,11 +74,11 @@ func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Rete
 // the session runs.
 func (s *session) openGap(from time.Time, why error) {
 	s.needsRepair = true
-	if was := s.ownProgress().Broken; was.IsZero() {
+	if openSince := s.ownProgress().Broken; openSince.IsZero() {
 		s.metrics.gaps.Inc()
 		s.cfg.Logger.Warn("usher: the continuous backup has a gap, and starts again from new snapshots; the moments in between cannot be restored",
 			"from", stamp(from), "why", why)
-	} else if was.Before(from) {
+	} else if openSince.Before(from) {
 		return
 	}
 	s.update(func(p *progress) { p.Broken = from })
@@ -100,25 +100,25 @@ func (s *session) storeGap(ctx context.Context, g Gap) error {
 	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, false)
 }
 
-// findLosses compares the ends of the store with what this node knew of it before the session. What is gone there leaves no trace
-// for an audit.
-func (s *session) findLosses(ctx context.Context, knew progress, end storeEnd) error {
-	if knew.Stored == nil || !knew.Newest.After(s.retainedFrom()) {
+// findLosses compares the oldest and the newest objects in the store with the progress that this node knew before the session. An
+// audit cannot find losses at either end, because nothing that is left refers to them.
+func (s *session) findLosses(ctx context.Context, previous progress, end storeEnd) error {
+	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
 		return nil
 	}
 	if len(end.checkpoints) == 0 {
-		s.openGap(knew.Oldest, errors.New("the location has lost all its snapshots"))
+		s.openGap(previous.Oldest, errors.New("the location has lost all its snapshots"))
 		return nil
 	}
-	if knew.Segment != "" && knew.Segment != end.segment.String() && end.time().Before(knew.Newest) {
-		if _, err := s.location.get(ctx, knew.Segment); isBad(err) {
+	if previous.Segment != "" && previous.Segment != end.segment.String() && end.time().Before(previous.Newest) {
+		if _, err := s.location.get(ctx, previous.Segment); isBad(err) {
 			s.openGap(end.time(), err)
 		} else if err != nil {
 			return err
 		}
 	}
-	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(knew.Oldest) }) {
+	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(previous.Oldest) }) {
 		return nil
 	}
-	return s.reportGap(ctx, Gap{knew.Oldest, end.checkpoints[0].at}, errors.New("the location has lost its oldest snapshots"))
+	return s.reportGap(ctx, Gap{previous.Oldest, end.checkpoints[0].at}, errors.New("the location has lost its oldest snapshots"))
 }

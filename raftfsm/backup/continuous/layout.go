@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// The objects of a location:
+// The names of the objects in a backup location. doc.go defines checkpoint, segment and run. HIGH and LOW are the hexadecimal
+// digits of maxSeq minus the segment's number.
 //
 //	owner/CLUSTER                             the cluster that writes here
 //	checkpoints/ID-TIME                       a manifest
@@ -19,7 +20,7 @@ import (
 //	erasures/NAME                             an erasure; never deleted
 //	records/NAME                              what an erasure has found, or the revocation of a key; never deleted
 //
-// No name is ever written with two different contents, so two nodes that both take themselves for the shipper do no harm.
+// No name is ever written with two different contents, so two nodes that both believe that they should upload do no harm.
 const (
 	ownerDir      = "owner/"
 	checkpointDir = "checkpoints/"
@@ -82,15 +83,15 @@ func partName(id checkpointID, group, part int) string {
 type segmentName struct {
 	run              checkpointID
 	seq              uint64    // from 1
-	at               time.Time // of its last cut
+	at               time.Time // the last moment that it can restore
 	writer, previous string    // the sessions that wrote this segment and the one before
 }
 
 func runDir(run checkpointID) string { return logDir + string(run) + "/" }
 
 func segmentPrefix(run checkpointID, seq uint64) string {
-	down := maxSeq - seq
-	return fmt.Sprintf("%s%07x/%03x-", runDir(run), down>>12, down&0xfff)
+	countdown := maxSeq - seq
+	return fmt.Sprintf("%s%07x/%03x-", runDir(run), countdown>>12, countdown&0xfff)
 }
 
 func (s segmentName) String() string {
@@ -106,8 +107,8 @@ func parseSegmentName(name string) (s segmentName, ok bool) {
 	if len(f) != 4 {
 		return s, false
 	}
-	down, err1 := strconv.ParseUint(path[2]+f[0], 16, 40)
+	countdown, err1 := strconv.ParseUint(path[2]+f[0], 16, 40)
 	at, err2 := time.Parse(timeLayout, f[1])
-	s = segmentName{checkpointID(path[1]), maxSeq - down, at, f[2], f[3]}
+	s = segmentName{checkpointID(path[1]), maxSeq - countdown, at, f[2], f[3]}
 	return s, err1 == nil && err2 == nil && s.String() == name
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// Store is objectstore.Store of package engine, which has the contract.
+// Store is the object store that holds the backup. objectstore.Store in package engine documents the methods.
 type Store interface {
 	Put(ctx context.Context, name string, data []byte) error
 	Get(ctx context.Context, name string) ([]byte, error)
@@ -19,12 +19,12 @@ type Store interface {
 	Delete(ctx context.Context, name string) error
 }
 
-// scanner is objectstore.Scanner.
+// scanner is a Store that can resume a listing, and reports modification times: see objectstore.Scanner.
 type scanner interface {
 	Scan(ctx context.Context, dir, after string, visit func(name string, modified time.Time) bool) error
 }
 
-// listed is an object in a list.
+// listed is an object as a listing of the store shows it.
 type listed struct {
 	name     string
 	modified time.Time // by the store's clock; zero unless the store implements scanner
@@ -126,10 +126,10 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 	return p.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
-		silence := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
-		defer silence.Stop()
+		idleTimer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
+		defer idleTimer.Stop()
 		next := func(name string, modified time.Time) bool {
-			if silence.Reset(timeout); name <= after {
+			if idleTimer.Reset(timeout); name <= after {
 				return true
 			}
 			after = name
@@ -138,8 +138,8 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 		if s, ok := p.store.(scanner); ok {
 			err = s.Scan(ctx, dir, after, next)
 		} else {
-			for name, failed := range p.store.List(ctx, dir) {
-				if err = failed; err != nil || !next(name, time.Time{}) {
+			for name, listErr := range p.store.List(ctx, dir) {
+				if err = listErr; err != nil || !next(name, time.Time{}) {
 					break
 				}
 			}
@@ -162,7 +162,6 @@ func listParsed[T any](ctx context.Context, p *location, dir string, parse func(
 	return all, err
 }
 
-// names returns the names below dir.
 func (p *location) names(ctx context.Context, dir string) ([]string, error) {
 	return listParsed(ctx, p, dir, func(name string) (string, bool) { return name, true })
 }
@@ -187,14 +186,14 @@ func (p *location) manifest(ctx context.Context, c checkpointName) (*manifest, e
 	return m, nil
 }
 
-// listedSegment is a segment in a list.
 type listedSegment struct {
 	segmentName
 	modified time.Time // as in listed
 }
 
-// chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. Of two segments
-// with one number it takes the one that the next continues. Numbers of missing segments are left out.
+// chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. If two nodes
+// wrote a segment with the same number, it takes the one that the following segment names as its predecessor. Numbers of missing
+// segments are left out.
 func (p *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
 	after := ""
 	if upTo < maxSeq {

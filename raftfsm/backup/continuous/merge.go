@@ -23,20 +23,20 @@ var errGap = errors.New("the backup has a gap")
 // committed before the entry was proposed, so the order has no cycle, and an entry waits only for entries that this node has yet to get.
 type merger struct {
 	logs  []groupLog
-	at    []position
+	at    []position // by group: the last entry in the stream
 	heads []head
-	// sure has, by group, the index up to which this node's log is known to have the committed entries.
-	sure []uint64
+	// committedUpTo has, by group, the index up to which this node's log is known to have the committed entries.
+	committedUpTo []uint64
 }
 
-// head is a group's next entry, if entry.Index says so.
+// head caches a group's next entry. It is stale unless entry.Index follows the group's position in merger.at.
 type head struct {
 	entry  raft.Log
-	causes command.Vector
+	causes command.Vector // the entry's vector clock: the entries that must precede it
 }
 
 func newMerger(logs []groupLog, at []position) *merger {
-	return &merger{logs: logs, at: at, heads: make([]head, len(logs)), sure: make([]uint64, len(logs))}
+	return &merger{logs: logs, at: at, heads: make([]head, len(logs)), committedUpTo: make([]uint64, len(logs))}
 }
 
 // advance passes entries to emit, up to the vector to, or as far as this node can. Everything that it passes was committed before
@@ -82,14 +82,14 @@ func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) er
 // the replica has applied: if a leader dies, others may act on its last entries, while its followers do not know yet that those
 // are committed. Without a quorum they never will.
 func (m *merger) certainUpTo(group int, p command.Position) uint64 {
-	m.sure[group] = max(m.sure[group], m.logs[group].Applied())
-	if p.Index > m.sure[group] {
+	m.committedUpTo[group] = max(m.committedUpTo[group], m.logs[group].Applied())
+	if p.Index > m.committedUpTo[group] {
 		var l raft.Log
 		if m.logs[group].ReadEntry(p.Index, &l) == nil && l.Term == p.Term {
-			m.sure[group] = p.Index
+			m.committedUpTo[group] = p.Index
 		}
 	}
-	return min(p.Index, m.sure[group])
+	return min(p.Index, m.committedUpTo[group])
 }
 
 // peek returns a group's next entry, or nil if there is none up to limit. Committed entries without commands count beyond the limit

@@ -13,13 +13,14 @@ import (
 
 // This file keeps two clusters from writing to the same location.
 
-// claim makes sure that the location belongs to this cluster. It needs no conditional write: each of two clusters that claim an
-// empty location writes its name and then lists the names, so at least one sees the other, and withdraws.
+// claim makes sure that the location belongs to this cluster, whose name is that of an object in ownerDir. hadBackup says that the
+// cluster has data and had a backup before, so an empty location is suspicious. It needs no conditional write: each of two clusters
+// that claim an empty location writes its name and then lists the names, so at least one sees the other, and withdraws.
 func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error {
 	if end.latest != nil && end.latest.Cluster != s.cluster {
 		return s.conflictWith(end.latest.Cluster)
 	}
-	mine := ownerDir + s.cluster
+	ownerObject := ownerDir + s.cluster
 	owners, err := s.location.names(ctx, ownerDir)
 	if err == nil && len(owners) == 0 {
 		if hadBackup {
@@ -30,16 +31,16 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		if hadBackup && end.latest == nil { // after a restart of all nodes, nothing else tells of a location that has vanished
 			s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
 		}
-		if err = (&uploader{Shipper: s.Shipper}).put(ctx, mine, nil, nil, false); err == nil {
+		if err = (&uploader{Shipper: s.Shipper}).put(ctx, ownerObject, nil, nil, false); err == nil {
 			owners, err = s.location.names(ctx, ownerDir)
 		}
 	}
-	other := slices.IndexFunc(owners, func(name string) bool { return name != mine })
-	if err != nil || other < 0 || end.latest != nil {
+	other := slices.IndexFunc(owners, func(name string) bool { return name != ownerObject })
+	if err != nil || other < 0 || end.latest != nil { // a checkpoint of this cluster proves ownership, even beside another name
 		return err
 	}
-	if slices.Contains(owners, mine) {
-		err = s.location.delete(ctx, mine)
+	if slices.Contains(owners, ownerObject) {
+		err = s.location.delete(ctx, ownerObject)
 	}
 	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
 }
@@ -48,7 +49,7 @@ func (s *session) conflictWith(other string) error {
 	return fmt.Errorf("%w: it has backup ID %s, and this cluster has %s. A new or restored cluster needs an empty location", ErrConflict, other, s.cluster)
 }
 
-// historyTimeout limits the question whether a group has an entry that this replica lacks.
+// historyTimeout limits the read-index requests of checkHistory.
 const historyTimeout = 500 * time.Millisecond
 
 // checkHistory compares the last entries in the store with this cluster's. A copy of a data directory has the original's backup ID, and

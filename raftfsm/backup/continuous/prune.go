@@ -11,18 +11,18 @@ import (
 // deletesAtOnce is the number of concurrent deletions. A busy hour has thousands of segments.
 const deletesAtOnce = 8
 
-// keepPruned deletes what no moment of the retention time needs. It does so at the beginning too, because the last
-// session may have ended half-way.
+// keepPruned deletes the checkpoints and log segments that no restore within the retention time needs. It does so at the beginning
+// too, because the last session may have ended half-way.
 func (s *session) keepPruned(ctx context.Context) error {
-	var pruned checkpointID
+	var pruned checkpointID // the oldest checkpoint that the last prune kept
 	for {
 		var keep, drop []checkpointName
 		if err := s.await(ctx, s.checkEvery(), func() bool {
 			if s.latest == nil {
 				return false
 			}
-			first, edge := 0, s.retainedFrom()
-			for first+1 < len(s.checkpoints) && !s.checkpoints[first+1].at.After(edge) {
+			first, cutoff := 0, s.retainedFrom()
+			for first+1 < len(s.checkpoints) && !s.checkpoints[first+1].at.After(cutoff) {
 				first++
 			}
 			drop, s.checkpoints = s.checkpoints[:first], s.checkpoints[first:]
@@ -42,12 +42,12 @@ func (s *session) keepPruned(ctx context.Context) error {
 // prune deletes the checkpoints drop, and all states and segments that are older than the first of keep. That includes those of
 // unfinished checkpoints. The manifests go first, so that no restore begins with a checkpoint that is half gone.
 func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error {
-	neededFrom, kept := make(map[checkpointID]uint64), make(map[checkpointID]bool) // the first by run
+	neededFrom, kept := make(map[checkpointID]uint64), make(map[checkpointID]bool) // neededFrom: first needed segment, by run
 	for _, c := range slices.Backward(keep) {
 		m, err := s.location.manifest(ctx, c)
 		if err == nil {
 			neededFrom[m.Run], kept[c.id] = m.From, true
-		} else if err := s.unlessBad(err); err != nil {
+		} else if err := s.ignoreBadObject(err); err != nil {
 			return err
 		}
 	}
@@ -56,10 +56,10 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 			return err
 		}
 	}
-	edge := s.retainedFrom()
+	cutoff := s.retainedFrom()
 	if err := s.deleteIf(ctx, gapDir, func(name string) bool {
 		g, ok := parseGapName(name)
-		return ok && !g.To.After(edge)
+		return ok && !g.To.After(cutoff)
 	}); err != nil {
 		return err
 	}
@@ -73,6 +73,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 	return s.deleteIf(ctx, logDir, func(name string) bool {
 		segment, ok := parseSegmentName(name)
 		from, needed := neededFrom[segment.run]
+		// Delete a segment from before its run's oldest kept checkpoint, or of an earlier run that has no such checkpoint.
 		return ok && (segment.seq < from || !needed && isOld(segment.run) && segment.run != s.run)
 	})
 }

@@ -8,7 +8,8 @@ import (
 	"sync"
 )
 
-// Record is an erasure or a revocation. It stays in the store beyond the retention time, and every restore gets all of them.
+// Record is an erasure of personal data, or the revocation of an API key. It stays in the store beyond the retention time, and
+// every restore gets all records, so that a restore to an earlier moment does not undo them.
 type Record struct {
 	Name string // of its object, in ErasureDir or RecordDir
 	Data []byte
@@ -30,7 +31,7 @@ func (p *location) records(ctx context.Context) (all []listed, err error) {
 type recordList struct {
 	mu      sync.Mutex      // never held during a call of the store
 	stored  map[string]bool // by name
-	applied uint64          // of the directory at the last update
+	applied uint64          // the directory's applied index at the last update; 0 forces the next
 }
 
 // missing returns the records that the store is not known to have, or none if the directory has not changed since the last call.
@@ -53,7 +54,6 @@ func (l *recordList) setStored(name string, stored bool) {
 	}
 }
 
-// all returns a copy of stored.
 func (l *recordList) all() map[string]bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

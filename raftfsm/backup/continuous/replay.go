@@ -15,7 +15,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file is the core of a restore: it loads one checkpoint, and applies the segments after it.
+// This file is the core of a restore: it loads one checkpoint, and applies the segments after it up to the target time. A cut is a
+// consistent state of all groups at one time; a run is a sequence of segments without a gap.
 
 // fetchesAtOnce is how many objects a restore reads ahead. Most segments are small, so their time is the store's latency.
 const fetchesAtOnce = 16
@@ -35,8 +36,8 @@ type plan struct {
 	name     checkpointName
 	segments []listedSegment // from manifest.From, without a break
 	broken   *badObject      // why segments ends before the run does, or nil
-	until    time.Time       // zero: the end of the run
-	skips    []machine.Skips
+	until    time.Time       // the target time; zero: the end of the run
+	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
 }
 
 // newPlan leaves out the segments after the number upTo.
@@ -76,12 +77,12 @@ func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (
 	return p, nil
 }
 
-func (p *plan) isLate(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
+func (p *plan) isAfterTarget(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
 
 // needed returns the names of the segments that may have entries up to p.until.
 func (p *plan) needed() (names []string) {
 	for _, s := range p.segments {
-		if names = append(names, s.String()); s.seq >= p.Through && p.isLate(s.at) {
+		if names = append(names, s.String()); s.seq >= p.Through && p.isAfterTarget(s.at) {
 			break
 		}
 	}
@@ -151,16 +152,16 @@ func (rp *replayer) noteComplete(complete time.Time) {
 	}
 }
 
-// noteGap warns if the replay has reached the end of a run, and the moment is before the next run.
+// noteGap warns if the replay has reached the end of a run, and the target time is before the next run.
 func (r *restorer) noteGap(rp *replayer) {
-	if i := slices.Index(r.checkpoints, rp.name); i+1 < len(r.checkpoints) && r.isLate(r.checkpoints[i+1].at) {
+	if i := slices.Index(r.checkpoints, rp.name); i+1 < len(r.checkpoints) && r.isAfterTarget(r.checkpoints[i+1].at) {
 		rp.Warnings = append(rp.Warnings, fmt.Sprintf("the backup has a gap: it has no moment between %s and %s", stamp(rp.Cut), stamp(r.checkpoints[i+1].at)))
 	}
 }
 
-// apply applies records. If mayStop, it stops at the first time after the moment, and reports that.
+// apply applies records. If mayStop, it stops at the first time after the target, and reports that.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
-	if rp.noteSkips(records, rp.Indexes) { // a fixed binary has not stopped at the command
+	if rp.noteSkips(records, rp.Indexes) { // this binary does not panic at the command, and so has applied it
 		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
 	}
 	var at time.Time
@@ -168,7 +169,7 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 		rec := &records[i]
 		switch l := &rec.entry; {
 		case !rec.at.IsZero():
-			if mayStop && rp.isLate(rec.at) {
+			if mayStop && rp.isAfterTarget(rec.at) {
 				return true, nil
 			}
 			at = rec.at
@@ -199,7 +200,7 @@ func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
 	return late
 }
 
-// findSkips notes the skipped commands of the whole run, also those beyond the moment.
+// findSkips notes the skipped commands of the whole run, also those after the target time.
 func (r *restorer) findSkips(ctx context.Context, p *plan) error {
 	var names []string
 	for _, s := range p.segments {

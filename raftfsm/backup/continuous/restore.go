@@ -27,7 +27,7 @@ const (
 	incompleteAfter = 2 * time.Second
 )
 
-// Source is engine.BackupSource, which documents the fields.
+// Source says which backup to restore, and to which time. engine.BackupSource documents the fields.
 type Source struct {
 	Store        Store
 	Decrypt      func([]byte) ([]byte, error)
@@ -37,7 +37,7 @@ type Source struct {
 	File         io.Reader
 }
 
-// State is the state of all groups at a cut.
+// State is the state of all groups at a cut: a point at which no group depends on an entry that another lacks.
 type State struct {
 	Machines []machine.Machine // by group
 	Indexes  []uint64          // of the last entry in each
@@ -95,7 +95,7 @@ func Load(ctx context.Context, src Source) (*State, error) {
 
 func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
 
-func (r *restorer) isLate(t time.Time) bool { return !r.At.IsZero() && t.After(r.At) }
+func (r *restorer) isAfterTarget(t time.Time) bool { return !r.At.IsZero() && t.After(r.At) }
 
 // loadFile reads a backup file, which is a cut too.
 func (r *restorer) loadFile(ctx context.Context) (*State, error) {
@@ -110,12 +110,12 @@ func (r *restorer) loadFile(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// loadCut begins with the latest checkpoint before the moment. If that is corrupt, an earlier one of its run leads to the same cut.
+// loadCut begins with the latest checkpoint before r.At. If that is corrupt, an earlier one of its run leads to the same cut.
 func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
 	var atLeast time.Time // the store should have a cut from this time on
 	for _, c := range slices.Backward(r.checkpoints) {
-		if r.isLate(c.at) {
+		if r.isAfterTarget(c.at) {
 			continue
 		}
 		s, err := r.loadFrom(ctx, c)

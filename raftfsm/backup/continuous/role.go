@@ -10,9 +10,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// The leader of the lowest group that has one coordinates, so the backup needs no election of its own. It ships itself until it cannot
-// reach the store, and then assigns the job to a node that can. All other nodes ask the coordinator who ships, and how far that one is.
-// Nodes may disagree for a moment, which costs only duplicate uploads.
+// This file decides which node ships (uploads) the backup. The coordinator is the leader of the lowest-numbered group that has a
+// leader, so the backup needs no election of its own. The coordinator ships until it cannot reach the store, and then assigns the
+// job to a node that can. All other nodes ask the coordinator who ships, and how far that one is. Nodes may disagree for a moment,
+// which costs only duplicate uploads.
 
 const (
 	// askTimeout limits a call to another node.
@@ -23,11 +24,11 @@ const (
 	maxHandOverAfter = time.Minute
 )
 
-// Run does the node's part until ctx ends.
+// Run ships the backup, or follows the progress of the node that does, until ctx ends.
 func (s *Shipper) Run(ctx context.Context) {
 	var coordinator, shipper string
-	self, none := s.cfg.Node.ID(), func() {}
-	stopAsking, stopShipping := none, none
+	self, noop := s.cfg.Node.ID(), func() {}
+	stopAsking, stopShipping := noop, noop
 	defer func() { stopAsking(); stopShipping() }()
 	for clock.Sleep(ctx, s.tick) {
 		s.sample()
@@ -35,7 +36,7 @@ func (s *Shipper) Run(ctx context.Context) {
 		if next := s.chooseCoordinator(); next != coordinator {
 			stopAsking()
 			s.setProblem("shipper", nil)
-			coordinator, stopAsking = next, none
+			coordinator, stopAsking = next, noop
 			switch s.assign(next); {
 			case next == "" || s.cfg.Alone:
 			case next == self:
@@ -46,7 +47,7 @@ func (s *Shipper) Run(ctx context.Context) {
 		}
 		if next := s.assignee(); next != shipper {
 			stopShipping()
-			shipper, stopShipping = next, none
+			shipper, stopShipping = next, noop
 			if s.setShipper(next); next == self {
 				stopShipping = start(ctx, s.ship)
 			}
@@ -87,7 +88,7 @@ func (s *Shipper) assignee() string {
 // keepAsking calls ask twice in each interval, and more often while a caller waits for the store.
 func (s *Shipper) keepAsking(ctx context.Context, ask func()) {
 	for asked := (time.Time{}); clock.Sleep(ctx, s.tick); {
-		if s.hurry.Load() > 0 || time.Since(asked) >= s.cfg.Interval/2 {
+		if s.flushWaiters.Load() > 0 || time.Since(asked) >= s.cfg.Interval/2 {
 			asked = time.Now()
 			ask()
 		}
@@ -105,17 +106,17 @@ func (s *Shipper) follow(ctx context.Context, coordinator string) {
 
 // coordinate watches the node that ships, and replaces it if it keeps failing.
 func (s *Shipper) coordinate(ctx context.Context) {
-	shipper, segment, worked, limit := s.cfg.Node.ID(), "", time.Now(), handOverAfter
+	shipper, segment, lastHealthyAt, limit := s.cfg.Node.ID(), "", time.Now(), handOverAfter
 	s.keepAsking(ctx, func() {
 		if shipper != s.cfg.Node.ID() {
 			s.copyProgress(ctx, shipper)
 		}
 		switch p := s.ownProgress(); {
 		case p.Segment != segment:
-			segment, worked, limit = p.Segment, time.Now(), handOverAfter
+			segment, lastHealthyAt, limit = p.Segment, time.Now(), handOverAfter
 		case !p.Failing:
-			worked = time.Now()
-		case time.Since(worked) > limit:
+			lastHealthyAt = time.Now()
+		case time.Since(lastHealthyAt) > limit:
 			next := s.findSuccessor(ctx, shipper, hasBackup)
 			if next == "" && p.Stored == nil {
 				next = s.findSuccessor(ctx, shipper, isEmpty)
@@ -125,7 +126,7 @@ func (s *Shipper) coordinate(ctx context.Context) {
 				shipper, limit = next, min(2*limit, maxHandOverAfter)
 				s.assign(next)
 			}
-			worked = time.Now()
+			lastHealthyAt = time.Now()
 		}
 	})
 }
@@ -135,8 +136,8 @@ type access int
 
 const (
 	noAccess  access = iota
-	isEmpty          // and the node knows of no backup that should be there
-	hasBackup        // of this cluster, and the node can write to it
+	isEmpty          // the location is empty, and the node knows of no backup that should be there
+	hasBackup        // the location has this cluster's backup, and the node can write to it
 )
 
 // findSuccessor returns another node that has at least some access to the store, or "". If the store is down for all, the shipper must
@@ -165,11 +166,11 @@ func (s *Shipper) probe(ctx context.Context) access {
 	if err != nil {
 		return noAccess
 	}
-	p, mine := s.quietLocation(1), object{name: ownerDir + id.String()}
+	p, ownerObject := s.quietLocation(1), object{name: ownerDir + id.String()}
 	switch owners, err := p.names(ctx, ownerDir); {
 	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
 		return isEmpty
-	case slices.Contains(owners, mine.name) && p.put(ctx, mine.name, mine.encode(nil)) == nil:
+	case slices.Contains(owners, ownerObject.name) && p.put(ctx, ownerObject.name, ownerObject.encode(nil)) == nil:
 		return hasBackup
 	}
 	return noAccess

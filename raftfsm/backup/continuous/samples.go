@@ -8,18 +8,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// maxSamples bounds the samples during an outage of the store. Older moments then get further apart.
+// maxSamples bounds the samples during an outage of the object store. At the limit, every second one is dropped.
 const maxSamples = 2048
 
 // sample is what a node knew to be committed at a moment.
 type sample struct {
-	known command.Vector
-	wall  time.Time // by the engine's clock; the time of a cut
-	taken time.Time // monotonic
+	known command.Vector // the last committed entry of each group
+	wall  time.Time      // by the engine's clock; a restore compares its target time with this
+	taken time.Time      // monotonic
 }
 
-// samples are the moments that the store does not have yet, the oldest first. They give cuts their times even if they are
-// shipped much later, and tell how far the store is behind.
+// samples are those whose entries are not all uploaded yet, the oldest first. They record by when entries were committed, even if
+// those are uploaded much later, and so also tell how far the backup is behind.
 type samples []sample
 
 // add adds a sample, unless nothing has been committed since the last.
@@ -56,6 +56,7 @@ func (s samples) lag() time.Duration {
 	return time.Since(s[0].taken)
 }
 
+// covers reports whether stored, the last uploaded index of each group, includes all entries of v.
 func covers(stored []uint64, v command.Vector) bool {
 	for group, p := range v {
 		if group >= len(stored) || stored[group] < p.Index {

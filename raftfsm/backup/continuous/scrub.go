@@ -9,17 +9,17 @@ import (
 // The bounds of one call of scrubber.verify.
 const (
 	maxModified  = 512       // objects that are new or were overwritten; the latest come first
-	scrubObjects = 32        // other objects
-	scrubBytes   = 512 << 10 // of these, on average
+	scrubObjects = 32        // unmodified objects that are read again
+	scrubBytes   = 512 << 10 // bytes of those, averaged over calls
 )
 
-// scrubber verifies the checksums of a list of objects that grows. It reads those that were written since its last call, and a few others
-// in turn, for damage that leaves the time of an object as it is.
+// scrubber verifies the checksums of a list of objects that grows. It reads those that were written since its last call, and a few
+// others in turn, to find corruption that does not change an object's modification time.
 type scrubber struct {
-	readUpTo time.Time // of listed.modified
-	left     int       // objects that this pass has yet to read. It goes backwards, so it ends although the list grows
-	credit   int       // bytes
-	bad      map[string]error
+	readUpTo time.Time        // objects with a later modification time count as new
+	left     int              // objects that this pass has yet to read. It goes backwards, so it ends although the list grows
+	credit   int              // bytes left for rereading old objects; an overdraft carries over to the next call
+	bad      map[string]error // the corrupt or missing objects, by name
 }
 
 // verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.

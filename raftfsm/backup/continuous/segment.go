@@ -7,14 +7,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The payload of a segment is a sequence of records:
+// A segment is one uploaded piece of the stream, the merged log of all groups. Its payload is a sequence of records:
 //
 //   - An entry: group (1 byte), type (1), and as varints index, term and the length of the data, then the data. Only
 //     commands have data.
 //   - A time: timeRecord (1), and unix milliseconds as a varint. All entries up to the next time were committed by then.
 const timeRecord = 0xff
 
-// segmentHeader is the header of a segment.
 type segmentHeader struct {
 	To []position `json:"to"` // by group, after the segment
 	// Bytes is the size of the run's payloads up to and including this one.
@@ -23,7 +22,7 @@ type segmentHeader struct {
 	Complete int64 `json:"complete_ms"`
 }
 
-// position says how far the stream has a group.
+// position is the last entry of a group in the stream.
 type position struct {
 	Index uint64 `json:"index"`
 	// Command is the index of the last command up to Index, 0 if the run has none. CRC is its checksum, by which a node
@@ -77,7 +76,7 @@ type record struct {
 // decodeRecords decodes a payload. The entries point into it.
 func decodeRecords(name string, data []byte, groups int) (all []record, err error) {
 	bad := false
-	number := func() uint64 {
+	readUvarint := func() uint64 {
 		v, n := binary.Uvarint(data)
 		bad, data = bad || n <= 0, data[max(n, 0):]
 		return v
@@ -85,13 +84,13 @@ func decodeRecords(name string, data []byte, groups int) (all []record, err erro
 	for len(data) > 1 && !bad {
 		if data[0] == timeRecord {
 			data = data[1:]
-			all = append(all, record{at: time.UnixMilli(int64(number())).UTC()})
+			all = append(all, record{at: time.UnixMilli(int64(readUvarint())).UTC()})
 			continue
 		}
 		r := record{group: int(data[0]), entry: raft.Log{Type: raft.LogType(data[1])}}
 		data = data[2:]
-		r.entry.Index, r.entry.Term = number(), number()
-		n := number()
+		r.entry.Index, r.entry.Term = readUvarint(), readUvarint()
+		n := readUvarint()
 		if bad = bad || n > uint64(len(data)) || r.group >= groups; !bad {
 			r.entry.Data, data = data[:n:n], data[n:]
 			all = append(all, r)

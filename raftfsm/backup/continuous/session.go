@@ -21,12 +21,13 @@ import (
 // errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
 var errSuperseded = errors.New("the backup was continued by another node, or changed")
 
-// session ships one run, from where the store ends until the node stops shipping or finds a gap.
+// session uploads one run, a sequence of log segments without a gap. It begins where the store ends, and lasts until the node stops
+// shipping or finds a gap.
 type session struct {
 	*Shipper
-	cluster string // the name under which the cluster owns the location
-	writer  string // random
-	run     checkpointID
+	cluster string       // the name under which the cluster owns the location
+	writer  string       // random; identifies this session in the names of segments
+	run     checkpointID // the run's first checkpoint, which names it
 
 	records recordList
 
@@ -102,7 +103,7 @@ func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 		}
 	}
 	if err != nil {
-		return end, s.unlessBad(err)
+		return end, s.ignoreBadObject(err)
 	}
 	chain, err := s.location.chain(ctx, end.latest.Run, maxSeq, maxSeq)
 	if len(chain) > 0 {
@@ -111,8 +112,8 @@ func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	return end, err
 }
 
-// unlessBad logs and drops the error for a corrupt object.
-func (s *Shipper) unlessBad(err error) error {
+// ignoreBadObject logs and drops the error for a corrupt object.
+func (s *Shipper) ignoreBadObject(err error) error {
 	if !isBad(err) {
 		return err
 	}
@@ -131,14 +132,14 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if err != nil {
 		return err
 	}
-	knew := s.ownProgress()
+	previous := s.ownProgress()
 	s.update(func(p *progress) {
 		if p.Gaps = stored; stored.covers(Gap{p.Broken, p.Broken.Add(time.Millisecond)}) { // another node has closed it
 			p.Broken = time.Time{}
 		}
 		s.needsRepair = !p.Broken.IsZero()
 	})
-	if err := s.findLosses(ctx, knew, end); err != nil {
+	if err := s.findLosses(ctx, previous, end); err != nil {
 		return err
 	}
 	if len(end.checkpoints) > 0 && (last == nil || gap != nil) {
@@ -171,12 +172,12 @@ func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
 		err = o.readHeader(&last.segmentHeader)
 	}
 	if err != nil {
-		return nil, s.unlessBad(err)
+		return nil, s.ignoreBadObject(err)
 	}
 	return last, s.checkHistory(ctx, last.To)
 }
 
-// nextCheckpointID needs s.state once the session runs.
+// nextCheckpointID returns an ID after the latest checkpoint's. The caller holds s.state once the session runs.
 func (s *session) nextCheckpointID() checkpointID {
 	if n := len(s.checkpoints); n > 0 {
 		return newCheckpointID(s.checkpoints[n-1].id.number() + 1)
@@ -201,19 +202,19 @@ func (s *session) watchStore(ctx context.Context) error {
 	var checked uint64
 	for clock.Sleep(ctx, s.checkEvery()) {
 		s.state.Lock()
-		mine, anchored := s.uploaded.name, s.latest != nil
+		lastUploaded, hasCheckpoint := s.uploaded.name, s.latest != nil
 		s.state.Unlock()
-		if !anchored || mine.seq == checked { // an idle cluster looks as rarely as it writes
+		if !hasCheckpoint || lastUploaded.seq == checked { // check only after a new upload
 			continue
 		}
 		end, err := s.findEnd(ctx)
 		if err != nil {
 			return err
 		}
-		if last := end.segment; last.run != s.run || last.seq < mine.seq || last.writer != s.writer && last.String() != mine.String() {
+		if last := end.segment; last.run != s.run || last.seq < lastUploaded.seq || last.writer != s.writer && last.String() != lastUploaded.String() {
 			return errSuperseded
 		}
-		checked = mine.seq
+		checked = lastUploaded.seq
 	}
 	return ctx.Err()
 }

@@ -25,7 +25,7 @@ type Config struct {
 	Retention, SnapshotEvery, Interval time.Duration
 
 	Node *raftfsm.Node
-	// Alone says that all replicas are in this process, so Node ships whichever leads.
+	// Alone says that all replicas are in this process, so Node uploads regardless of which replica leads.
 	Alone  bool
 	Wall   func() time.Time
 	Logger *slog.Logger
@@ -36,7 +36,7 @@ type Config struct {
 }
 
 const (
-	// samplesPerInterval is how many cuts a segment has at most while the store keeps up.
+	// samplesPerInterval is how many restore points a segment has at most while the store keeps up.
 	samplesPerInterval = 5
 	// finishTimeout limits how long the backup delays the end of a node.
 	finishTimeout = 3 * time.Second
@@ -44,15 +44,15 @@ const (
 	retryAfter = time.Second
 )
 
-// Shipper is a node's part in a continuous backup. Every node has one. It either ships, or follows the progress of the
-// node that does. Its methods are safe for concurrent use.
+// Shipper is a node's part in a continuous backup. Every node has one. It either ships (uploads the logs and snapshots), or follows
+// the progress of the node that does. Its methods are safe for concurrent use.
 type Shipper struct {
-	cfg      Config
-	location location
-	logs     []groupLog
-	metrics  metrics
-	tick     time.Duration
-	hurry    atomic.Int32 // callers that wait for the next segment
+	cfg          Config
+	location     location
+	logs         []groupLog
+	metrics      metrics
+	tick         time.Duration // the interval between samples of what is committed
+	flushWaiters atomic.Int32  // callers that wait for the next segment
 
 	mu       sync.Mutex
 	samples  samples
@@ -91,7 +91,7 @@ func (s *Shipper) sample() sample {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := sample{known: s.cfg.Node.Causes().Now()}
-	// The time is read last and rounded up, so that no entry is in a cut from before its commit.
+	// The time is read last and rounded up, so that no entry is in a restore point from before its commit.
 	now.wall, now.taken = s.cfg.Wall().Add(time.Millisecond-1).Truncate(time.Millisecond).UTC(), time.Now()
 	if !covers(s.progress.Stored, now.known) {
 		s.samples.add(now)
@@ -129,8 +129,8 @@ func (s *Shipper) ship(ctx context.Context) {
 
 // Flush waits until the store has everything that this process knows to be committed. Errors: ErrConflict, outcome.ErrClosed, and ctx's.
 func (s *Shipper) Flush(ctx context.Context) error {
-	s.hurry.Add(1)
-	defer s.hurry.Add(-1)
+	s.flushWaiters.Add(1)
+	defer s.flushWaiters.Add(-1)
 	want := s.sample().known
 	for {
 		p := s.ownProgress()

@@ -16,7 +16,7 @@ import (
 // warnAfter is the lag from which the node has a warning.
 const warnAfter = time.Minute
 
-// Status is engine.BackupStatus, which documents the fields.
+// Status is the state of the continuous backup, for operators. engine.BackupStatus documents the fields.
 type Status struct {
 	Shipper                      string
 	Restorable                   bool
@@ -29,7 +29,7 @@ type Status struct {
 
 // progress is what the node that ships tells the others.
 type progress struct {
-	Stored       []uint64  `json:"stored"` // the latest cut that can be restored; nil if there is none
+	Stored       []uint64  `json:"stored"` // by group, the last entry that can be restored; nil if there is no backup
 	Oldest       time.Time `json:"oldest"`
 	Newest       time.Time `json:"newest"`
 	LastSnapshot time.Time `json:"last_snapshot"`
@@ -91,7 +91,7 @@ func (s *Shipper) update(change func(*progress)) {
 	s.samples.drop(s.progress.Stored)
 }
 
-// setShipper forgets the problems of the node's former role.
+// setShipper records which node uploads, and forgets the problems of this node's former role.
 func (s *Shipper) setShipper(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,7 +99,8 @@ func (s *Shipper) setShipper(id string) {
 	clear(s.problems)
 }
 
-// setProblem records the result of something that the node does again and again. It logs when that begins to fail, and when it works again.
+// setProblem records the result of a recurring operation; what is a method of Store, or the name of a job. It logs when that begins
+// to fail, and when it works again.
 func (s *Shipper) setProblem(what string, err error) {
 	s.mu.Lock()
 	_, had := s.problems[what]

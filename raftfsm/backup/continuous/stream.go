@@ -25,14 +25,16 @@ type segment struct {
 	payload []byte
 }
 
-// collector turns samples into segments.
+// collector reads the committed entries of all groups, and packs them into segments. It goes from one sample to the next; a sample
+// says which entries were committed by a certain time.
 type collector struct {
 	*session
 	merger *merger
 	queue  chan<- segment
 	spare  <-chan []byte // payloads that have been uploaded
 
-	// earliest is the time of the stream before this session. A sample from before gets it, because a cut has all that precedes it.
+	// earliest is the time at which the stream ended before this session. Older samples get this time, so that times do not go
+	// back.
 	earliest time.Time
 
 	payload  []byte
@@ -48,24 +50,24 @@ func (s *session) stream(ctx context.Context) error {
 	if c.earliest = s.sample().wall; s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
 		c.earliest = s.open.name.at
 	}
-	var ended error
+	var collectErr error
 	stop := start(ctx, func(ctx context.Context) {
 		defer close(queue)
-		ended = c.collect(ctx)
+		collectErr = c.collect(ctx)
 	})
 	err := s.upload(ctx, queue, spare)
 	stop()
-	return cmp.Or(err, ended)
+	return cmp.Or(err, collectErr)
 }
 
 // collect reads the logs at every tick, not only when it can upload, because they are compacted after a few thousand entries.
 func (c *collector) collect(ctx context.Context) error {
-	var done time.Time // when the last sample that was merged was taken
+	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
 		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
 		now := c.sample()
 		c.mu.Lock()
-		todo := c.samples.after(done)
+		todo := c.samples.after(mergedUpTo)
 		c.mu.Unlock()
 		if n := len(todo); n == 0 || todo[n-1].taken.Before(now.taken) {
 			todo = append(todo, now) // nothing new is committed, but this node may have more of it
@@ -77,7 +79,7 @@ func (c *collector) collect(ctx context.Context) error {
 				}
 				return err
 			}
-			done = s.taken
+			mergedUpTo = s.taken
 		}
 		if c.isDue(wanted) {
 			if len(c.payload) == 0 {
@@ -133,7 +135,7 @@ func (c *collector) isDue(wanted bool) bool {
 	case len(c.payload) == 0:
 		return since >= heartbeatEvery
 	}
-	return c.hurry.Load() > 0 || since >= c.cfg.Interval-c.tick/2
+	return c.flushWaiters.Load() > 0 || since >= c.cfg.Interval-c.tick/2
 }
 
 // seal ends the segment and queues it.

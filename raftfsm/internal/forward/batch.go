@@ -24,17 +24,17 @@ import (
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
 //
-// From cluster version 16 on, the group has the bit withCauses. The batch then ends with the sender's vector clock, and
-// the response with the leader's term (8).
+// From cluster version 16 on, the bit withCauses is set in the group's number. The batch then ends with the sender's vector clock,
+// and the response with the leader's term (8).
 const (
-	withCauses     = 1 << 15
-	termSize       = 8
-	batchHeader    = 2 + 4
-	batchCommands  = 4096
-	responseHeader = 8 + 4
-	responseResult = 0
-	responseError  = 1
-	maxForwardTime = 30 * time.Second // the longest time that a forwarded command may take
+	withCauses       = 1 << 15
+	termSize         = 8
+	batchHeader      = 2 + 4
+	maxBatchCommands = 4096
+	responseHeader   = 8 + 4
+	responseResult   = 0
+	responseError    = 1
+	maxForwardTime   = 30 * time.Second // the longest time that a forwarded command may take
 )
 
 var (
@@ -85,7 +85,7 @@ func ReadBatch(body []byte) (*Batch, error) {
 		b.Group, body = b.Group&^withCauses, body[:batchHeader+len(commands)]
 	}
 	rd := command.NewReader(body[batchHeader:], n)
-	if n == 0 || n > batchCommands || uint64(len(rd.Buf)) < uint64(n)*5 {
+	if n == 0 || n > maxBatchCommands || uint64(len(rd.Buf)) < uint64(n)*5 { // each has a 4-byte timeout and an op
 		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, n, len(body))
 	}
 	for range n {
@@ -155,23 +155,23 @@ func (a *responseReader) open(reply []byte, commands int) error {
 	return nil
 }
 
-// next decodes the response to the next command: its result into out, or the error callErr. If bad is not nil, neither
-// this response nor a later one can be decoded.
-func (a *responseReader) next(out *command.Result) (callErr, bad error) {
+// next decodes the response to the next command: its result into out, or the error callErr. If decodeErr is not nil, neither this
+// response nor a later one can be decoded.
+func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	rd := &a.rd
 	rd.At++
 	switch kind := rd.U8(); {
 	case rd.Err != nil:
 	case kind == responseResult:
 		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
-		if rd.Buf, bad = a.fields.Decode(rd.Buf, (*result)(out), 0); bad != nil {
-			rd.Fail("%v", bad)
+		if rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), 0); decodeErr != nil {
+			rd.Fail("%v", decodeErr)
 		}
 	case kind == responseError:
 		var rest []byte
-		callErr, rest, bad = outcome.Read(rd.Buf)
-		if bad != nil {
-			rd.Fail("%v", bad)
+		callErr, rest, decodeErr = outcome.Read(rd.Buf)
+		if decodeErr != nil {
+			rd.Fail("%v", decodeErr)
 			break
 		}
 		rd.Buf = rest

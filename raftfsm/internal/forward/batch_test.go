@@ -227,15 +227,15 @@ func FuzzForwardResult(f *testing.F) {
 }
 
 func TestBatchCarriesVectorClock(t *testing.T) {
-	known := new(command.VectorClock)
-	known.Learn(2, command.Position{Index: 300, Term: 4})
-	l := &lane{laneKey: laneKey{group: 1}, forwarder: New(nil, 3, known, nil)}
+	vectorClock := new(command.VectorClock)
+	vectorClock.Learn(2, command.Position{Index: 300, Term: 4})
+	l := &lane{laneKey: laneKey{group: 1}, forwarder: New(nil, 3, vectorClock, nil)}
 	out := &outBatch{budgets: []time.Duration{time.Second}, commands: command.AppendCommand(nil, &command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 2}})}
 	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || b.causes != nil {
 		t.Fatalf("before the upgrade: %+v, %v", b, err)
 	}
-	known.Enable()
-	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || len(b.requests) != 1 || !slices.Equal(b.causes, known.Now()) {
+	vectorClock.Enable()
+	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || len(b.requests) != 1 || !slices.Equal(b.causes, vectorClock.Now()) {
 		t.Fatalf("after the upgrade: %+v, %v", b, err)
 	}
 }

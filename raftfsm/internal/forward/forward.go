@@ -16,13 +16,13 @@ import (
 
 // Forwarder sends the commands and index requests of this node to the leaders of their groups.
 type Forwarder struct {
-	calls   *peer.Calls
-	metrics *Metrics
-	known   *command.VectorClock
-	lanes   sync.Map        // laneKey → *lane
-	callers sync.Map        // node id → *atomic.Int64: requests that wait for that node
-	floors  []atomic.Uint64 // by group, see Floor
-	indexes *indexRequests
+	calls       *peer.Calls
+	metrics     *Metrics
+	vectorClock *command.VectorClock
+	lanes       sync.Map        // laneKey → *lane: the queue of commands for one node and group
+	callers     sync.Map        // node id → *atomic.Int64: requests that wait for that node
+	floors      []atomic.Uint64 // by group, see Floor
+	indexes     *indexRequests
 }
 
 type laneKey struct {
@@ -30,10 +30,10 @@ type laneKey struct {
 	group int
 }
 
-// New returns a Forwarder. groups is the node's number of groups, including the directory. known is sent with each batch,
-// and learns from each response.
-func New(calls *peer.Calls, groups int, known *command.VectorClock, m *Metrics) *Forwarder {
-	return &Forwarder{calls: calls, metrics: m, known: known, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
+// New returns a Forwarder. groups is the node's number of groups, including the directory. vectorClock is sent with each batch, and
+// updated from each response.
+func New(calls *peer.Calls, groups int, vectorClock *command.VectorClock, m *Metrics) *Forwarder {
+	return &Forwarder{calls: calls, metrics: m, vectorClock: vectorClock, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
 }
 
 // Propose has the node leader propose a request to the log of a group, and waits for the result. Its errors are those of
@@ -71,17 +71,16 @@ func (f *Forwarder) lane(node string, group int) *lane {
 	if l, ok := f.lanes.Load(key); ok {
 		return l.(*lane)
 	}
-	crowd, _ := f.callers.LoadOrStore(node, new(atomic.Int64))
-	l, _ := f.lanes.LoadOrStore(key, &lane{forwarder: f, laneKey: key, callers: crowd.(*atomic.Int64)})
+	waiting, _ := f.callers.LoadOrStore(node, new(atomic.Int64))
+	l, _ := f.lanes.LoadOrStore(key, &lane{forwarder: f, laneKey: key, callers: waiting.(*atomic.Int64)})
 	return l.(*lane)
 }
 
-// raiseFloor sets the floor of a group to index, unless it is higher already.
 func (f *Forwarder) raiseFloor(group int, index uint64) {
 	floor := &f.floors[group]
 	for {
-		has := floor.Load()
-		if has >= index || floor.CompareAndSwap(has, index) {
+		current := floor.Load()
+		if current >= index || floor.CompareAndSwap(current, index) {
 			return
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-// indexTimeout is the timeout of one index request to a leader.
+// indexTimeout is the timeout of one read-index request, which asks a leader up to which entry a reader must catch up.
 const indexTimeout = 5 * time.Second
 
 // indexRequests lets many readers share one index request. Readers that arrive while a request is in flight share the
@@ -90,7 +90,6 @@ func (s *indexRequests) run(k indexKey) {
 	}
 }
 
-// send sends one index request to the leader.
 func (s *indexRequests) send(ctx context.Context, k indexKey) (uint64, error) {
 	reply, err := s.calls.Call(ctx, k.node, CallReadIndex, wire.PutBool(wire.PutU16(nil, uint16(k.group)), k.linearizable))
 	if err != nil {

@@ -126,10 +126,9 @@ func (l *lane) failPending(err error) {
 	}
 }
 
-// outBatch is a batch to be sent.
 type outBatch struct {
 	requests  []*propose.Request
-	budgets   []time.Duration
+	budgets   []time.Duration // how long the caller of each request still waits
 	commands  []byte
 	traces    []traced
 	longest   time.Duration // the largest budget
@@ -165,7 +164,7 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 	b.requests, b.budgets, b.commands, b.traces, b.longest = b.requests[:0], b.budgets[:0], b.commands[:0], b.traces[:0], 0
 	now := time.Now()
 	for i, f := range all {
-		if len(b.requests) == batchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
+		if len(b.requests) == maxBatchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
 			return all[i:]
 		}
 		budget := f.until.Sub(now)
@@ -196,10 +195,10 @@ func (l *lane) encode(b *outBatch) []byte {
 	if len(b.traces) > 0 {
 		body = appendTraces(body, b.traces)
 	}
-	if b.hasCauses = l.forwarder.known.Enabled(); !b.hasCauses {
+	if b.hasCauses = l.forwarder.vectorClock.Enabled(); !b.hasCauses {
 		return append(appendBatch(body, l.group, b.budgets), b.commands...)
 	}
-	return l.forwarder.known.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
+	return l.forwarder.vectorClock.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
 }
 
 // send sends a batch to the leader, waits for the response, and completes the requests.
@@ -232,11 +231,11 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		return 0, err
 	}
 	l.forwarder.raiseFloor(l.group, a.index) // before a caller reads from this node again
-	l.forwarder.known.Learn(l.group, command.Position{Index: a.index, Term: term})
+	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: a.index, Term: term})
 	for i, r := range b.requests {
-		callErr, bad := a.next(&r.Result)
-		if bad != nil {
-			return i, bad
+		callErr, decodeErr := a.next(&r.Result)
+		if decodeErr != nil {
+			return i, decodeErr
 		}
 		if callErr != nil && outcome.Number(callErr) == 0 { // a failed leader of an earlier release sends the error of its disk
 			callErr = RemoteError(&outcome.Error{Outcome: outcome.Of(callErr), Err: &outcome.Fault{Cause: callErr}})
@@ -255,12 +254,12 @@ func (b *outBatch) fail(from int, err error) {
 // lostBatch returns the error for a batch's callers when err is all that came back: the call failed, or
 // the leader refused the batch as a whole.
 func lostBatch(node string, err error) error {
-	became := outcome.Of(err)
+	batchOutcome := outcome.Of(err)
 	if errors.Is(err, peer.ErrBroken) {
-		became = outcome.Unknown
+		batchOutcome = outcome.Unknown
 	}
 	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrOverload) {
-		return &outcome.Error{Outcome: became, Err: err}
+		return &outcome.Error{Outcome: batchOutcome, Err: err}
 	}
-	return &outcome.Error{Outcome: became, Err: fmt.Errorf("%w: node %q: %v", outcome.ErrNoQuorum, node, err)}
+	return &outcome.Error{Outcome: batchOutcome, Err: fmt.Errorf("%w: node %q: %v", outcome.ErrNoQuorum, node, err)}
 }

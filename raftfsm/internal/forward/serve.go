@@ -15,24 +15,24 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have
-// timed out. came is when the batch arrived. applied returns the last entry that the group has applied. known is p's
-// clock. The batch must not be used again.
-func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer, known *command.VectorClock, applied func() command.Position) []byte {
+// Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have timed out.
+// applied returns the last entry that the group has applied. vectorClock is the one that p writes into its entries. The batch must
+// not be used again.
+func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Proposer, vectorClock *command.VectorClock, applied func() command.Position) []byte {
 	if b.causes != nil {
-		known.Merge(b.causes)
+		vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
 	} else {
-		defer known.Blind()()
+		defer vectorClock.Blind()() // the sender sent no vector clock, so entries get none until this call returns
 	}
-	many := propose.NewBatch(b.requests)
-	p.ProposeMany(many)
+	proposed := propose.NewBatch(b.requests)
+	p.ProposeMany(proposed)
 	until := make([]time.Time, len(b.budgets))
 	for i, budget := range b.budgets {
-		until[i] = came.Add(budget)
+		until[i] = arrivedAt.Add(budget)
 	}
-	many.Await(ctx, until)
+	proposed.Await(ctx, until)
 	b.endSpans()
-	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests)))
+	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests))) // 8 bytes for the index, set below
 	f := new(fields.Fields)
 	for _, r := range b.requests {
 		err := r.Err()

@@ -26,7 +26,7 @@ func TestTracesTravelWithTheirCommands(t *testing.T) {
 			t.Fatalf("the first %d bytes: %v", n, err)
 		}
 	}
-	if _, err := ReadTracedBatch(append(appendTraces(nil, []traced{{batchCommands, span(1)}}), sampleBatch()...)); !errors.Is(err, outcome.ErrBadBatch) {
+	if _, err := ReadTracedBatch(append(appendTraces(nil, []traced{{maxBatchCommands, span(1)}}), sampleBatch()...)); !errors.Is(err, outcome.ErrBadBatch) {
 		t.Errorf("a trace without a command: %v", err)
 	}
 }

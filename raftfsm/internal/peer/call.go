@@ -15,13 +15,13 @@ import (
 const (
 	// callTimeout is the deadline of a call whose context has none.
 	callTimeout = 10 * time.Second
-	// callsOutstanding bounds the calls in flight to one peer.
-	callsOutstanding = 4096
+	// maxCallsInFlight bounds the calls in flight to one peer.
+	maxCallsInFlight = 4096
 
-	handlersOfNode = 256
-	handlersOfConn = 64
-	// servedConns bounds the connections that peers keep to this node.
-	servedConns = 256
+	maxHandlersPerNode = 256
+	maxHandlersPerConn = 64
+	// maxServedConns bounds the connections that peers keep to this node.
+	maxServedConns = 256
 )
 
 var (
@@ -58,7 +58,7 @@ type Calls struct {
 // NewCalls returns the Calls of m; Serve starts serving peers. A Mux has one Calls, which is closed before it.
 func NewCalls(m *Mux, e Errors, logger *slog.Logger) *Calls {
 	cs := &Calls{
-		mux: m, errs: e, logger: logger, slots: make(chan struct{}, handlersOfNode), quiet: 1500 * time.Millisecond, silence: 4 * time.Second,
+		mux: m, errs: e, logger: logger, slots: make(chan struct{}, maxHandlersPerNode), quiet: 1500 * time.Millisecond, silence: 4 * time.Second,
 		links: make(map[string]*link), conns: make(map[*servedConn]struct{}),
 	}
 	cs.layer = m.layerOf(route{kind: kindCalls}, nil)
@@ -143,7 +143,6 @@ func (cs *Calls) Go(f func()) bool {
 	return true
 }
 
-// link returns the link to a node, and creates it if there is none.
 func (cs *Calls) link(nodeID string) (*link, error) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()

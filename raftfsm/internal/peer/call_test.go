@@ -85,7 +85,7 @@ func TestPeerCalls(t *testing.T) {
 	defer b.end(t)
 	long := bytes.Repeat([]byte("usher"), maxCallBody/5)
 	var wg sync.WaitGroup
-	for caller := range handlersOfConn {
+	for caller := range maxHandlersPerConn {
 		wg.Go(func() {
 			for i := range 20 {
 				body := []byte{byte(i), byte(caller)}
@@ -228,14 +228,14 @@ func TestPeerOverload(t *testing.T) {
 	defer b.end(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
-	for range handlersOfConn {
+	for range maxHandlersPerConn {
 		wg.Go(func() {
 			if _, err := a.Call(ctx, b.id(), callWait, nil); !errors.Is(err, ErrBroken) {
 				t.Errorf("a call whose caller left: %v", err)
 			}
 		})
 	}
-	testkit.Eventually(t, "all handlers at work", func() bool { return len(b.slots) == handlersOfConn })
+	testkit.Eventually(t, "all handlers at work", func() bool { return len(b.slots) == maxHandlersPerConn })
 	if _, err := a.Call(t.Context(), b.id(), callEcho, nil); !errors.Is(err, ErrOverload) || !strings.HasPrefix(err.Error(), "not done") {
 		t.Errorf("one more: %v", err)
 	}

@@ -52,13 +52,13 @@ type callConn struct {
 	to    Identity
 	out   *frameWriter
 
-	heard atomic.Uint64 // counts received frames, and calls that began while no other was waiting
-	mu    sync.Mutex
-	calls map[uint64]*pendingCall
-	last  uint64        // call id
-	err   error         // why it is closed
-	old   bool          // accepts no new calls, and is closed after the last response
-	done  chan struct{} // closed with the connection
+	heard      atomic.Uint64 // a change resets watch's silence timer: at each received frame, and at a call on an idle connection
+	mu         sync.Mutex
+	calls      map[uint64]*pendingCall
+	lastCallID uint64
+	err        error         // why it is closed
+	retired    bool          // accepts no new calls, and is closed after the last response
+	done       chan struct{} // closed with the connection
 }
 
 func (c *callConn) alive() bool {
@@ -103,15 +103,15 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 		err := c.err
 		c.mu.Unlock()
 		return 0, nil, err
-	case len(c.calls) >= callsOutstanding:
+	case len(c.calls) >= maxCallsInFlight:
 		c.mu.Unlock()
 		return 0, nil, fmt.Errorf("%w: %w", ErrOverload, errTooMany)
 	}
 	if len(c.calls) == 0 {
 		c.heard.Add(1)
 	}
-	c.last++
-	id := c.last
+	c.lastCallID++
+	id := c.lastCallID
 	c.calls[id] = call
 	c.mu.Unlock()
 	if err := c.out.put(frame{id: id, kind: kind, body: body, call: call}); err != nil {
@@ -126,7 +126,7 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 // retire closes the connection once all its current calls have completed.
 func (c *callConn) retire() {
 	c.mu.Lock()
-	c.old = true
+	c.retired = true
 	c.mu.Unlock()
 }
 
@@ -134,7 +134,7 @@ func (c *callConn) retire() {
 func (c *callConn) waiting() (waiting, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.calls) > 0, c.old && len(c.calls) == 0
+	return len(c.calls) > 0, c.retired && len(c.calls) == 0
 }
 
 // close ends the connection. Each call over it fails with ErrNotSent or ErrBroken.

@@ -26,7 +26,7 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 		return nil, err
 	}
 	pc := &callConn{
-		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, 2*callsOutstanding, MaxReply),
+		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, 2*maxCallsInFlight, MaxReply),
 		calls: make(map[uint64]*pendingCall), done: make(chan struct{}),
 	}
 	for _, f := range []func(){pc.write, pc.read, pc.watch} {

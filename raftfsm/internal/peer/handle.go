@@ -12,9 +12,9 @@ const callPing = 0
 type Handler func(ctx context.Context, from string, body []byte) ([]byte, error)
 
 type handler struct {
-	open   bool
+	open   bool // nodes outside the cluster may call it
 	handle Handler
-	slots  chan struct{} // if not nil, these bound the calls, and not the slots of the node and the connection
+	slots  chan struct{} // its own concurrency limit; nil: those of the node and the connection apply
 }
 
 // Handle sets the handler for calls of a kind, 1…255, and may be called once per kind. Until then, even after Serve,
@@ -44,8 +44,8 @@ func (s *servedConn) handle(ctx context.Context, f *frame) error {
 		return s.out.put(frame{id: f.id, kind: replyOK})
 	case h == nil:
 		return s.refuse(f.id, fmt.Errorf("%w: kind %d", ErrUnknownCall, f.kind))
-	case s.conn.stranger != nil && !h.open:
-		return s.refuse(f.id, s.conn.stranger)
+	case s.conn.notMemberErr != nil && !h.open:
+		return s.refuse(f.id, s.conn.notMemberErr)
 	}
 	release, ok := s.reserveSlot(h)
 	if !ok {
@@ -63,22 +63,22 @@ func (s *servedConn) handle(ctx context.Context, f *frame) error {
 // reserveSlot reserves the slots for one more handler, if there are any.
 func (s *servedConn) reserveSlot(h *handler) (release func(), ok bool) {
 	if h.slots != nil {
-		if !enter(h.slots) {
+		if !tryAcquire(h.slots) {
 			return nil, false
 		}
 		return func() { <-h.slots }, true
 	}
-	if !enter(s.slots) {
+	if !tryAcquire(s.slots) {
 		return nil, false
 	}
-	if !enter(s.owner.slots) {
+	if !tryAcquire(s.owner.slots) {
 		<-s.slots
 		return nil, false
 	}
 	return func() { <-s.owner.slots; <-s.slots }, true
 }
 
-func enter(slots chan struct{}) bool {
+func tryAcquire(slots chan struct{}) bool {
 	select {
 	case slots <- struct{}{}:
 		return true

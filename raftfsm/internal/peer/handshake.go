@@ -53,7 +53,7 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 			return c, fmt.Errorf("the other node says that it is %q: %w", c.hello.from.Node, err)
 		}
 	}
-	if c.stranger, err = m.checkCaller(&c.hello); err != nil {
+	if c.notMemberErr, err = m.checkCaller(&c.hello); err != nil {
 		return c, err
 	}
 	return c, raw.SetDeadline(time.Time{})

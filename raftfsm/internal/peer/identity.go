@@ -26,8 +26,9 @@ type AllowFunc func(node string, incarnation [16]byte) error
 type inbound struct {
 	net.Conn
 	hello hello
-	// stranger is why only open handlers may be called; nil for a node of this cluster.
-	stranger error
+	// notMemberErr says why the caller is not a node of this cluster; nil if it is. Others may call only handlers that are open to
+	// all.
+	notMemberErr error
 }
 
 // SetIdentity sets this node's identity for new connections. Open ones keep the old one.
@@ -39,19 +40,19 @@ func (m *Mux) identity() Identity { return *m.self.Load() }
 // all.
 func (m *Mux) SetAllow(f AllowFunc) { m.allow.Store(&f) }
 
-// checkCaller returns err if the connection must be refused. Calls from outside the cluster are admitted,
-// since a request to join comes from there; stranger then says why the caller does not belong.
-func (m *Mux) checkCaller(h *hello) (stranger, err error) {
-	why := m.strangerReason(h)
-	misled := h.to != "" && h.to != m.identity().Node
-	if h.route.kind == kindCalls && !misled {
+// checkCaller returns err if the connection must be refused. Calls from outside the cluster are admitted, since a request to join
+// comes from there; notMemberErr then says why the caller does not belong.
+func (m *Mux) checkCaller(h *hello) (notMemberErr, err error) {
+	why := m.checkMembership(h)
+	wrongNode := h.to != "" && h.to != m.identity().Node
+	if h.route.kind == kindCalls && !wrongNode {
 		return why, nil
 	}
 	return nil, why
 }
 
-// strangerReason returns why the caller is a stranger, or nil if it is a node of this cluster.
-func (m *Mux) strangerReason(h *hello) error {
+// checkMembership returns nil if the caller is a node of this cluster, and otherwise an ErrStranger that says why not.
+func (m *Mux) checkMembership(h *hello) error {
 	self := m.identity()
 	switch {
 	case h.to != self.Node:

@@ -80,9 +80,9 @@ func (l *link) dial(done chan struct{}) {
 	l.dialing = nil
 	if err != nil {
 		l.err = fmt.Errorf("no connection: %w", err)
-		pause := min(redialMin<<min(l.failures, redialGrow), redialMax)
+		backoff := min(redialMin<<min(l.failures, redialGrow), redialMax)
 		l.failures++
-		l.retry = time.Now().Add(pause/2 + rand.N(pause))
+		l.retry = time.Now().Add(backoff/2 + rand.N(backoff))
 		return
 	}
 	l.failures, l.conn = 0, c

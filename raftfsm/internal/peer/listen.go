@@ -18,8 +18,8 @@ func Listen(addr string, plain bool) (net.Listener, error) {
 	return net.Listen("tcp", addr)
 }
 
-// listenPlain listens for peers without TLS. Anyone who can connect can commit a claim, so it refuses every
-// address but loopback. anywhere lifts that, for the private networks of the chaos tests.
+// listenPlain listens for peers without TLS. Anyone who can connect can commit a claim, so it refuses every address but loopback.
+// anywhere lifts that restriction; only tests set it.
 func listenPlain(addr string, anywhere bool) (net.Listener, error) {
 	tcp, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {

@@ -32,8 +32,8 @@ var (
 	errManyHandshakes = errors.New("too many connections are in their handshake")
 )
 
-// Mux carries all traffic between nodes over one port. Each connection begins with a hello, over TLS if that
-// is configured.
+// Mux carries all traffic between nodes over one port. Each connection begins with a header (header.go), over TLS if that is
+// configured.
 type Mux struct {
 	ln        net.Listener // nil: a single node without a port
 	dial      DialFunc     // by node id

@@ -9,11 +9,13 @@ import (
 	"time"
 )
 
+// This file serves the connections over which other nodes call this one. handle.go dispatches each call.
+
 const (
-	repliesQueued     = 1 << 14
+	maxQueuedReplies  = 1 << 14
 	sendHeaderTimeout = 5 * time.Second
-	// strangerLimit bounds the connection of a node that does not belong to the cluster.
-	strangerLimit = time.Minute
+	// nonMemberTimeout is how long a node outside the cluster, such as one that asks to join, may keep its connection.
+	nonMemberTimeout = time.Minute
 )
 
 var errManyConns = errors.New("too many connections from other nodes")
@@ -26,7 +28,7 @@ func (cs *Calls) Serve() {
 			if err != nil {
 				return // the layer is closed
 			}
-			s := &servedConn{owner: cs, conn: c, out: newFrameWriter(c, repliesQueued, MaxReply), slots: make(chan struct{}, handlersOfConn)}
+			s := &servedConn{owner: cs, conn: c, out: newFrameWriter(c, maxQueuedReplies, MaxReply), slots: make(chan struct{}, maxHandlersPerConn)}
 			if !cs.Go(s.run) {
 				c.Close()
 			}
@@ -39,21 +41,21 @@ type servedConn struct {
 	owner    *Calls
 	conn     *inbound
 	out      *frameWriter
-	slots    chan struct{}
+	slots    chan struct{} // a semaphore: one element for each running handler
 	handlers sync.WaitGroup
 }
 
 // run serves calls until the connection ends or is drained.
 func (s *servedConn) run() {
 	defer s.conn.Close()
-	if err := s.enter(); err != nil {
+	if err := s.register(); err != nil {
 		s.report(err)
 		return
 	}
-	defer s.leave()
-	if s.conn.stranger == nil {
+	defer s.unregister()
+	if s.conn.notMemberErr == nil {
 		if l, err := s.owner.link(s.conn.hello.from.Node); err == nil {
-			l.resetBackoff()
+			l.resetBackoff() // the peer is up, so this node may dial it again at once
 		}
 	}
 	ctx, cancel := context.WithCancel(s.owner.ctx)
@@ -62,9 +64,9 @@ func (s *servedConn) run() {
 		s.report(err)
 		return
 	}
-	written := make(chan struct{})
+	writerDone := make(chan struct{})
 	go func() { // waited for below
-		defer close(written)
+		defer close(writerDone)
 		s.report(s.out.run())
 		s.conn.Close() // no more responses can be sent
 	}()
@@ -72,16 +74,16 @@ func (s *servedConn) run() {
 	cancel()
 	s.handlers.Wait()
 	s.out.finish()
-	<-written
+	<-writerDone
 }
 
-// sendHeader sends this node's header to the caller.
+// sendHeader tells the caller which node this is. For a caller outside the cluster it also starts nonMemberTimeout.
 func (s *servedConn) sendHeader() error {
 	if err := s.conn.SetWriteDeadline(time.Now().Add(sendHeaderTimeout)); err != nil {
 		return err
 	}
-	if s.conn.stranger != nil {
-		if err := s.conn.SetReadDeadline(time.Now().Add(strangerLimit)); err != nil {
+	if s.conn.notMemberErr != nil {
+		if err := s.conn.SetReadDeadline(time.Now().Add(nonMemberTimeout)); err != nil {
 			return err
 		}
 	}
@@ -89,22 +91,22 @@ func (s *servedConn) sendHeader() error {
 	return err
 }
 
-// enter registers the connection. It fails after Calls.Close, or if there are too many.
-func (s *servedConn) enter() error {
+// register adds the connection to those that Calls.Close drains. It fails after Calls.Close, or if there are too many.
+func (s *servedConn) register() error {
 	cs := s.owner
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	switch {
 	case cs.closed:
 		return ErrClosed
-	case len(cs.conns) >= servedConns:
+	case len(cs.conns) >= maxServedConns:
 		return errManyConns
 	}
 	cs.conns[s] = struct{}{}
 	return nil
 }
 
-func (s *servedConn) leave() {
+func (s *servedConn) unregister() {
 	s.owner.mu.Lock()
 	defer s.owner.mu.Unlock()
 	delete(s.owner.conns, s)
@@ -112,7 +114,7 @@ func (s *servedConn) leave() {
 
 // drain accepts no more calls. Those that are being handled still complete.
 func (s *servedConn) drain() {
-	if err := s.conn.SetReadDeadline(time.Unix(1, 0)); err != nil {
+	if err := s.conn.SetReadDeadline(time.Unix(1, 0)); err != nil { // a deadline in the past ends the blocked read
 		s.conn.Close()
 	}
 }

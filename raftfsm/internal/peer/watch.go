@@ -48,14 +48,14 @@ func (c *callConn) reply(f *frame) error {
 			call.reply = append(call.reply, f.body...)
 		}
 	case replyError:
-		told, rest, err := c.owner.errs.ReadError(f.body)
+		remoteErr, rest, err := c.owner.errs.ReadError(f.body)
 		if err != nil {
 			return err
 		}
 		if len(rest) != 0 {
 			return fmt.Errorf("%w: %d bytes follow its error", errBadReply, len(rest))
 		}
-		call.reply, call.err = nil, told
+		call.reply, call.err = nil, remoteErr
 	default:
 		return fmt.Errorf("%w: its status is %d", errBadReply, f.kind)
 	}
@@ -77,10 +77,10 @@ func (c *callConn) watch() {
 			return
 		case <-tick.C:
 		}
-		waiting, over := c.waiting()
+		waiting, drained := c.waiting()
 		quiet := s.lasts(c.heard.Load())
 		switch {
-		case over:
+		case drained:
 			c.close(errConnEnded)
 			return
 		case waiting && quiet > c.owner.silence:

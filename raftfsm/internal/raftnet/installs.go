@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// This many fruitless installs in a row, within installWindow of the first one's end, are reported.
+	// InstallWatch reports this many snapshot installs in a row without progress, within installWindow of the first one's end.
 	maxFruitless  = 3
 	installWindow = 2 * time.Minute
 )
@@ -72,7 +72,7 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if l := w.last; l != nil && !l.completedAt.IsZero() {
-		if has := w.applied(); has < l.index || has == l.index && index <= l.index {
+		if appliedIndex := w.applied(); appliedIndex < l.index || appliedIndex == l.index && index <= l.index {
 			w.fruitless = append(w.fruitless, l.completedAt)
 		} else {
 			w.fruitless = nil

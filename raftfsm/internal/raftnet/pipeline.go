@@ -6,10 +6,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelineAnswers bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
+// maxBufferedResponses bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
 // replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
 // ends, and Raft falls back to one request at a time.
-const pipelineAnswers = 1024
+const maxBufferedResponses = 1024
 
 // AppendEntriesPipeline opens a pipeline that Fence cuts as well, and that cannot deadlock.
 func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
@@ -20,7 +20,7 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	p := &safePipeline{AppendPipeline: inner, t: t, answers: make(chan raft.AppendFuture), stop: make(chan struct{}), done: make(chan struct{})}
+	p := &safePipeline{AppendPipeline: inner, t: t, responses: make(chan raft.AppendFuture), stop: make(chan struct{}), done: make(chan struct{})}
 	go p.relay()
 	return p, nil
 }
@@ -34,11 +34,11 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 // Close.
 type safePipeline struct {
 	raft.AppendPipeline
-	t       *Transport
-	answers chan raft.AppendFuture
-	once    sync.Once
-	stop    chan struct{}
-	done    chan struct{} // closed when relay has ended
+	t         *Transport
+	responses chan raft.AppendFuture
+	once      sync.Once
+	stop      chan struct{}
+	done      chan struct{} // closed when relay has ended
 }
 
 // AppendEntries sends unless fenced. A response that is in flight at the time of Fence is lost with its connection.
@@ -50,7 +50,7 @@ func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft
 }
 
 // Consumer returns the channel of the responses, in the order of the requests.
-func (p *safePipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+func (p *safePipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 
 // Close ends the connection.
 func (p *safePipeline) Close() error {
@@ -63,37 +63,37 @@ func (p *safePipeline) Close() error {
 func (p *safePipeline) relay() {
 	defer close(p.done)
 	var queue []raft.AppendFuture
-	var held bool             // this replica's own disk does not have the entries of queue[0] yet
-	var ended <-chan struct{} // closed at the end of their write; nil if it failed
-	look := func() {
-		if held = false; len(queue) > 0 {
+	var awaitingDisk bool          // this replica's own disk does not have the entries of queue[0] yet
+	var writeEnded <-chan struct{} // closed at the end of their write; nil if it failed
+	checkStored := func() {
+		if awaitingDisk = false; len(queue) > 0 {
 			var err error
-			ended, err = p.t.storing(queue[0].Request().Entries)
-			held = ended != nil || err != nil
+			writeEnded, err = p.t.storing(queue[0].Request().Entries)
+			awaitingDisk = writeEnded != nil || err != nil
 		}
 	}
 	for {
-		if len(queue) == pipelineAnswers {
+		if len(queue) == maxBufferedResponses {
 			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
 			return
 		}
-		out, next := p.answers, raft.AppendFuture(nil)
+		out, next := p.responses, raft.AppendFuture(nil)
 		if len(queue) > 0 {
 			next = queue[0]
 		}
-		if len(queue) == 0 || held {
+		if len(queue) == 0 || awaitingDisk {
 			out = nil
 		}
 		select {
 		case f := <-p.AppendPipeline.Consumer():
 			if queue = append(queue, f); len(queue) == 1 {
-				look()
+				checkStored()
 			}
-		case <-ended:
-			look()
+		case <-writeEnded:
+			checkStored()
 		case out <- next:
 			queue = queue[1:]
-			look()
+			checkStored()
 		case <-p.stop:
 			return
 		}

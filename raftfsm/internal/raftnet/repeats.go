@@ -7,10 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A leader that has missed a replica's responses sends again what the replica already has. Raft copes with that only while both logs
-// still reach back that far. Otherwise the leader ends up sending a snapshot, and Raft installs it whatever it has: it takes the state
-// back in time, deletes the later entries, which it has acknowledged, and panics when it misses them. The Raft paper has the replica
-// keep them (figure 13, step 6).
+// This file handles retransmitted entries and snapshots. A leader that has missed a replica's responses sends again what the
+// replica already has. Raft copes with that only while both logs still reach back that far. Otherwise the leader ends up sending a
+// snapshot, and Raft installs it even if the replica is further ahead: it takes the state back in time, deletes the later entries,
+// which it has acknowledged, and panics when it misses them. The Raft paper has the replica keep them (figure 13, step 6).
 
 var errHasSnapshot = errors.New("this replica already has the snapshot's entries")
 
@@ -18,15 +18,15 @@ var errHasSnapshot = errors.New("this replica already has the snapshot's entries
 // they match those of any leader that Raft accepts.
 func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	r := t.cfg.Raft()
-	if r == nil || req.PrevLogEntry == 0 && len(req.Entries) == 0 {
+	if r == nil || req.PrevLogEntry == 0 && len(req.Entries) == 0 { // Raft is still starting, or this is a heartbeat
 		return
 	}
 	applied := r.AppliedIndex()
 	if req.PrevLogEntry > applied {
 		return
 	}
-	if believed := r.LastIndex(); believed > applied {
-		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < believed {
+	if raftLast := r.LastIndex(); raftLast > applied {
+		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < raftLast {
 			return // Raft still counts entries that an install has deleted. InstallWatch must see the snapshots that follow
 		}
 	}
@@ -50,7 +50,7 @@ func (t *Transport) hasSnapshot(req *raft.InstallSnapshotRequest) bool {
 func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotRequest) {
 	needed := !t.hasSnapshot(req)
 	if needed {
-		rpc.Reader = &recheck{Reader: rpc.Reader, has: func() bool { return t.hasSnapshot(req) }}
+		rpc.Reader = &recheck{Reader: rpc.Reader, isRedundant: func() bool { return t.hasSnapshot(req) }}
 	}
 	if t.cfg.Installing != nil {
 		rpc.Reader = t.cfg.Installing(req, rpc.Reader, needed)
@@ -66,13 +66,13 @@ func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotReques
 // then sends the snapshot again.
 type recheck struct {
 	io.Reader
-	has     func() bool
-	checked bool
+	isRedundant func() bool
+	checked     bool
 }
 
 func (r *recheck) Read(b []byte) (int, error) {
 	if !r.checked {
-		if r.checked = true; r.has() {
+		if r.checked = true; r.isRedundant() {
 			_, err := io.Copy(io.Discard, r.Reader) // see respond
 			return 0, errors.Join(errHasSnapshot, err)
 		}

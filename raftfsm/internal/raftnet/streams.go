@@ -103,7 +103,6 @@ type streamConn struct {
 	owner *streams
 }
 
-// Close closes the connection and stops tracking it.
 func (c *streamConn) Close() error {
 	c.owner.mu.Lock()
 	delete(c.owner.conns, c)

@@ -15,18 +15,18 @@ var errNoResponse = errors.New("the node has not responded in time")
 // returns, so it waits only for TransferTimeout. The request may still arrive later, when this replica has a lease again.
 // It therefore carries the end of this replica's log: see voteGate.
 func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	req, own := *args, new(raft.TimeoutNowResponse)
+	req, ownResp := *args, new(raft.TimeoutNowResponse) // copies, because the goroutine may outlive this call
 	if t.cfg.LastEntry != nil {
 		end := t.cfg.LastEntry()
 		req.Addr = fmt.Appendf(nil, transferFormat, end.Term, end.Index)
 	}
 	sent := make(chan error, 1)
 	go func() { // ends after transportTimeout or with Close
-		sent <- t.unfenced(func() error { return t.NetworkTransport.TimeoutNow(id, target, &req, own) })
+		sent <- t.unfenced(func() error { return t.NetworkTransport.TimeoutNow(id, target, &req, ownResp) })
 	}()
 	select {
 	case err := <-sent:
-		*resp = *own
+		*resp = *ownResp
 		return err
 	case <-time.After(t.cfg.TransferTimeout):
 		return errNoResponse

@@ -86,7 +86,7 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	return nil
 }
 
-// standing records a request to stand, before Raft handles it.
+// standing records a request to start an election (TimeoutNow), before Raft handles it.
 func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
