@@ -99,10 +99,10 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
 	}
 	defer e.backups.Unlock()
-	// A restore names the cluster that it replaces by this ID. A cluster that cannot store one is still backed up.
-	naming, cancel := context.WithTimeout(ctx, time.Second)
+	// Give the cluster an ID, by which a restore can name the cluster that it replaces. If that fails, the backup is still made.
+	idCtx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	_, _ = e.replicas.Node().BackupID(naming)
+	_, _ = e.replicas.Node().BackupID(idCtx)
 	cut, err := backup.Take(ctx, e.cutGroups)
 	if err != nil {
 		return backupError(err)
@@ -120,7 +120,7 @@ func backupError(err error) error {
 	return fmt.Errorf("%w: %w", ErrNoQuorum, err)
 }
 
-// cutGroups returns the current leader of each group.
+// cutGroups returns the current leader of each group, for the cut: the pause in which all groups are copied at one moment.
 func (e *instance) cutGroups() ([]backup.Group, error) {
 	if err := e.Err(); err != nil {
 		return nil, err

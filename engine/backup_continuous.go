@@ -13,11 +13,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any
-// moment of the retention time. All nodes of a cluster need the same settings. One of them ships at a time.
+// ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any moment of the
+// retention time. All nodes of a cluster need the same settings. One of them at a time, the shipper, uploads the changes.
 //
-// Sales never wait for the store. While it is slow or away, up to about 70 MiB of changes wait in memory, and more in the log.
-// If the log is compacted first, the backup starts again from new snapshots, and lacks the moments in between.
+// Sales never wait for the store. While it is slow or unreachable, up to about 70 MiB of changes wait in memory, and more in the
+// log. If the log is compacted first, the backup starts again from new snapshots, and lacks the moments in between.
 type ContinuousBackup struct {
 	// Store is where the backup is kept. It must be empty, or have this cluster's backup. A restored cluster is another
 	// cluster, and needs another location: see ErrBackupConflict.
@@ -160,8 +160,8 @@ func (eng *Engine) BackupStatus() BackupStatus {
 	return status
 }
 
-// FlushBackup waits until a restore from the continuous backup would have everything that this engine has acknowledged. While the store
-// is away, it waits until ctx ends. Errors: ErrBackupConflict, ErrClosed, *InvalidError without Config.Backup.
+// FlushBackup waits until a restore from the continuous backup would have everything that this engine has acknowledged. While the
+// store is unreachable, it waits until ctx ends. Errors: ErrBackupConflict, ErrClosed, *InvalidError without Config.Backup.
 func (eng *Engine) FlushBackup(ctx context.Context) error {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {

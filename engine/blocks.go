@@ -30,8 +30,8 @@ type BlockRequest struct {
 	ChannelKey     string // 8–128 printable ASCII characters; empty: the channel exists, and keeps its key
 	IdempotencyKey string
 
-	// Areas are standing places, which are taken from those on general sale. Unblock returns up to so many: those of Channel, or
-	// without it blocked ones, and first those with this Reason and Until.
+	// Areas are standing places, which are taken from those on general sale. With Unblock, up to this many go back on sale: places
+	// of Channel or, if that is empty, blocked places. Those with the same Reason and Until go first.
 	Areas []AreaRequest
 	// Until is when the seats and places go on general sale by themselves, as [ParseTime] reads it in the event's time zone. Empty
 	// means never. What a channel's buyers have at that time stays theirs, and goes on general sale if it comes back.
@@ -93,7 +93,7 @@ func (r *BlockRequest) fields() []string {
 	return fields
 }
 
-// blockCommand returns the oldest command that can do what is asked, so that a cluster of an earlier version accepts it.
+// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
 	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.LotLabel{Channel: r.Channel, Reason: r.Reason}, Key: key}
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
@@ -215,7 +215,7 @@ func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 			g.seats = append(g.seats, seat)
 		}
 	}
-	for _, lot := range ev.Lots() {
+	for _, lot := range ev.Lots() { // a lot is some places of one area that are blocked, or reserved for a channel
 		if !lot.Ended {
 			g := b.group(lot.LotLabel)
 			g.places = append(g.places, BlockedPlaces{x.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})

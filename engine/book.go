@@ -79,7 +79,7 @@ type attempt struct {
 	stored  shard.Result // Replayed is set if the log already has the result of this request
 	order   boxoffice.Order
 	keyed   bool // the caller gave an idempotency key, so the log may know the request
-	bundle  bool
+	bundle  bool // the hold spans several events, which the log calls a bundle
 }
 
 func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
@@ -105,15 +105,15 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 		return nil, err
 	}
 	d := (*billing.OrderDetails)(&r.OrderDetails)
-	unnamed := a.setOrder(ctx, d)
-	if unnamed != nil { // only the names depend on the state
+	orderErr := a.setOrder(ctx, d)
+	if orderErr != nil { // go on without the attendees' names, so that a retry can still find its first result
 		if a.order, err = billing.ConvertOrder(ctx, e.catalog, d.WithoutNames(), nil); err != nil {
 			return nil, cmp.Or(a.invalid, err)
 		}
-		a.invalid = cmp.Or(a.invalid, unnamed)
+		a.invalid = cmp.Or(a.invalid, orderErr)
 	}
 	if a.keyed {
-		a.setFingerprint(&key, r, unnamed == nil)
+		a.setFingerprint(&key, r, orderErr == nil)
 	} else {
 		a.request.Key = key.Random(ref)
 	}
@@ -121,7 +121,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	return a, nil
 }
 
-// setFingerprint completes the idempotency key. resolved says whether the order has the request's names.
+// setFingerprint completes the idempotency key. resolved is false if the attendees' names could not be matched to seats.
 func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
 	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
 	if r.Seller != "" {
@@ -223,8 +223,8 @@ func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.B
 	return err
 }
 
-// replay writes the log's result for this request to out, and returns false if there is none. If the request was made under its
-// former key, it has that key from then on.
+// replay writes the log's result for this request to out, and returns false if there is none. If the request was made before
+// without an API key, the command takes over that attempt's idempotency key: see txn.Key.Hash.
 func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.request.Former)
 	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
@@ -232,8 +232,8 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 
 // rejected responds to an attempt that has failed. If this same request is being paid, it keeps waiting: a late payment may
 // buy the seats even if the hold has expired.
-func (a *attempt) rejected(ctx context.Context, why error) (_ Booking, err error) {
-	switch a.stored, err = a.request.Reject(ctx, why); {
+func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err error) {
+	switch a.stored, err = a.request.Reject(ctx, cause); {
 	case err != nil:
 		return Booking{}, err
 	case a.stored.Checkout != 0:
@@ -244,7 +244,7 @@ func (a *attempt) rejected(ctx context.Context, why error) (_ Booking, err error
 
 // propose writes the checkout to the log. The key makes retries one checkout.
 func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
-	if !a.order.IsZero() { // without a former key: callers had names before there were orders
+	if !a.order.IsZero() { // needs no txn.Request.Former: orders were introduced after API keys
 		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order})
 	}
 	res, err := a.request.Propose(ctx, new(a.cmd), true)

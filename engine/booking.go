@@ -98,7 +98,7 @@ func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, 
 // readBooking returns a booking's current state. With sold, it returns the booking as it was sold: with its tickets even if it
 // was cancelled since, and with the sale's amount in place of the ledger.
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
-	var bundle shard.BundleInfo
+	var bundle shard.BundleInfo // links the parts of a multi-event booking; zero for a booking of one event
 	var order boxoffice.OrderInfo
 	var account *billing.Account
 	caller := identityFrom(ctx)
@@ -108,7 +108,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		info, found := v.Inventory().BookingInfo(n)
 		bundle, _ = s.Bundle(info.Bundle)
 		if !found || s.PaidFor(v.No, n) != 0 || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
-			return ErrUnknownBooking
+			return ErrUnknownBooking // also for the record of an extra payment, and for a part outside the first event's group
 		}
 		order = v.Office.Order(v.No, n)
 		if b = bookingOf(v.Event, &info); !forBuyer {
@@ -231,8 +231,8 @@ type OrderDetails struct {
 type BookingChange struct {
 	BookingID      string
 	OrderReference *string           // empty: remove it
-	Email          *string           // likewise
-	BuyerName      *string           `json:",omitempty"` // likewise. The tag keeps the fingerprints of earlier releases
+	Email          *string           // empty: remove it
+	BuyerName      *string           `json:",omitempty"` // empty: remove it. The tag keeps idempotency fingerprints stable
 	Names          map[string]string // as in OrderDetails, or by ticket_id; an empty name is removed
 	NoNames        bool              // remove all existing names first
 	Metadata       map[string]any    // a field with the value nil is removed

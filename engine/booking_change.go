@@ -61,8 +61,8 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	if err != nil {
 		return Booking{}, err
 	}
-	n, keeps := change.Booking, r.Keep != nil || r.KeepAll
-	if keeps { // the group must follow the rules that keep a journal
+	n, keepsMoney := change.Booking, r.Keep != nil || r.KeepAll
+	if keepsMoney { // kept money is recorded in the booking's journal, which needs cluster version 16
 		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "cancellations that keep money"); err != nil {
 			return Booking{}, err
 		}
@@ -79,7 +79,7 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	if !change.Selection.IsAll() {
 		return changeTickets(ctx, e, change, resolver(&change.Selection), op)
 	}
-	op.Idempotent, op.Optimistic = true, keeps
+	op.Idempotent, op.Optimistic = true, keepsMoney
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		whole := &shard.CancelSeats{Event: ref.No, Booking: n, Key: key}
 		return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
@@ -149,7 +149,7 @@ func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *book
 	return p, nil
 }
 
-// Revision identifies what staff decide on: the booking's status, tickets, check-ins, order details and sums. The progress of a
+// Revision returns a hash, like an ETag, of the booking's status, tickets, check-ins, order details and sums. The progress of a
 // capture or a refund does not change it. It is for a booking that BookingByID has returned: see CancelRequest.IfRevision.
 func (b *Booking) Revision() string {
 	decisive := []any{b.BookingID, b.Status, b.OrderDetails}
@@ -166,7 +166,7 @@ func (b *Booking) Revision() string {
 
 // ifRevision returns an operation that fails unless a booking has a revision; empty: any. A retry still gets its first response.
 //
-// The check follows the command's plan. So a change of the tickets either comes before the check, or makes the log reject the plan.
+// The revision is checked after the command is built, so a concurrent change of tickets fails either this check or the log's.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
 	if plan := op.Command; revision != "" {
 		op.Optimistic = true
@@ -307,7 +307,7 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
-	r.Mixed = !e.replicas.Supports(raftfsm.Version16)
+	r.Mixed = !e.replicas.Supports(raftfsm.Version16) // the cluster has nodes of an earlier release
 	var rejected shard.Result
 	plan, err := txn.Get(ctx, ref, func(v txn.View) (*bookings.PlannedChange, error) {
 		ref = v.Event

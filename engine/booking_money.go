@@ -31,7 +31,7 @@ type PayoutRequest struct {
 // errors, and consensus errors.
 func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
 	e := instanceOf(eng)
-	with, err := billing.Tender(r.With)
+	tender, err := billing.Tender(r.With)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), err)
 	if err != nil {
 		return Booking{}, err
@@ -48,7 +48,7 @@ func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error)
 		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: fields, Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by, with) })
+			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by, tender) })
 		},
 		ReadBack: bookingAfter(ctx, n),
 	})
@@ -95,7 +95,7 @@ func (eng *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking
 	}, n, r.IfRevision))
 }
 
-// correctLedger returns the Command of an operation whose entries plan works out.
+// correctLedger returns a txn.Op.Command that adds the entries from plan to a booking's ledger.
 func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]shard.JournalEntry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
 	return func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd := &boxoffice.CorrectLedger{Event: ref.No, Booking: booking, Key: key}

@@ -22,8 +22,8 @@ import (
 
 // This file has the steps that all operations share, and what their contexts carry: the caller, the consistency level and the Pauser.
 
-// find is the first step of an operation on an event. It rejects a closed engine, then the first of the errors that the
-// caller has found in its request, and then resolves the request's id.
+// find is the first step of an operation on an event. It fails if the engine is closed, or with the first non-nil validation error
+// in invalid. Otherwise it resolves the request's id to an event and the number of a record in it.
 func (e *instance) find(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error) {
 	if err := cmp.Or(e.check(ctx), cmp.Or(invalid...)); err != nil {
 		return nil, 0, err
@@ -71,7 +71,7 @@ func buyerOf(i *access.Identity) string {
 	return i.Holder
 }
 
-// limitsCaller reports whether the limits of buyers apply to the caller. They do once all nodes know them.
+// limitsCaller reports whether the caller is a buyer whose holds are limited. These limits need cluster version 16.
 func limitsCaller(ctx context.Context, set *replicas.Set) bool {
 	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
 }
@@ -129,10 +129,10 @@ func callerVenues(ctx context.Context) []string {
 	}
 }
 
-// needWholeVenues rejects a caller that is limited to some events. what completes "cannot".
-func needWholeVenues(ctx context.Context, what string) error {
+// needWholeVenues rejects a caller that is limited to some events. action is for the message, e.g. "list charts".
+func needWholeVenues(ctx context.Context, action string) error {
 	if i := identityFrom(orBackground(ctx)); i != nil && len(i.Events) > 0 { // checkReady reports a nil context
-		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, what)
+		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, action)
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ type Pauser interface {
 	Resume(context.Context) error
 }
 
-// Meter is a Pauser that also limits what a read takes between its waits.
+// Meter is a Pauser that also limits the memory and the time that a read uses between its waits.
 type Meter interface {
 	Pauser
 	// Use is called before a read keeps about so many more bytes for a large result, and with 0 between the steps of a long scan.

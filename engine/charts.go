@@ -96,7 +96,7 @@ type chartCondition struct {
 // or empty for none. If it does not hold, the error is ErrChartReplaced, unless the chart is the current version already. The log
 // decides, so of concurrent calls with one condition only one changes the chart.
 //
-// arrived reports whether PutChart has got the condition. It is for callers of a wrapper, which may not pass the context on.
+// arrived reports whether the condition has reached PutChart. A wrapper around the Engine may fail to pass the context on.
 func WithChartCondition(ctx context.Context, ifSHA256 string) (_ context.Context, arrived func() bool) {
 	c := &chartCondition{ifSHA256: ifSHA256}
 	return context.WithValue(ctx, chartConditionKey{}, c), c.arrived.Load

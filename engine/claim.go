@@ -44,11 +44,11 @@ type claim struct {
 	mode             Mode
 	routing          *Routing
 	ttl              time.Duration
-	parts            []claimPart // one for each event; the first is the home
+	parts            []claimPart // one for each event; the first event's group decides the claim
 	asAsked          []string    // the request's seats, if the hold lists them in this order and not in chart order
 	admission        claimAdmission
 	key              inventory.Key
-	former           *[16]byte // see txn.Key.Hash
+	former           *[16]byte // the key's hash if the request was first sent without an API key: see txn.Key.Hash
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
 	buyer            bool      // see limitsCaller
@@ -58,7 +58,7 @@ type claim struct {
 	shared           bool  // the proposer may still read the claim's memory, so it must not be reused
 	fetched          uint8 // see fetch
 
-	firstPart   [1]claimPart
+	firstPart   [1]claimPart // this and the next three are inline buffers, which save allocations
 	fewSeats    [4]uint32
 	fewIDs      [2]string // for asAsked
 	shortHolder [36]byte  // a UUID fits
@@ -79,7 +79,7 @@ const (
 type claimPart struct {
 	ref       *catalog.Event
 	item      inventory.Item
-	terms     *boxoffice.EventTerms // what the places are to cost; nil: what they usually do
+	terms     *boxoffice.EventTerms // ticket types and voucher; nil: the list prices apply
 	people    int32                 // seats and places
 	byChannel bool                  // item.Channel comes from HoldRequest.Channels
 }
@@ -294,7 +294,7 @@ func buyerTTL(ref *catalog.Event) time.Duration {
 	return time.Duration(ref.Settings.HoldSeconds) * time.Second
 }
 
-// lifeOf returns the life of a hold with these parts.
+// lifeOf returns the maximum lifetime of a hold with these parts, including extensions: the strictest limit of their events.
 func lifeOf(parts ...claimPart) (life inventory.Life) {
 	for i := range parts {
 		life = life.And(parts[i].ref.Settings.HoldLimits().HoldLife())
@@ -330,11 +330,11 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	return nil
 }
 
-// group returns the group of the claim's home.
+// group returns the group of the claim's first event.
 func (c *claim) group() int { return c.parts[0].ref.Group }
 
 // Command makes the log's command for a claim whose events are all in one group. Seats and places that need no search and have no
-// conditions get the shorter command, which costs less on every replica.
+// conditions get a shard.Hold in place of a shard.Claim, which costs less on every replica.
 func (c *claim) Command(cmd *command.Buffer) {
 	cmd.Admission, cmd.FormerKey, cmd.Terms = c.admission.passFor(c.group()), c.former, c.termsIn(c.group())
 	if c.slab != nil { // replicas.Set.Decide sets the key of a single claim
@@ -391,9 +391,9 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	return err
 }
 
-// makeTerms makes the terms of part i, if it needs any. It rejects what the event's current settings do not allow.
-// has is the bill of the hold that is being changed, or nil.
-func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, has *pricing.Bill) error {
+// makeTerms makes the terms (ticket types and voucher) of part i, if it needs any. It rejects what the event's current settings do
+// not allow. oldBill is the bill of the hold that is being changed, or nil.
+func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
 	p := &c.parts[i]
 	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" {
 		return err
@@ -405,7 +405,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		p.terms = new(boxoffice.EventTerms)
 	}
 	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
-	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, has: has}
+	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill}
 	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
 		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
 			return err
@@ -504,9 +504,9 @@ func (r *HoldRequest) hasVersions() bool {
 		slices.ContainsFunc(r.Items, func(it ItemRequest) bool { return it.Expected != nil || it.IfVersion != nil })
 }
 
-// shape returns what the router needs to know about a request.
+// shape returns the router's inputs: the number of events, the most seats in one of them, and whether all seats are named.
 func (r *HoldRequest) shape() (nights, party int, named bool) {
-	one := func(seats []string, areas []AreaRequest, best *BestRequest) int {
+	countSeats := func(seats []string, areas []AreaRequest, best *BestRequest) int {
 		n := len(seats)
 		for _, a := range areas {
 			n += a.Quantity
@@ -517,12 +517,12 @@ func (r *HoldRequest) shape() (nights, party int, named bool) {
 		return n
 	}
 	if len(r.Items) == 0 {
-		return 1, one(r.SeatIDs, r.Areas, r.Best), r.Best == nil
+		return 1, countSeats(r.SeatIDs, r.Areas, r.Best), r.Best == nil
 	}
 	named = true
 	for i := range r.Items {
 		it := &r.Items[i]
-		party = max(party, one(it.SeatIDs, it.Areas, it.Best))
+		party = max(party, countSeats(it.SeatIDs, it.Areas, it.Best))
 		named = named && it.Best == nil
 	}
 	if r.AnyOf {

@@ -23,12 +23,12 @@ type Admission interface {
 
 // claimAdmission is the admission that a claim has, with the waiting room that gave it.
 type claimAdmission struct {
-	ok     bool
+	ok     bool        // the claim has passed an admission check
 	shown  bool        // the request had a token
 	room   *queue.Room // nil: the event has no waiting room, or Config.Admission decided
-	ticket uint32
-	event  uint32 // the number of one of the room's events
-	begun  bool   // the session has begun, as far as this replica knows
+	ticket uint32      // the number of the queue ticket
+	event  uint32      // the number of one of the room's events
+	begun  bool        // the session has begun, as far as this replica knows
 }
 
 // passFor returns the admission pass that a claim sends to a group; empty for groups other than the
@@ -48,7 +48,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	}
 	a, token := claimAdmission{ok: true, shown: true}, r.AdmissionToken
 	switch {
-	case r.AtCounter && c.slab != nil:
+	case r.AtCounter && c.slab != nil: // only a batched claim has a slab. After errMustWait it is retried unbatched
 		err = errMustWait // ctx is not the caller's
 	case r.AtCounter && identityFrom(ctx).May(access.Run):
 		a.shown = false
@@ -56,7 +56,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
 	case c.slab != nil && (c.e.cfg.Admission != nil || ref.Room.Load() == nil):
 		err = errMustWait
-	case c.e.cfg.Admission != nil && c.approved:
+	case c.e.cfg.Admission != nil && c.approved: // an earlier attempt was admitted
 	case c.e.cfg.Admission != nil:
 		err = c.e.cfg.Admission.Admitted(ctx, ref.ID, c.holder, token)
 	case ref.Settings.WaitingRoom == nil:
@@ -95,16 +95,16 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 // mayBeginSession reports whether the claim may be the first use of its admission.
 func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
 
-// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's first use too.
-// Mostly the log has begun it with the claim. But the log checks the voucher and the idempotency key first, and leaders of earlier
-// releases reject lost claims from memory whatever their session.
+// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's
+// first use too. Usually the log begins it with the claim, but not if the voucher or the idempotency key ends the claim first, or
+// if a leader of an earlier release rejects the claim from memory.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {
 		return nil
 	}
-	now, err := a.room.AdmissionOf(a.ticket)
-	if err != nil || !now.InSession() {
+	current, err := a.room.AdmissionOf(a.ticket)
+	if err != nil || !current.InSession() {
 		_, err = a.room.Enter(ctx, a.ticket, a.event)
 	}
 	a.begun = err == nil
@@ -120,7 +120,7 @@ func (c *claim) checkOneRoom() error {
 	}
 	for i := range c.parts {
 		ref := c.parts[i].ref
-		if of := ref.Room.Load(); ref.Group == room.Group && (of == nil || of.Room != room) {
+		if eventRoom := ref.Room.Load(); ref.Group == room.Group && (eventRoom == nil || eventRoom.Room != room) {
 			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.ID, room.ID)
 		}
 	}

@@ -26,8 +26,8 @@ func (w win) seats() []uint32 {
 	return w.parts[0].item.Seats
 }
 
-// finishBlock is claim.Done for many claims. Those that have won take each step of claim.respond together, so that they share
-// allocations, and the CPU waits for the memory of all at once.
+// finishBlock delivers the responses to many claims. Those that have won take each step of claim.respond together, so that they
+// share allocations, and their cache misses overlap.
 func finishBlock(block []claims.Claim, results []command.Result) {
 	for _, c := range block {
 		c.(*claim).fetch()
@@ -48,7 +48,7 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 	}
 }
 
-// countWins is claim.countAttempts for wins.
+// countWins records the wins in the contention statistics (package heat), with one call for adjacent wins of an event.
 func countWins(wins []win) {
 	for len(wins) > 0 && !wins[0].e.cfg.HeatOff {
 		ref, seats, n := wins[0].parts[0].ref, make([]uint32, 0, 4*claims.BlockSize), 0
@@ -84,7 +84,7 @@ func namedHolds(wins []win) []Hold {
 	return holds
 }
 
-// fetchSeats is claim.fetch for the seats whose ids come from the chart.
+// fetchSeats prefetches the chart's data of the granted seats. The sum only keeps the compiler from dropping the reads.
 func fetchSeats(wins []win) {
 	for _, w := range wins {
 		if w.asAsked != nil {

@@ -304,7 +304,7 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	case errors.Is(res.Err, ErrVersionConflict):
 		return versionConflict(ref, res)
 	case errors.Is(res.Err, ErrLimitExceeded):
-		limit := int(res.Number) // of the holder's invitation, or of buyers
+		limit := int(res.Number) // Number is the limit of an invitation or of buyers here; 0 means Limits.PerHolder
 		if limit == 0 && ref.Settings.Limits != nil {
 			limit = ref.Settings.Limits.PerHolder
 		}
@@ -358,8 +358,8 @@ func versionConflict(ref *catalog.Event, res *shard.Result) error {
 	return out
 }
 
-// unavailable is rejection for an ErrSeatsUnavailable. In a rush most of these concern a single seat, whose id the caller has. That
-// needs one allocation, and no access to the chart, whose seats are spread over memory.
+// unavailable builds the error for taken seats. In a rush most of these concern a single seat, whose id the caller has. That needs
+// one allocation, and no access to the chart, whose seats are spread over memory.
 func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnavailableError {
 	memory := new(struct {
 		SeatsUnavailableError

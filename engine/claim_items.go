@@ -86,8 +86,8 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	return c.claimInGroups(ctx, h)
 }
 
-// checkChannelKeys rejects a wrong key before any seat is looked at. Otherwise an error about seats could tell a wrong key from
-// a right one, and not count as a guess.
+// checkChannelKeys rejects a wrong key before any seat is looked at. Otherwise an error about seats could tell a wrong key from a
+// right one, and bypass the rate limit on wrong keys.
 func (c *claim) checkChannelKeys(ctx context.Context) error {
 	for i := range c.parts {
 		ref, key := c.parts[i].ref, c.parts[i].item.Channel
@@ -112,15 +112,15 @@ func (c *claim) oneGroup() bool {
 
 // claimFirstPossible tries items in several groups one after the other. Each try has its own key, derived
 // from the caller's, so that a retry finds its earlier result.
-func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (first error) {
+func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (firstErr error) {
 	for i := range c.parts {
 		err := c.onlyItem(i).runInGroup(ctx, h)
 		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
 			return err
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return first
+	return firstErr
 }
 
 // onlyItem returns the try of claimFirstPossible for one item.
@@ -141,20 +141,21 @@ func (c *claim) onlyItem(i int) *claim {
 // claimInGroups claims seats of events in several groups, all or none.
 func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	r := c.reservation()
-	if c.buyer && r.Key.IsZero() { // a bundle is stored even if it is refused, so it must count towards the buyer's share
+	if c.buyer && r.Key.IsZero() { // even a refused claim leaves a record, so a key counts it against the buyer's quota of keys
 		key := idempotencyKey(ctx, "hold", "")
 		r.Key = key.Random(c.parts[0].ref)
 	}
-	res, known, err := c.e.bundles.Reserve(ctx, r)
+	res, replayed, err := c.e.bundles.Reserve(ctx, r)
 	switch {
 	case err != nil:
 		return err
-	case known:
+	case replayed:
 		return c.replay(ctx, &res, h)
 	}
 	return c.grant(ctx, &res, r.Granted, h)
 }
 
+// reservation converts the claim to a bundle: holds in several groups that are committed or aborted together.
 func (c *claim) reservation() *claims.Bundle {
 	r := &claims.Bundle{
 		TTL: c.ttl, Key: c.key, FormerKey: c.former, Command: c.claimOf, Terms: c.termsIn, Pass: c.admission.passFor,

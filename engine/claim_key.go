@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
+// A claim's fingerprint is a hash of its request, which tells a retry from another request with the same idempotency key.
 // Fingerprints stay in the log for 24 hours, and a retry may reach another release. So their bytes must never change: a new field
 // of a request is written only if it is set. TestClaimFingerprints has golden values.
 

@@ -91,7 +91,7 @@ func (b *itemBuilder) ifGone() (inventory.IfGone, error) {
 	return 0, input.Invalid("accept", "%q is not one of exact, suggest, substitute", b.accept)
 }
 
-// places returns the codes of the seats and areas in the log.
+// places returns the seat numbers, followed by one code for each area, which packs the area's number and the quantity.
 func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	if b.in.SeatIDs != nil && b.in.Best != nil {
 		return nil, 0, b.bad("best", "cannot be combined with seat_ids")
@@ -112,16 +112,16 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	return append(codes, areas...), people + int(inventory.People(areas)), nil
 }
 
-// areaCodes returns the ascending codes of at most so many places in each area. path is that of the field areas in errors.
-func areaCodes(ref *catalog.Event, wanted []AreaRequest, most int, path string) ([]uint32, error) {
+// areaCodes returns the ascending codes of the wanted places: see inventory.AreaCode. path prefixes field names in errors.
+func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path string) ([]uint32, error) {
 	areas := make([]uint32, 0, len(wanted))
 	for i, a := range wanted {
 		no, ok := ref.Chart.FindArea(a.AreaID)
 		switch {
 		case !ok:
 			return nil, fmt.Errorf("%w: %s", ErrUnknownArea, a.AreaID)
-		case a.Quantity < 1 || a.Quantity > most:
-			return nil, input.Invalid(fmt.Sprintf("%sareas[%d].quantity", path, i), "%d is not between 1 and %d", a.Quantity, most)
+		case a.Quantity < 1 || a.Quantity > maxQuantity:
+			return nil, input.Invalid(fmt.Sprintf("%sareas[%d].quantity", path, i), "%d is not between 1 and %d", a.Quantity, maxQuantity)
 		}
 		areas = append(areas, inventory.AreaCode(uint32(no), uint32(a.Quantity)))
 	}
@@ -135,16 +135,16 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, most int, path string) 
 	return areas, nil
 }
 
-// versions sets the versions at which the caller read the seats.
+// versions sets the versions at which the caller read the seats. The log rejects the claim if a seat has changed since.
 func (b *itemBuilder) versions(it *inventory.Item) error {
 	if b.in.IfVersion != nil {
 		it.Since, it.IfSince = *b.in.IfVersion, true
 	}
-	reads := b.in.Expected != nil || it.IfSince
+	hasVersions := b.in.Expected != nil || it.IfSince
 	switch {
-	case b.mode == ModeOptimistic && !b.routed && !reads && b.accept != "" && b.accept != AcceptExact:
+	case b.mode == ModeOptimistic && !b.routed && !hasVersions && b.accept != "" && b.accept != AcceptExact:
 		return b.bad("accept", "must be exact in mode optimistic")
-	case reads && (it.Best != nil || it.IfGone == inventory.GoneReplace):
+	case hasVersions && (it.Best != nil || it.IfGone == inventory.GoneReplace):
 		return b.bad("expected", "cannot be combined with best or with substitutes")
 	case b.in.Expected == nil:
 		return nil
@@ -154,14 +154,14 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 	if len(b.in.Expected) != seats || len(b.in.Areas) > 0 {
 		return b.bad("expected", "has %d versions for %d seats; use if_version for areas", len(b.in.Expected), seats)
 	}
-	known := make([]bool, seats)
+	seen := make([]bool, seats)
 	for i, x := range b.in.Expected {
 		no, ok := b.ref.Chart.Find(x.SeatID)
-		at, among := slices.BinarySearch(it.Seats, no)
-		if !ok || !among || known[at] {
+		at, requested := slices.BinarySearch(it.Seats, no)
+		if !ok || !requested || seen[at] {
 			return b.bad(fmt.Sprintf("expected[%d].seat_id", i), "%q is not one of seat_ids, or is listed twice", x.SeatID)
 		}
-		known[at], it.Versions[at] = true, x.Version
+		seen[at], it.Versions[at] = true, x.Version
 	}
 	return nil
 }
@@ -193,7 +193,7 @@ func (b *itemBuilder) best() (*seating.Best, error) {
 		if i < 0 {
 			return nil, b.bad("best.category", "the chart has no category %q", in.Category)
 		}
-		out.Category = uint16(i + 1)
+		out.Category = uint16(i + 1) // from 1, like Section and NearSeat, because 0 means any
 	}
 	if in.Section != "" {
 		i := slices.IndexFunc(c.Sections, func(x chart.Section) bool { return x.Name == in.Section })
@@ -243,17 +243,17 @@ func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
 	return t
 }
 
-// termsBuilder makes the terms for the places of one item.
+// termsBuilder makes the terms of one item: the ticket types and the voucher, which determine its price.
 type termsBuilder struct {
 	ref     *catalog.Event
 	in      ItemRequest
 	path    string // of the item in the request, with a final dot
 	terms   *boxoffice.EventTerms
 	offered *pricing.Settings // has the ticket types that the caller may have, and their rules
-	has     *pricing.Bill     // of the hold that is being changed, or nil
+	oldBill *pricing.Bill     // of the hold that is being changed, or nil
 }
 
-// hideReserved leaves only those ticket types on offer that the caller may have, in these channels and in that of the key.
+// hideReserved limits b.offered to the ticket types that the caller may buy, given its channels and the hash of a channel key.
 func (b *termsBuilder) hideReserved(i *access.Identity, channels []string, key [16]byte) error {
 	s := &b.ref.Settings
 	if i.IsStaffOf(b.ref.ID) {
@@ -265,7 +265,7 @@ func (b *termsBuilder) hideReserved(i *access.Identity, channels []string, key [
 			return err
 		}
 		if name == "" {
-			return ErrUnknownChannel // an error about the type would tell a wrong key from a right one, and not count as a guess
+			return ErrUnknownChannel // an error about the type would bypass the rate limit on wrong channel keys
 		}
 		channels = append(slices.Clip(channels), name)
 	}
@@ -286,12 +286,12 @@ func (b *termsBuilder) build(people int) error {
 		}
 	}
 	if len(list.TicketRules) > 0 {
-		count := map[string]int{"": people}
+		count := map[string]int{"": people} // by ticket type; "" counts the tickets without one
 		for _, typed := range t.Types {
 			count[typed.Name] += int(typed.Count)
 			count[""] -= int(typed.Count)
 		}
-		if missing := list.Company(count); missing != nil {
+		if missing := list.Company(count); missing != nil { // checks rules such as "a child's ticket needs an adult's"
 			return &TicketsMissingError{b.ref.ID, missing.Type, b.offered.TicketRules[missing.Type]}
 		}
 	}
@@ -309,7 +309,7 @@ func (b *termsBuilder) build(people int) error {
 func (b *termsBuilder) add(t *TicketRequest) error {
 	in := &b.in
 	out := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
-	seat, area, places := -1, t.areaOf(in), 1
+	seat, area, places := -1, t.areaOf(in), 1 // seat and area are indexes in the request; -1: none
 	switch {
 	case t.SeatID != "":
 		if seat = slices.Index(in.SeatIDs, t.SeatID); seat < 0 {
@@ -333,11 +333,11 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 			left -= int(other.Count)
 		}
 	}
-	unknown := b.offered.CheckType("", t.Type)
-	if unknown != nil && b.keeps(t, area, &out) {
-		unknown = nil
+	typeErr := b.offered.CheckType("", t.Type)
+	if typeErr != nil && b.alreadyHeld(t, area, &out) {
+		typeErr = nil
 	}
-	if unknown == nil && t.Count <= left {
+	if typeErr == nil && t.Count <= left {
 		b.terms.Types = append(b.terms.Types, out)
 		return nil
 	}
@@ -347,26 +347,26 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 	} else if area >= 0 {
 		field = fmt.Sprintf("areas[%d].ticket_types.%s", area, t.Type)
 	}
-	if p, ok := errors.AsType[*pricing.Problem](unknown); ok {
+	if p, ok := errors.AsType[*pricing.Problem](typeErr); ok {
 		return b.bad(field, "%s", p.What)
 	}
 	return b.bad(field, "more tickets have a type than there are places: %d", places)
 }
 
-// keeps reports whether the hold that is being changed already has these tickets, and the event still has their type. They then stay,
-// even if the type is reserved for others. area is their index in the request's areas; -1: a seat.
-func (b *termsBuilder) keeps(t *TicketRequest, area int, as *boxoffice.TicketType) bool {
-	if b.has == nil || b.ref.Prices.CheckType("", t.Type) != nil {
+// alreadyHeld reports whether the hold that is being changed already has these tickets, and the event still has their type. They
+// then stay, even if the type is reserved for others. area is their index in the request's areas; -1: a seat.
+func (b *termsBuilder) alreadyHeld(t *TicketRequest, area int, resolved *boxoffice.TicketType) bool {
+	if b.oldBill == nil || b.ref.Prices.CheckType("", t.Type) != nil {
 		return false
 	}
 	spare := 0
-	for _, p := range b.has.Places {
+	for _, p := range b.oldBill.Places {
 		if p.TicketType == t.Type && p.SeatID == t.SeatID && (area < 0 && p.AreaID == "" || area >= 0 && p.AreaID == b.in.Areas[area].AreaID) {
 			spare++
 		}
 	}
 	for _, other := range b.terms.Types {
-		if other.Seat == as.Seat && other.Name == as.Name {
+		if other.Seat == resolved.Seat && other.Name == resolved.Name {
 			spare -= int(other.Count)
 		}
 	}

@@ -36,7 +36,8 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	return c.grant(ctx, res, granted, h)
 }
 
-// granted returns what a result has granted. The shorter command grants what it names. It is inlined, so that needs no allocation.
+// granted returns what a result has granted. A shard.Hold's result omits the seats, since they are those that were requested. The
+// function is inlined, so the slice needs no allocation.
 func (c *claim) granted(res *shard.Result) []inventory.Granted {
 	if res.Granted != nil || res.Err != nil {
 		return res.Granted
@@ -76,11 +77,11 @@ func (c *claim) partOf(group int, event uint32) *claimPart {
 
 // grant writes a new hold to h. granted has one element for each part, or only that of the part that was chosen.
 func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventory.Granted, h *Hold) error {
-	home := &c.parts[0]
+	primary := &c.parts[0]
 	if len(granted) < len(c.parts) {
-		home = c.partOf(c.group(), granted[0].Event)
+		primary = c.partOf(c.group(), granted[0].Event)
 	}
-	ref, g := home.ref, &granted[0]
+	ref, g := primary.ref, &granted[0]
 	if c.slab == nil || h.HoldID == "" { // otherwise h is one of namedHolds
 		h.HoldID, h.SeatIDs = string(c.holdID(ref, res.Number)), nil
 		if c.asAsked != nil {
@@ -90,18 +91,18 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	setHold(h, ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
-	h.Substituted, h.Routing = home.substituted(g.Seats), c.routing
+	h.Substituted, h.Routing = primary.substituted(g.Seats), c.routing
 	addHoldWarnings(h, ref, res.Now, res.Expires)
 	if len(granted) == 1 {
 		h.setExtendable(ref.Settings.HoldLimits().HoldLife().End(res.Now, c.buyer), res.Expires)
-		return c.setPrice(ctx, home, res, g, h)
+		return c.setPrice(ctx, primary, res, g, h)
 	}
 	h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)
 	for i := range granted {
 		p, g := &c.parts[i], &granted[i]
 		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
 		it.SeatIDs, it.Areas = placesOf(p.ref, g.Seats)
-		if h.Items = append(h.Items, it); p != home {
+		if h.Items = append(h.Items, it); p != primary {
 			addHoldWarnings(h, p.ref, res.Now, res.Expires)
 		}
 		if s, err := c.bill(ctx, p, false, g); err != nil {
@@ -141,21 +142,21 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	return nil
 }
 
-// replayOr writes to h the hold that this replica has for the claim's idempotency key. If it has none, the error is why.
-func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
+// replayOr writes to h the hold that this replica has for the claim's idempotency key. If it has none, it returns cause.
+func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 	if c.key.IsZero() {
-		return why
+		return cause
 	}
 	if c.anyOf && !c.oneGroup() {
 		for i := range c.parts {
-			if err := c.onlyItem(i).replayOr(ctx, why, h); !errors.Is(err, why) {
+			if err := c.onlyItem(i).replayOr(ctx, cause, h); !errors.Is(err, cause) {
 				return err
 			}
 		}
-		return why
+		return cause
 	}
 	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.former}
-	res, err := request.Reject(ctx, why)
+	res, err := request.Reject(ctx, cause)
 	if err != nil {
 		return err
 	}
@@ -204,7 +205,8 @@ func seatsWithout(a, b []uint32) (out []uint32) {
 
 // setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
 func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g *inventory.Granted, h *Hold) error {
-	// Without terms, only the result of a claim on one event tells which settings the log had: see Office.NoteSettings.
+	// The list prices apply if the claim has no terms (ticket types, voucher), and the log had the same settings as this node. Only
+	// a single-event claim's result names these: see Office.NoteSettings.
 	usual := p.terms == nil && len(c.parts) == 1 && res.PricedAtSettings() == p.ref.Version
 	if list := p.ref.Prices; usual && list.Seats != nil && len(h.Areas) == 0 {
 		for _, seat := range g.Seats {
@@ -238,8 +240,8 @@ func (c *claim) bill(ctx context.Context, p *claimPart, usual bool, g *inventory
 	return s, replicas.Applied(err)
 }
 
-// countAttempts counts the attempts for the parts of one group. A wanted seat counts as lost if it was taken, and also if it has
-// changed since the caller read it, because another claim was first. Other errors say nothing about contention. A replayed
+// countAttempts records one group's result in the contention statistics. A wanted seat counts as lost if it was taken, and also if
+// it has changed since the caller read it, because another claim was first. Other errors say nothing about contention. A replayed
 // response was counted the first time.
 func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.Granted) {
 	switch {

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// OtherClusterError explains why an engine has yielded to another cluster. It serves no requests until an operator
+// OtherClusterError explains why an engine has stepped down in favour of another cluster. It serves no requests until an operator
 // decides which of the two to keep. Ready returns it.
 type OtherClusterError struct {
 	Cluster ClusterID `json:"cluster"` // the engine's own

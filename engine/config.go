@@ -32,7 +32,7 @@ type LogStore string
 // The log stores.
 const (
 	LogStoreWAL  LogStore = "wal"  // one fsync for each append
-	LogStoreBolt LogStore = "bolt" // two
+	LogStoreBolt LogStore = "bolt" // two fsyncs for each append
 )
 
 // Clock is the machine's time. Config.Clock replaces the system's with another one, for example in tests.

@@ -88,7 +88,7 @@ type Checkin struct {
 
 const maxDoorName = 64 // characters
 
-var _ [boxoffice.MaxDoor - maxDoorName*utf8.UTFMax]struct{}
+var _ [boxoffice.MaxDoor - maxDoorName*utf8.UTFMax]struct{} // compiles only if the longest name fits into a command
 
 func checkDoor(name string) error {
 	if utf8.RuneCountInString(name) > maxDoorName || !utf8.ValidString(name) || strings.ContainsFunc(name, func(c rune) bool { return !input.AllowedInNames(c) }) {
@@ -132,7 +132,7 @@ func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, erro
 			return txn.Local(ctx, ref, func(v txn.View) error { return tickets.Explain(v, cmd.Ticket, res.Err) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
-			if res.Count != 0 {
+			if res.Count != 0 { // Count is the number of the conflicting check-in here
 				other, err := localCheckin(ctx, ref, res.Count)
 				other.CheckedInAt = ref.Settings.Local(other.CheckedInAt)
 				duplicate = &CheckedInError{other}
@@ -146,14 +146,14 @@ func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, erro
 	return in, cmp.Or(err, duplicate)
 }
 
-// checkOtherEvents returns ErrTicketEnded for a ticket that its own event takes for valid, although its multi-event booking is
-// cancelled. The retry of an earlier check-in passes; once is the hash of its idempotency key.
-func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, once [16]byte) error {
+// checkOtherEvents returns ErrTicketEnded for a ticket that its own event still considers valid, although its multi-event booking
+// is cancelled. The retry of an earlier check-in passes; keyHash is the hash of its idempotency key.
+func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, keyHash [16]byte) error {
 	if cancelled, err := records.CancelledElsewhere(ctx, records.Ref{Event: ref, Number: t.Booking}); !cancelled {
 		return err
 	}
 	return txn.Local(ctx, ref, func(v txn.View) error {
-		if v.Office.HasCheckinWith(v.No, once) || v.Office.IsCancelled(v.No) { // the log has a more specific response
+		if v.Office.HasCheckinWith(v.No, keyHash) || v.Office.IsCancelled(v.No) { // the log has a more specific response
 			return nil
 		}
 		return ErrTicketEnded
@@ -282,14 +282,14 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		return GuestPage{}, err
 	}
 	ctx = replicas.OneRead(ctx)
-	bundled := make(map[string]records.Ref) // by booking id
+	multiEvent := make(map[string]records.Ref) // by booking id
 	page, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
 		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
 		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
 		for i := range found {
 			t := &found[i]
 			if v.Inventory().Booking(t.Booking).Bundle != 0 {
-				bundled[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
+				multiEvent[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
 			}
 			ticket := boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key}
 			in, _ := v.Office.CheckinOf(ticket)
@@ -303,7 +303,7 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		}
 		return page, err
 	}, invalid)
-	for id, b := range bundled {
+	for id, b := range multiEvent {
 		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
 			return GuestPage{}, err
 		} else if cancelled {
@@ -385,18 +385,18 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 		return DoorList{}, err
 	}
 	ctx = replicas.OneRead(ctx)
-	bundled := make(map[int]records.Ref) // by index in the page
+	multiEvent := make(map[int]records.Ref) // by index in the page
 	list, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (list DoorList, err error) {
 		list.Items, list.Cancelled = []DoorBooking{}, v.Office.IsCancelled(v.No)
-		room := q.Limit
+		ticketsLeft := q.Limit
 		add := func(booking uint32) bool {
 			if v.Inventory().Booking(booking).Bundle != 0 {
-				bundled[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
+				multiEvent[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
 			}
 			var b DoorBooking
 			b, err = doorBooking(v, booking)
-			list.Items, room = append(list.Items, b), room-max(len(b.Tickets), 1)
-			return room > 0 && err == nil
+			list.Items, ticketsLeft = append(list.Items, b), ticketsLeft-max(len(b.Tickets), 1)
+			return ticketsLeft > 0 && err == nil
 		}
 		if q.Name != "" {
 			tickets.Named(v, q.Name, add)
@@ -420,7 +420,7 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	if err != nil {
 		return DoorList{}, err
 	}
-	for i, b := range bundled {
+	for i, b := range multiEvent {
 		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
 			return DoorList{}, err
 		} else if cancelled {

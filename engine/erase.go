@@ -100,7 +100,7 @@ func (r *EraseRequest) convert() (to erasures.Request, err error) {
 	switch given := cmp.Or(r.HolderID, r.Email, r.EventID); {
 	case given == "":
 		err = input.Invalid("holder_id", "is required, unless the request has email or event_id")
-	case given != r.HolderID+r.Email+r.EventID:
+	case given != r.HolderID+r.Email+r.EventID: // more than one is set
 		err = input.Invalid("holder_id", "email and event_id exclude each other: give one of them")
 	case r.HolderID != "":
 		to.Kind = directory.OfHolder
@@ -149,7 +149,7 @@ func erasure(p erasures.Progress, err error) (Erasure, error) {
 		Erased: ErasedCounts{int(p.Found.Bookings), int(p.Found.Holds), int(p.Found.Parties), int(p.Found.Invitations), int(p.Found.AuditEntries)},
 	}
 	switch {
-	case p.Sequence != 0 && len(p.Unpurged) == 0:
+	case p.Sequence != 0 && len(p.Unpurged) == 0: // Sequence is set once no group's state has the data
 		out.Status = ErasureDone
 	case p.Erased:
 		out.Status = ErasurePurging

@@ -64,7 +64,7 @@ var (
 	ErrRemembered = inventory.ErrRemembered
 )
 
-// The errors whose fields a remembered rejection keeps.
+// A rejection that the log stores for an idempotency key (see ErrRemembered) keeps its fields if it is of one of these types.
 func init() {
 	txn.RegisterRejections(
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),

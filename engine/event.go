@@ -205,7 +205,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 // eventOf returns an event's settings and counts. The caller gets copies, since the settings are shared.
 func eventOf(v txn.View, now time.Time) Event {
 	s, seats := &v.Settings, v.Inventory()
-	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart()
+	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
@@ -467,7 +467,7 @@ func (f *EventFilter) check() error {
 		return err
 	}
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 {
+	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 { // a cursor is date!show time!event id
 		return input.ErrCursor
 	}
 	f.After, f.Query = string(after), strings.ToLower(f.Query)
@@ -481,8 +481,8 @@ func catalogFilter(f *EventFilter) catalog.Filter {
 
 // filterFinds reports whether an event has the filter's Query in its id or name.
 func filterFinds(f *EventFilter, ref *catalog.Event) bool {
-	has := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
-	return has(ref.ID) || has(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
+	containsQuery := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
+	return containsQuery(ref.ID) || containsQuery(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
 }
 
 func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }

@@ -52,13 +52,12 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	return ev, nil
 }
 
-// undoSales sets an event back to what it was when it was created with these settings, so that a retry gets the same
-// response.
+// undoSales resets the counts and the status in ev to those at creation, so that a retry of CreateEvent gets the same response.
 func (ev *Event) undoSales(set *settings.Settings) error {
-	first, err := set.InitialChannels()
-	kept := 0
-	ev.Channels, kept = initialChannelCounts(first)
-	ev.Version, ev.Seats = uint64(kept), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - kept, Blocked: kept}
+	channels, err := set.InitialChannels()
+	channelSeats := 0
+	ev.Channels, channelSeats = initialChannelCounts(channels)
+	ev.Version, ev.Seats = uint64(channelSeats), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - channelSeats, Blocked: channelSeats}
 	for i := range ev.Areas {
 		a := &ev.Areas[i]
 		a.Free, a.Held, a.Booked, a.Blocked = a.Capacity, 0, 0, 0

@@ -155,7 +155,7 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			page.Items = append(page.Items, *item)
 			continue
 		}
-		// The entry may have got a successor since r.Next. The error of a halted replica comes with the next read.
+		// If the booking has changed again since r.Next, there is more to read. The next read reports a halted replica.
 		_ = txn.Group(e.replicas, f.Group, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
 	}
 	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
@@ -168,11 +168,11 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 // feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
 // later entry has that change, for the parts of a booking whose first event is in another group, and for what is out of scope.
 func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
-	latest := false
+	isLatest := false
 	check := func(s *shard.State) {
-		latest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
+		isLatest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
-	if err := txn.Group(e.replicas, f.Group, check); err != nil || !latest {
+	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest {
 		return nil, err
 	}
 	item, err := describeChange(ctx, e, f)
@@ -181,7 +181,7 @@ func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *acces
 	}
 	// Replicas never go back. So if the entry is the last change now, it also was when the data was read. If it is not, an error may
 	// come from the deletion of its event.
-	if err := txn.Group(e.replicas, f.Group, check); err != nil || !latest {
+	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest {
 		return nil, err
 	}
 	return item, err
@@ -201,7 +201,7 @@ func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedI
 	switch {
 	case !f.Kind.IsNews():
 		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.AsIs, false)
-	case f.About == 0:
+	case f.About == 0: // about the event itself; otherwise About is the number of a waiting list entry
 		var ev Event
 		ev, err = e.describe(ctx, ref, txn.AsIs, false)
 		item.News = &ev
@@ -336,11 +336,11 @@ func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessag
 		}
 		hooks = hooks[*n : *n+1]
 	}
-	meant, err := e.outbox.Choose(which.MessageIDs, which.All)
+	chosen, err := e.outbox.Choose(which.MessageIDs, which.All)
 	if err := cmp.Or(err, e.Ready()); err != nil {
 		return 0, err
 	}
-	return e.outbox.ResendOrDrop(ctx, hooks, meant, step)
+	return e.outbox.ResendOrDrop(ctx, hooks, chosen, step)
 }
 
 // Integrations returns the webhooks and allowed origins that venues set for themselves.

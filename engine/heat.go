@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
+// This file exposes an event's heat: how contested its seats are, measured by claims and viewers. Package heat does the counting.
+
 func newHeat() *heat.Heat {
 	h, err := heat.New(heat.Config{})
 	if err != nil {

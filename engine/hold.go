@@ -31,14 +31,14 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 
 var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
-// hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
+// hold runs an unbatched claim from request to response. It starts over if this node's view of an event was out of date.
 func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
 	for try, approved, confirmed := 1, false, false; ; try++ {
 		c.reset(e)
 		c.approved, c.confirmed, c.buyer = approved, confirmed, limitsCaller(ctx, e.replicas)
 		err := c.findEvents(ctx, r)
-		if hidden := c.checkVisible(ctx); hidden != nil {
-			return c.replayHidden(ctx, r, h, err == nil, hidden)
+		if hiddenErr := c.checkVisible(ctx); hiddenErr != nil {
+			return c.replayHidden(ctx, r, h, err == nil, hiddenErr)
 		}
 		if err == nil {
 			err = c.prepare(ctx, r)
@@ -53,7 +53,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 			err = c.rejectUnprepared(ctx, r, err, h)
 		}
 		if err != nil && try < txn.MaxTries {
-			err = c.checkBasis(ctx, r, err)
+			err = c.catchUpIfStale(ctx, r, err)
 		}
 		switch {
 		case err == errCaughtUp:
@@ -77,17 +77,17 @@ func (c *claim) checkVisible(ctx context.Context) error {
 }
 
 // replayHidden ends a claim on an event that the caller may not see. A retry gets the hold that was granted while the event was
-// published. All other claims get the error hidden, whatever else is wrong with them.
-func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, found bool, hidden error) error {
+// published. All other claims get hiddenErr, whatever else is wrong with them.
+func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, found bool, hiddenErr error) error {
 	if found && r.IdempotencyKey != "" {
 		_ = c.prepare(ctx, r)
 		c.confirmed = true // by CheckVisible
-		if err := c.rejectUnprepared(ctx, r, hidden, h); OutcomeOf(err) == OutcomeApplied || err == nil {
+		if err := c.rejectUnprepared(ctx, r, hiddenErr, h); OutcomeOf(err) == OutcomeApplied || err == nil {
 			return err
 		}
 	}
 	c.routing = nil
-	return hidden
+	return hiddenErr
 }
 
 // A node checks a claim against its own copy of the event's settings and chart, which may be behind the leader's, and which may
@@ -106,9 +106,9 @@ func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
 }
 
 // rejectUnprepared is reject for an error of prepare, which may have come before the key was made.
-func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, why error, h *Hold) error {
-	if c.isFinal(ctx, r, why) {
-		return why
+func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause error, h *Hold) error {
+	if c.isFinal(ctx, r, cause) {
+		return cause
 	}
 	if r.IdempotencyKey != "" {
 		if err := c.makeKey(ctx, r, r.items()); err != nil {
@@ -118,19 +118,19 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, why error,
 			c.asAsked = r.SeatIDs // as in the first response
 		}
 	}
-	return c.reject(ctx, why, h)
+	return c.reject(ctx, cause, h)
 }
 
 // reject ends a claim that this node has rejected without the log: with the earlier hold if its idempotency key was granted one,
-// else with the error why. It may return errCaughtUp.
-func (c *claim) reject(ctx context.Context, why error, h *Hold) error {
-	if !c.confirmed && c.e.replicas.MayBeBehind(ctx, why) {
+// else with cause. It may return errCaughtUp.
+func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
+	if !c.confirmed && c.e.replicas.MayBeBehind(ctx, cause) {
 		// An admission is not checked again, since Config.Admission may accept a token only once.
 		if err := c.catchUp(ctx); err != errCaughtUp || c.stage != claimNotAdmitted {
 			return err
 		}
 	}
-	return c.replayOr(ctx, why, h)
+	return c.replayOr(ctx, cause, h)
 }
 
 // catchUp gets what the leaders of the claim's groups have, and returns errCaughtUp.
@@ -149,9 +149,9 @@ func (c *claim) catchUp(ctx context.Context) error {
 	return errCaughtUp
 }
 
-// checkBasis returns errCaughtUp if the log may have rejected a claim because of what this node has put into it: the terms, or the
-// key of one of the caller's channels. Otherwise it returns err.
-func (c *claim) checkBasis(ctx context.Context, r *HoldRequest, err error) error {
+// catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from stale
+// state: old price settings, or an old key of one of the caller's channels. Otherwise it returns err.
+func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
 	byChannel := len(r.Channels) > 0 && !c.confirmed
 	if taken, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
 		sold := func(k SeatConflict) bool { return k.Status != SeatBlocked } // and not just in a channel

@@ -16,7 +16,7 @@ import (
 // maxSearches is how often a change searches the best seats if others take them first.
 const maxSearches = 4
 
-// retrySearch calls change, and again if it has lost seats that it may have searched. best is nil if it searches none.
+// retrySearch calls change, and retries it if another buyer took the seats that its search found. With a nil best it never retries.
 func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
 	for search := 1; ; search++ {
 		result, err := change()
@@ -27,8 +27,8 @@ func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) 
 	}
 }
 
-// addBest adds the best seats to those that a hold is to have. has are the seats that it has now.
-func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, has []uint32, wanted *HoldRequest) error {
+// addBest adds the best seats to those that a hold is to have. held are the seats that it has now.
+func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
 	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestReque
 		if p.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(p.item.Channel) == "" {
 			return ErrUnknownChannel
 		}
-		seats, err := v.Inventory().BestForChange(p.item.Best, p.item.Channel, has, named)
+		seats, err := v.Inventory().BestForChange(p.item.Best, p.item.Channel, held, named)
 		found, _ = placesOf(v.Event, seats)
 		return err
 	}); err {

@@ -32,7 +32,7 @@ func (eng *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 	}
 	res, err := e.replicas.Propose(ctx, ref.Group, req, true)
 	if err = cmp.Or(err, res.Err); err == nil {
-		e.bundles.TellOfHold(ctx, ref.Group, ref.No, cmd.Hold)
+		e.bundles.TellOfHold(ctx, ref.Group, ref.No, cmd.Hold) // frees a multi-event hold's seats in other groups
 	}
 	return err
 }
@@ -157,7 +157,8 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a multi-event hold, for the seats of a waiting list's offer, and
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
 // paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
-// without its token; ErrIdempotencyShare once a buyer has used three quarters of its share; ErrAlreadyBooked; ErrUnknownHold.
+// without its token; ErrIdempotencyShare once a buyer has used three quarters of its share of the idempotency keys;
+// ErrAlreadyBooked; ErrUnknownHold.
 func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID))
@@ -192,20 +193,20 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 // prepareChange completes the command. Unless the hold only shrinks, it takes the steps of a claim for all that the hold is to have.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) error {
 	var old inventory.HoldInfo
-	var has *pricing.Bill
+	var oldBill *pricing.Bill
 	var wanted HoldRequest
 	var voucher string
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
 			return err
 		}
-		if v.Inventory().NearsShare(&cmd.Key) { // a buyer who cannot decide must still be able to pay
+		if v.Inventory().NearsShare(&cmd.Key) { // leave the buyer enough idempotency keys to pay
 			return ErrIdempotencyShare
 		}
 		old, _ = v.Inventory().HoldInfo(cmd.Hold)
 		terms := v.Office.PriceTerms(v.No, cmd.Hold)
 		sale, err := billing.Compute(v.Event, old.Seats, &terms)
-		has, voucher, wanted = sale.Bill, terms.Voucher, applyHoldChange(r, v.Event, old.Seats, sale.Bill, terms.Voucher)
+		oldBill, voucher, wanted = sale.Bill, terms.Voucher, applyHoldChange(r, v.Event, old.Seats, sale.Bill, terms.Voucher)
 		if r.AtCounter {
 			wanted.Channels = slices.Concat(r.Channels, v.Inventory().ChannelsOf(cmd.Hold, old.Seats))
 		}
@@ -231,7 +232,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	cmd.Seats = slices.Clone(p.item.Seats)
 	dropped, added := inventory.Difference(old.Seats, cmd.Seats)
 	if len(added) == 0 && len(dropped) > 0 && !r.Reprice && pricing.Code(wanted.Voucher) == voucher && c.e.replicas.Supports(shard.LineageVersion) {
-		if s, ok := shrinkTo(ref, &wanted, old.Seats, has); ok {
+		if s, ok := shrinkTo(ref, &wanted, old.Seats, oldBill); ok {
 			return s.prepare(ctx, cmd, r.AtCounter)
 		}
 	}
@@ -240,7 +241,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 			return err
 		}
 	}
-	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, has); err != nil {
+	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, oldBill); err != nil {
 		return err
 	}
 	p.item.Seats = added // only these need a channel's key
@@ -273,7 +274,7 @@ func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) 
 	}
 	channel := v.Inventory().ChannelWithKey(cmd.Channel)
 	if channel == "" && cmd.Channel != [16]byte{} {
-		return ErrUnknownChannel // the amount would tell a wrong key from a right one, and not count as a guess
+		return ErrUnknownChannel // returning the amount would bypass the rate limit on wrong channel keys
 	}
 	sale, err := billing.Quote(v, cmd.Seats, cmd.Terms.HoldTerms, cmp.Or(channel, v.Office.PriceTerms(v.No, old.Number).Channel.Name), old.Number)
 	return cmp.Or[error](err, &PricesChangedError{EventID: v.ID, Amount: sale.Total()})
@@ -309,7 +310,7 @@ func applyHoldChange(r *HoldChange, ref *catalog.Event, seats []uint32, bill *pr
 
 // buyerTTLOfHold returns the shortest buyerTTL of a hold's events, in milliseconds.
 func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, error) {
-	var bundle shard.BundleInfo
+	var bundle shard.BundleInfo // lists the parts of a multi-event hold; a part's Group is 0 if it is ref's
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		_, number, found := v.Inventory().HoldState(n)
 		if bundle, _ = v.Seats().Bundle(number); !found || bundle.State == shard.BundleOpen {
@@ -321,11 +322,11 @@ func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, e
 	}
 	ttl := buyerTTL(ref)
 	for _, p := range bundle.Parts {
-		of, err := ref.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), ref.Group), p.Event)
+		partEvent, err := ref.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), ref.Group), p.Event)
 		if err != nil {
 			return 0, err
 		}
-		ttl = min(ttl, buyerTTL(of))
+		ttl = min(ttl, buyerTTL(partEvent))
 	}
 	return ttl.Milliseconds(), nil
 }
@@ -340,7 +341,7 @@ func (eng *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold
 	if err != nil {
 		return Hold{}, err
 	}
-	// Only the hold's own group must be linearizable: the other groups of a bundle may be without a leader.
+	// Only the hold's own group must be linearizable: the other groups of a multi-event hold may be without a leader.
 	if err := e.replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return Hold{}, err
 	}

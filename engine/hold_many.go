@@ -79,21 +79,21 @@ func (e *instance) asyncCall(ctx context.Context, rs []HoldRequest, answer func(
 		answer = func(int, HoldResult) {}
 	}
 	return &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) {
-		// The error is in the log, and nobody waits for it.
+		// The guard logs a panic of answer, and there is no caller to return it to.
 		_ = e.guard.Run("HoldAsync", "answer", func() error { answer(i, r); return nil })
 	}}
 }
 
 // holdCall is a call of HoldMany, HoldAsync or HoldAsyncFor.
 type holdCall struct {
-	e       *instance
-	ctx     context.Context
-	rs      []HoldRequest
-	callers []claimCaller  // one for each request, or one for all
-	only    [1]claimCaller // memory for callers
-	deliver func(i int, r HoldResult)
-	open    []*claims.Batch // that are being filled, one for each group
-	last    *claims.Batch   // the newest that was proposed
+	e         *instance
+	ctx       context.Context
+	rs        []HoldRequest
+	callers   []claimCaller  // one for each request, or one for all
+	oneCaller [1]claimCaller // backs callers if all requests have one caller
+	deliver   func(i int, r HoldResult)
+	open      []*claims.Batch // that are being filled, one for each group
+	last      *claims.Batch   // the newest that was proposed
 	workers
 }
 
@@ -118,7 +118,7 @@ func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, l
 // resolveCallers completes callers. If there are none, all requests have the caller of the call's context.
 func (call *holdCall) resolveCallers() {
 	if call.callers == nil {
-		call.callers, call.only[0].value = call.only[:], call.ctx.Value(replicas.CallerKey{})
+		call.callers, call.oneCaller[0].value = call.oneCaller[:], call.ctx.Value(replicas.CallerKey{})
 	}
 	for i := range call.callers {
 		c := &call.callers[i]
@@ -198,8 +198,8 @@ func (s *claimSlab) release() {
 	}
 }
 
-// prepare makes claims of the requests from first on, which are all for one event, and adds those to a batch that can be
-// batched. Their seats are found together, so that the CPU waits for the memory of many at once.
+// prepare makes claims of the requests from first on, which are all for one event, and adds those to a batch that can be batched.
+// Their seats are found together, so that the cache misses overlap.
 func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
 	ref := call.e.catalog.Cached(rs[0].EventID)

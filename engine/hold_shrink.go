@@ -19,13 +19,13 @@ type shrink struct {
 }
 
 // heldTicket is a seat or one place of an area, with its ticket type.
-type heldTicket struct{ seatID, areaID, kind string }
+type heldTicket struct{ seatID, areaID, ticketType string }
 
 // shrinkTo returns the change that leaves a hold with the wanted tickets; false if it lacks any of them. bill may be nil.
 func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pricing.Bill) (shrink, bool) {
 	s := shrink{ref: ref, before: untypedTickets(placesOf(ref, seats))}
 	for i := 0; bill != nil && i < len(s.before); i++ {
-		s.before[i].kind = bill.Places[i].TicketType
+		s.before[i].ticketType = bill.Places[i].TicketType
 	}
 	all, count := untypedTickets(wanted.SeatIDs, wanted.Areas), make(map[heldTicket]int)
 	for _, t := range all {
@@ -39,7 +39,7 @@ func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pri
 		if count[place] -= n; count[place] < 0 {
 			return s, false
 		}
-		place.kind = strings.TrimSpace(t.Type)
+		place.ticketType = strings.TrimSpace(t.Type)
 		count[place] += n
 	}
 	for _, t := range s.before {
@@ -67,20 +67,20 @@ func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCount
 	if atCounter {
 		return nil
 	}
-	return cmp.Or(s.checkSize(), s.checkCompany(ctx))
+	return cmp.Or(s.checkSize(), s.checkTicketRules(ctx))
 }
 
-// types returns the ticket types that stay. An area's places get theirs from the last one on.
+// types returns the ticket types that stay, in reverse order, because an area's places are given their types from the last place.
 func (s *shrink) types() (types []boxoffice.TicketType) {
 	for _, t := range slices.Backward(s.after) {
 		code, _ := s.ref.Chart.Find(t.seatID)
 		if no, inArea := s.ref.Chart.FindArea(t.areaID); inArea {
 			code = inventory.AreaCode(uint32(no), 0)
 		}
-		if last := len(types) - 1; last >= 0 && types[last].Seat == code && types[last].Name == t.kind {
+		if last := len(types) - 1; last >= 0 && types[last].Seat == code && types[last].Name == t.ticketType {
 			types[last].Count++
-		} else if t.kind != "" {
-			types = append(types, boxoffice.TicketType{Name: t.kind, Count: 1, Seat: code, OfSeat: true})
+		} else if t.ticketType != "" {
+			types = append(types, boxoffice.TicketType{Name: t.ticketType, Count: 1, Seat: code, OfSeat: true})
 		}
 	}
 	return types
@@ -94,8 +94,8 @@ func (s *shrink) checkSize() error {
 	return nil
 }
 
-// checkCompany rejects a change after which more tickets break a ticket rule than before.
-func (s *shrink) checkCompany(ctx context.Context) error {
+// checkTicketRules rejects a change after which more tickets break a rule, such as "a child needs an adult", than before.
+func (s *shrink) checkTicketRules(ctx context.Context) error {
 	list, after := s.ref.Prices, countTypes(s.after)
 	if list.Unaccompanied(after) <= list.Unaccompanied(countTypes(s.before)) {
 		return nil
@@ -110,7 +110,7 @@ func (s *shrink) checkCompany(ctx context.Context) error {
 func countTypes(tickets []heldTicket) map[string]int {
 	count := make(map[string]int)
 	for _, t := range tickets {
-		count[t.kind]++
+		count[t.ticketType]++
 	}
 	return count
 }

@@ -196,7 +196,7 @@ type HoldChange struct {
 	FencingToken uint64 // 0: not checked, unless the hold is a lease
 
 	SeatIDs *[]string      // all seats that the hold is to have
-	Areas   *[]AreaRequest // likewise its places in areas
+	Areas   *[]AreaRequest // all places in areas that it is to have
 	Best    *BestRequest   // more seats, besides SeatIDs. They may be some that the change would otherwise drop
 	// Tickets are the ticket types; each names its seat or its area, or is for some of Best. A seat that stays and is not named here
 	// keeps its type, and an empty Type takes it away. Places in Areas have only the types that are named here.
@@ -235,7 +235,7 @@ type TicketRequest struct {
 	Count  int    // how many places, unless SeatID is set; 0 means 1
 }
 
-// placesOf splits codes of the log into seat ids and areas.
+// placesOf converts the log's list of seat numbers and area codes (see inventory.AreaCode) to seat ids and areas.
 func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
 	return appendPlaces(make([]string, 0, len(codes)), r, codes)
 }

@@ -30,8 +30,8 @@ func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	return h, err
 }
 
-// readHold returns a hold's current state, and the codes of its seats. For a bundle only the hold in its first event
-// can be read.
+// readHold returns a hold's current state, and the codes of its seats. The log stores a multi-event hold as a bundle of one hold
+// for each event, and only the one in the first event can be read.
 func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {
 	return readHoldAfter(ctx, ref, n, nil)
 }
@@ -45,18 +45,18 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		info, found := ev.HoldInfo(n)
 		bundle, _ = s.Bundle(info.Bundle)
 		if !found || info.Bundle != 0 && (bundle.Home != 0 || bundle.State == shard.BundleOpen || len(bundle.Parts) == 0) {
-			return ErrUnknownHold
+			return ErrUnknownHold // also if another group decides the bundle, or it is not committed
 		}
-		paid, pays := s.CheckoutOf(v.No, n)
-		if !pays && info.State == inventory.HoldBooked {
-			paid, pays = s.CheckoutOfBooking(v.No, info.Booking), true
+		paid, hasCheckout := s.CheckoutOf(v.No, n)
+		if !hasCheckout && info.State == inventory.HoldBooked {
+			paid, hasCheckout = s.CheckoutOfBooking(v.No, info.Booking), true
 		}
 		if moved := s.PaidFor(v.No, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
 			info.Booking, paid.Booking = moved, moved
 		}
 		record, _ := ev.Hold(n)
 		h, seats = Hold{HoldID: v.HoldID(n), offer: record.Offer()}, info.Seats
-		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); pays {
+		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); hasCheckout {
 			addHoldPayment(&h, v.Event, &paid)
 		}
 		if res == nil && info.State == inventory.HoldReleased {

@@ -173,22 +173,22 @@ func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, er
 	return ref, err
 }
 
-// rejected returns the result of an item that prepare has rejected. It exists if it was imported before its event was cancelled,
-// or before its seats were renamed or removed.
-func (m *importer) rejected(ctx context.Context, it *ImportItem, why error) ImportResult {
-	result, ref := ImportResult{Status: ImportFailed, Err: why}, m.events[it.EventID]
+// rejected returns the result of an item that prepare has rejected. Its status is ImportKnown if it was imported before its event
+// was cancelled, or before its seats were renamed or removed.
+func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) ImportResult {
+	result, ref := ImportResult{Status: ImportFailed, Err: cause}, m.events[it.EventID]
 	if ref == nil {
 		return result
 	}
-	seats, unresolved := resolvePlaces(ref, it.SeatIDs, it.Areas)
-	renamed := ref.Chart.Shown() != ref.Chart && (errors.Is(unresolved, ErrUnknownSeat) || errors.Is(unresolved, ErrUnknownArea))
+	seats, resolveErr := resolvePlaces(ref, it.SeatIDs, it.Areas)
+	renamed := ref.Chart.Shown() != ref.Chart && (errors.Is(resolveErr, ErrUnknownSeat) || errors.Is(resolveErr, ErrUnknownArea))
 	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: it.OrderReference}, nil)
-	if err != nil || !renamed && !errors.Is(why, ErrEventCancelled) {
+	if err != nil || !renamed && !errors.Is(cause, ErrEventCancelled) {
 		return result
 	}
 	_ = txn.Local(ctx, ref, func(v txn.View) error { // after an error the item has failed
-		n, what := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
-		if n != 0 && (renamed || what == boxoffice.ImportKnown) {
+		n, match := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
+		if n != 0 && (renamed || match == boxoffice.ImportKnown) {
 			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(n)}
 		}
 		return nil
@@ -308,7 +308,7 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 	}
 	for i, g := range res.Granted {
 		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
-		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version)
+		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version) // for an import, Hold is the booking and Token the match
 	}
 	select {
 	case <-time.After(time.Since(began)):
@@ -322,12 +322,12 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 	return txn.Read(ctx, b.ref, func(v txn.View) error {
 		for i := range b.items {
-			known, what := v.Office.Known(b.ref.No, &b.items[i])
+			existing, match := v.Office.Known(b.ref.No, &b.items[i])
 			var out shard.Result
-			if known == 0 {
+			if existing == 0 {
 				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
 			}
-			if m.setResult(b, i, known, what, out.Conflicts, out.Version); known == 0 && len(out.Conflicts) == 0 {
+			if m.setResult(b, i, existing, match, out.Conflicts, out.Version); existing == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
 				if out.Err != nil {
 					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: out.Err}
@@ -338,16 +338,17 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 	})
 }
 
-// setResult stores the result of item i of a batch. booking is 0 if there is none.
-func (m *importer) setResult(b *importBatch, i int, booking uint32, what uint64, conflicts []inventory.Conflict, version uint64) {
+// setResult stores the result of item i of a batch. booking is 0 if there is none. match says how the item compares with an earlier
+// import of the same order reference.
+func (m *importer) setResult(b *importBatch, i int, booking uint32, match uint64, conflicts []inventory.Conflict, version uint64) {
 	r := &m.results[b.indexes[i]]
 	switch {
 	case booking == 0:
 		taken := shard.Result{Outcome: inventory.Outcome{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}}
 		*r = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &taken, nil)}
-	case what == boxoffice.ImportOther:
+	case match == boxoffice.ImportOther:
 		*r = ImportResult{Status: ImportFailed, Err: input.Invalid("order_reference", "%q was imported before, with other seats, as %s", b.items[i].Order.Reference, b.ref.BookingID(booking))}
-	case what == boxoffice.ImportKnown:
+	case match == boxoffice.ImportKnown:
 		*r = ImportResult{Status: ImportKnown, BookingID: b.ref.BookingID(booking)}
 	default:
 		*r = ImportResult{Status: ImportDone, BookingID: b.ref.BookingID(booking)}

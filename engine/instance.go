@@ -40,7 +40,7 @@ type instance struct {
 	Engine
 	cfg        Config
 	replicas   *replicas.Set
-	bundles    *claims.Coordinator
+	bundles    *claims.Coordinator // for holds that span several groups
 	charts     *catalog.ChartStore
 	catalog    *catalog.Catalog
 	access     *access.Access

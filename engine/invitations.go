@@ -95,7 +95,7 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 	}
 	codes := r.MakeCodes(seed, missing)
 	list, made = make([]waitroom.Invitation, len(q.List)), make([]Invitation, 0, missing)
-	known := make(map[string]bool, len(q.List))
+	seen := make(map[string]bool, len(q.List))
 	for i, v := range q.List {
 		problem := ""
 		if v.Code == "" {
@@ -108,10 +108,10 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].seats", i), "%d is not between 1 and %d", v.Seats, MaxInvitationSeats)
 		}
 		key := waitroom.CodeKey(v.Code)
-		if known[key] {
+		if seen[key] {
 			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%q is in the list twice", v.Code)
 		}
-		known[key] = true
+		seen[key] = true
 		list[i] = waitroom.Invitation{Code: v.Code, Seats: uint32(v.Seats)}
 	}
 	return list, made, nil

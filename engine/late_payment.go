@@ -25,19 +25,19 @@ const lateTTL = time.Minute
 // The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
 // a new one if that has expired.
 func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, s *shard.Settle) error {
-	money := s.Word == shard.ReportAuthorized || s.Word == shard.ReportCaptured
-	if c.State != shard.CheckoutLapsed || !money {
+	paid := s.Word == shard.ReportAuthorized || s.Word == shard.ReportCaptured
+	if c.State != shard.CheckoutLapsed || !paid {
 		return nil
 	}
 	again, err := e.claimAgain(ctx, ref, c.Hold)
 	if errors.Is(err, ErrUnknownHold) {
-		s.Gone = true
+		s.Gone = true // the seats cannot be reserved again, so the payment is refunded
 		return nil
 	}
 	if err != nil || again == nil {
 		return err
 	}
-	for n := 0; ; n++ {
+	for n := 0; ; n++ { // each n gives another key; the loop skips keys whose holds have ended
 		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(c.Number)) + "." + strconv.Itoa(n)} // wording:keep. The same for every caller
 		if again.key, _, err = key.For(ctx, ref, ""); err != nil {
 			return err
@@ -65,7 +65,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 		case h.Status == HoldHeld && !h.ExpiresAt.After(h.ServerTime): // after a restart, for example
 			return errors.New("usher: the new hold for a late payment has expired, and its seats are not free yet")
 		case h.Status != HoldReleased && h.Status != HoldExpired:
-			s.Anew = number
+			s.Anew = number // the new hold, which the payment books
 			return nil
 		}
 		if _, _, err := e.readEndedHold(ctx, ref, number); err != nil {
@@ -111,8 +111,8 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 	return c, nil
 }
 
-// readEndedHold reads an ended hold and its bundle. It returns an error while some group does not know of
-// the end yet, since the seats are still held there.
+// readEndedHold reads an ended hold and its bundle, which links its parts in several events. It returns an error while some group
+// does not know of the end yet, since the seats are still held there.
 func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, b shard.BundleInfo, err error) {
 	read := func(s *shard.State) {
 		info, _ = s.Event(ref.No).HoldInfo(hold)

@@ -162,7 +162,7 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 		return info.State == boxoffice.MoveDone || info.State == boxoffice.MoveNotNeeded || info.State == boxoffice.MoveUnpaid
 	}
 	if !ended() {
-		replicas.Pause(ctx) // the retry of a search still has its turn
+		replicas.Pause(ctx) // after a retried search, the call still counts as running: see Pauser
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
 			return pendingError(pending)
 		}

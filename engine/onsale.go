@@ -71,7 +71,7 @@ func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsa
 	}
 	s, err := sale.Summary(ctx, q.Minutes)
 	if event.OffsaleAt != nil && s.SellOutSeconds > 0 && event.OffsaleAt.Sub(s.History[len(s.History)-1].At) < time.Duration(s.SellOutSeconds)*time.Second {
-		s.SellOutSeconds = 0
+		s.SellOutSeconds = 0 // the sale ends before it would sell out
 	}
 	return s, err
 }

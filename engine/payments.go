@@ -212,6 +212,6 @@ func (eng *Engine) TrustsCaller(method string) bool {
 	if !e.wasOpened() {
 		return false
 	}
-	_, believes := e.payments.Providers[method].(payment.Believer)
-	return believes
+	_, trusts := e.payments.Providers[method].(payment.Believer)
+	return trusts
 }

@@ -82,8 +82,8 @@ type QuoteRequest struct {
 	AtCounter      bool
 }
 
-// NeedsAdmission reports whether the quote tells more than the event's public prices do: whether a code or a key is right, or
-// which seats are the best.
+// NeedsAdmission reports whether the quote reveals more than the event's public prices: whether a code or a key is right, or which
+// seats are the best.
 func (r *QuoteRequest) NeedsAdmission() bool {
 	return r.Voucher != "" || r.ChannelKey != "" || r.Best != nil
 }
@@ -135,7 +135,7 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	return q, nil
 }
 
-// quote takes the steps of a claim up to the log, and then reads what the log would check about the terms.
+// quote validates the request like a claim, and prices it. It checks the ticket types and the voucher locally, in place of the log.
 func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
 	wanted := HoldRequest{
 		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,

@@ -110,7 +110,7 @@ type queued struct {
 }
 
 func (c *placesCall) deliver(i int, p Place, err error) {
-	if c.answer != nil { // its panic is in the log, and nobody waits for the error
+	if c.answer != nil { // the guard logs a panic of answer, and there is no caller to return it to
 		_ = c.e.guard.Run(c.method, "answer", func() error { c.answer(i, p, err); return nil })
 	}
 }
@@ -123,7 +123,7 @@ func (c *placesCall) later(i int, result func() (Place, error)) {
 	})
 }
 
-// placesPerView bounds how long a call keeps the log from being applied.
+// placesPerView is how many tickets are read under one lock, during which the group cannot apply entries.
 const placesPerView = 128
 
 // read delivers the places of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
@@ -141,19 +141,19 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 			})
 		}
 		var common Place
-		known := false // common is for the nights of s.Ticket
+		haveCommon := false // common is valid for tickets that want the same events as s.Ticket
 		for k, q := range part {
 			if err != nil {
 				c.deliver(q.index, Place{}, wrap(err))
 				continue
 			}
-			known = known && found[k] && tickets[k].Nights == s.Ticket.Nights
-			if s.Ticket = tickets[k]; found[k] && !known {
-				var failed error
-				common, failed = c.e.commonPlace(c.ctx, room, &s)
-				known = failed == nil
+			haveCommon = haveCommon && found[k] && tickets[k].Nights == s.Ticket.Nights
+			if s.Ticket = tickets[k]; found[k] && !haveCommon {
+				var commonErr error
+				common, commonErr = c.e.commonPlace(c.ctx, room, &s)
+				haveCommon = commonErr == nil
 			}
-			if !known {
+			if !haveCommon {
 				c.later(q.index, func() (Place, error) {
 					p, err := c.e.placeOf(c.ctx, room, q.ticket)
 					p.New = q.isNew
@@ -183,7 +183,7 @@ func (c *joinCall) alone(i int) {
 
 // join sends the requests with these indexes together.
 func (c *joinCall) join(room *catalog.Room, indexes []int) {
-	// What this replica lets a visitor do, every caller may do.
+	// Check the requests locally, as an anonymous visitor: what passes is valid for any caller. The others go through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
 	for _, i := range indexes {

@@ -67,7 +67,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, replicas.Applied(err)
 }
 
-// checkedGuest returns what to send for an entrant. In an invitation-only room it checks the invitation.
+// checkedGuest returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
 func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 	if !r.Invited {
 		return waitroom.Guest{Entrant: entrant}, nil
@@ -129,7 +129,7 @@ func countIf(b bool) int {
 	return 0
 }
 
-// entrant checks a request and hashes its holder.
+// entrant checks a request, and converts it to the log's form: the holder's hash, the tier's lane (0: none) and the wanted events.
 func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(q.HolderID)
 	if err != nil {
@@ -206,7 +206,7 @@ type manyJoins struct {
 	someRejected atomic.Bool  // some holder got no place
 	mu           sync.Mutex
 	err          error // the first error
-	unknown      bool  // a failed command may have been applied
+	maybeApplied bool  // a failed command may have been applied
 }
 
 // rejection returns ErrRoomClosed, which is also an ErrSaleOver if the sale of all the room's events has
@@ -340,7 +340,7 @@ func (m *manyJoins) failed() bool {
 func (m *manyJoins) fail(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.unknown = m.unknown || OutcomeOf(err) != OutcomeNotApplied
+	m.maybeApplied = m.maybeApplied || OutcomeOf(err) != OutcomeNotApplied
 	m.err = cmp.Or(m.err, err)
 }
 
@@ -356,7 +356,7 @@ func (m *manyJoins) result(ctx context.Context) error {
 	if marked, ok := errors.AsType[*outcome.Error](err); ok {
 		err = marked.Err
 	}
-	if m.unknown || m.sent.Load() > 0 {
+	if m.maybeApplied || m.sent.Load() > 0 {
 		return replicas.MaybeApplied(err)
 	}
 	return replicas.NotApplied(err)

@@ -107,7 +107,7 @@ func (e *instance) placeOf(ctx context.Context, room *queue.Room, n uint32) (Pla
 	return p, err
 }
 
-// commonPlace returns what is the same for all tickets of a room that want the same nights.
+// commonPlace returns what is the same for all tickets of a room that want the same nights (events of the room).
 func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
 	info := &s.Room
 	p = Place{
@@ -306,7 +306,7 @@ func (line *Line) Ticket(n uint32) string { return line.impl.(*roomLine).room.Ti
 func listNights(n waitroom.Nights, events int) []int {
 	out := n.Preferred()
 	for night := range events {
-		if (n.Set() == 0 || n.Set()>>night&1 == 1) && !slices.Contains(out, night) {
+		if (n.Set() == 0 || n.Set()>>night&1 == 1) && !slices.Contains(out, night) { // Set is a bit mask; 0 means all events
 			out = append(out, night)
 		}
 	}

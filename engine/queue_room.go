@@ -195,15 +195,15 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 }
 
 func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error {
-	most := info.Config.NewPerMinute
+	maxPace := info.Config.NewPerMinute
 	if c.NewPerMinute != nil {
-		most = set.NewPerMinute
+		maxPace = set.NewPerMinute
 	}
 	switch {
 	case c.Pace != nil && !info.Config.Auto:
 		return input.Invalid("pace", "applies only to rooms with pace auto; for others, change new_per_minute")
-	case c.Pace != nil && set.Pace > most:
-		return input.Invalid("pace", "%d is above new_per_minute, which is %d", set.Pace, most)
+	case c.Pace != nil && set.Pace > maxPace:
+		return input.Invalid("pace", "%d is above new_per_minute, which is %d", set.Pace, maxPace)
 	case c.Reason != "" && c.State == nil:
 		return input.Invalid("reason", "can only be given with state")
 	case !input.Printable(c.Reason, waitroom.MaxReason):
@@ -390,8 +390,8 @@ type LineUpdate struct {
 	ServerTime time.Time `json:"server_time"`
 	// Document gives the positions. It is shared, and may be half a second older than Version.
 	Document *progress.Document `json:"document"`
-	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because
-	// a night was published.
+	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
+	// was published.
 	Basis string `json:"basis"`
 	// Changed has the numbers of the tickets whose state, events or admission token have changed, except by the draw.
 	Changed []uint32 `json:"changed,omitempty"`

@@ -96,8 +96,9 @@ func (l Lineage) Differs(other Lineage) bool {
 	return directory.Lineage(l).Differs(directory.Lineage(other))
 }
 
-// Meet returns the engine's lineage. If one of the others replaces it, the engine first stops selling permanently. Package transport calls it for
-// gateways. They need not be trusted: it takes this cluster's backup to make such a lineage.
+// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling
+// permanently. Package transport calls it for gateways. They need not be trusted: it takes this cluster's backup to make such a
+// lineage.
 func (eng *Engine) Meet(others ...Lineage) Lineage {
 	e := instanceOf(eng)
 	if !e.isOpen() {
@@ -161,10 +162,10 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	if err != nil {
 		return nil, err
 	}
-	var again erasures.Reapplied
+	var reapplied erasures.Reapplied
 	var unfinished unfinishedSales
 	f.Visit, f.Amend = unfinished.add, func(all []machine.Machine) (err error) {
-		again, err = later.reapply(ctx, &continuous.State{Machines: all})
+		reapplied, err = later.reapply(ctx, &continuous.State{Machines: all})
 		return err
 	}
 	r, err := f.Recover(ctx, from)
@@ -172,8 +173,8 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 		return nil, ownError(err)
 	}
 	return &RecoverReport{
-		From: r.From, LogStore: LogStore(r.LogStore), Voters: r.Voters, Warnings: append(r.Warnings, again.Warnings...),
-		Erasures: again.Erasures, RevokedKeys: again.Keys, Unfinished: unfinished,
+		From: r.From, LogStore: LogStore(r.LogStore), Voters: r.Voters, Warnings: append(r.Warnings, reapplied.Warnings...),
+		Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Unfinished: unfinished,
 		Groups: convert(r.Groups, func(g backup.RecoverGroup) RecoverGroup {
 			return RecoverGroup{groupTotals(g.GroupTotals), g.Known, g.Time}
 		}),
@@ -203,7 +204,7 @@ func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error)
 	return f, nil
 }
 
-// BackupSource says which continuous backup to restore, and to which moment.
+// BackupSource says which continuous backup to restore, and to which cut: a consistent state of all groups at one moment.
 type BackupSource struct {
 	// Store has the backup. A restore only reads it.
 	Store objectstore.Store
@@ -280,12 +281,12 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	if err != nil {
 		return nil, err
 	}
-	again, err := from.reapply(ctx, s)
+	reapplied, err := from.reapply(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: again.Erasures, RevokedKeys: again.Keys, Partial: s.Partial}
-	r.Warnings = append([]string{}, again.Warnings...)
+	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Partial: s.Partial}
+	r.Warnings = append([]string{}, reapplied.Warnings...)
 	for group, m := range s.Machines {
 		(*unfinishedSales)(&r.Unfinished).add(group, m)
 		r.Groups = append(r.Groups, GroupTotals{group, s.Indexes[group], Totals(machine.TotalsOf(m))})
@@ -297,18 +298,18 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 }
 
 // reapply applies the erasures and revocations of all stores to s. The warnings include those of s.
-func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (again erasures.Reapplied, err error) {
+func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (reapplied erasures.Reapplied, err error) {
 	for _, store := range append([]objectstore.Store{from.Store}, from.ErasuresFrom...) {
 		if store == nil {
 			continue
 		}
 		if err := s.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
-			return again, err
+			return reapplied, err
 		}
 	}
-	if again, err = erasures.Reapply(s.Machines, s.Records); err != nil {
-		return again, fmt.Errorf("%w: %w", ErrBadBackup, err)
+	if reapplied, err = erasures.Reapply(s.Machines, s.Records); err != nil {
+		return reapplied, fmt.Errorf("%w: %w", ErrBadBackup, err)
 	}
-	again.Warnings = slices.Concat(s.Warnings, again.Warnings)
-	return again, nil
+	reapplied.Warnings = slices.Concat(s.Warnings, reapplied.Warnings)
+	return reapplied, nil
 }

@@ -23,7 +23,7 @@ func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
 	}
 }
 
-// sandboxLogger returns the logger for the warning, nil if there is no reason for one. c must not have its defaults yet.
+// sandboxLogger returns the logger for the warning, nil if there is no reason for one. Call it before Config.fill.
 func (c *Config) sandboxLogger() *slog.Logger {
 	switch {
 	case c.Payments != nil:

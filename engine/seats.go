@@ -109,8 +109,8 @@ func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion 
 	})
 }
 
-// seatMap reads the seat map. more can read other data of the event at the same moment.
-func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint64, more func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
+// seatMap reads the seat map. readMore can read other data of the event at the same moment.
+func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint64, readMore func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err == nil && minVersion > 0 {
 		err = e.awaitVersion(ctx, ref, minVersion)
@@ -125,7 +125,7 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 			EventID: v.ID, Epoch: v.Epoch, Version: ev.Version(), Chart: shown, Seats: shown.Len(),
 			Packed: ev.Packed(make([]byte, 0, packedCapacity(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
 		}
-		more(ref, m, ev)
+		readMore(ref, m, ev)
 		return nil
 	}); err != nil {
 		return nil, err
@@ -262,7 +262,7 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 	return out, nil
 }
 
-// seatChanges converts changes in the order of the seats' numbers to ones in chart order.
+// seatChanges converts the log's seat numbers to indexes in chart order. They differ once an event has moved to another chart.
 func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 	out := make([]SeatChange, 0, len(raw))
 	for _, c := range raw {

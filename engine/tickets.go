@@ -56,8 +56,8 @@ type TicketKey struct {
 	Use       string `json:"use"` // sig
 }
 
-// addTickets adds the tickets of one event to a booking, unless listed is false, and their names. part is the event's place in a
-// booking over several events.
+// addTickets adds the attendees' names of one event to a booking and, if listed is true, its tickets. part is the event's index in
+// a multi-event booking.
 func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffice.Order, listed bool) error {
 	if !listed && len(order.Names) == 0 {
 		return nil
@@ -72,7 +72,7 @@ func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffi
 		return err
 	}
 	valid, currency := all.List.Valid(), list.Currency
-	if record.Money == inventory.MoneyElsewhere {
+	if record.Money == inventory.MoneyElsewhere { // an imported booking has its own currency, and may have no prices
 		if currency = ""; slices.ContainsFunc(valid, func(t boxoffice.Ticket) bool { return t.Amount > 0 }) {
 			currency = cmp.Or(strings.TrimRight(string(record.Currency[:]), "\x00"), list.Currency)
 		}
@@ -121,7 +121,7 @@ func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	return out
 }
 
-// ticketWithCode is ticketAtDoor for the ticket that has or had a code.
+// ticketWithCode is ticketAtDoor for the ticket that has or had ref.Code, the number that identifies it within its booking.
 func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 	all, err := billing.Tickets(v, ref.Booking)
 	t := boxoffice.SoldTicket(ref.Code) // if it ended before the booking's tickets were listed
@@ -201,7 +201,7 @@ func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket,
 	return signed[0], nil
 }
 
-// ticket is the target for a signed ticket or a ticket's id. It writes the ticket to t.
+// ticket returns the catalog.Target that resolves a signed ticket or a ticket's id. Resolving it also writes the ticket to t.
 func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = tickets.Find(ctx, c, e.access, text)

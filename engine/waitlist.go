@@ -415,7 +415,7 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 	return page, nil
 }
 
-// partyID is the target for the id of an entry.
+// partyID returns the catalog.Target that resolves and verifies an entry's id. The log calls an entry a party.
 func partyID(id string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		if id == "" {

@@ -27,7 +27,7 @@ type Watcher struct {
 type eventWatcher struct {
 	e       *instance
 	ref     *catalog.Event
-	at      uint64
+	at      uint64 // the version up to which the caller knows the event
 	changed *watch.One
 	closed  chan struct{}
 	once    sync.Once
@@ -184,7 +184,7 @@ type allWatcher struct {
 	once    sync.Once
 }
 
-// notSelected is the version in AllWatcher.at of an event that the filter leaves out.
+// notSelected is the version in allWatcher.at of an event that the filter leaves out.
 const notSelected = math.MaxUint64
 
 // WatchAll follows the seats of all events that the filter selects, including those created later. from has the cursors
@@ -372,8 +372,8 @@ type Holding struct {
 	Revision string
 }
 
-// HolderWatcher follows what any number of holders have at one event, on the local replica. A poll costs about as much as has
-// changed, plus one scan of the event for all holders that are new to it. Claims do no work for it. It must not be used
+// HolderWatcher follows what any number of holders have at one event, on the local replica. A poll's cost is proportional to the
+// number of changes, plus one scan of the event for all holders that are new to it. Claims do no work for it. It must not be used
 // concurrently, and need not be closed.
 type HolderWatcher struct {
 	impl any // *holderWatcher, hidden to keep builds fast: see instance.go

@@ -7,14 +7,14 @@ type workers struct {
 	running sync.WaitGroup // all goroutines of the call
 
 	mu      sync.Mutex
-	queue   []func() // see later
-	started int
+	queue   []func() // work that waits for a free worker
+	started int      // workers that are running
 }
 
 // maxWorkers limits the goroutines of one call for work that waits.
 const maxWorkers = 256
 
-// later runs work that may wait on another goroutine.
+// later runs work on another goroutine, or queues it if maxWorkers are busy. It never blocks.
 func (w *workers) later(work func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -81,7 +81,7 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 	}
 	share := a.shareOf(r)
 	if len(r.Venues) > maxText {
-		r.Venues = "" // a part of them would make the session look narrower than it is
+		r.Venues = "" // a truncated list would understate the session's scope
 	}
 	text, err := r.text()
 	if err != nil {
@@ -95,9 +95,9 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 		return 0, replicas.NotApplied(err)
 	}
 	// The entry is awaited even if the caller leaves. Otherwise nobody would end it, and it would count as a change.
-	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
-	res, err := a.propose(lasting, c)
+	res, err := a.propose(detached, c)
 	if err == nil && ctx.Err() != nil {
 		a.Reject(res.Number, statusCallerGone)
 		return 0, replicas.NotApplied(ctx.Err())
@@ -110,8 +110,8 @@ const (
 	statusCallerGone = 499 // as in nginx's logs
 )
 
-// shareOf returns the share of the audit log that an entry counts against. An organizer's keys of the same name have one share, so
-// rotating a key does not reset it.
+// shareOf returns the share (an organizer's quota) of the audit log that an entry counts against. An organizer's keys of the same
+// name have one share, so rotating a key does not reset it.
 func (a *service) shareOf(e record) uint64 {
 	organizer := e.Venues
 	if r, err := a.currentKeys(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
@@ -157,7 +157,7 @@ func (acc *Access) Reject(number uint32, status int) {
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()
-	separate := !a.replicas.Supports(raftfsm.Version16)
+	separate := !a.replicas.Supports(raftfsm.Version16) // older clusters store the result as an entry of its own
 	if separate {
 		result.Of = number
 	}
@@ -241,7 +241,7 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		if json.Unmarshal([]byte(one.Action), &r) != nil {
 			continue // of a later version
 		}
-		if r.Of != 0 {
+		if r.Of != 0 { // not an action, but the result of entry r.Of
 			ends[r.Of] = r
 			continue
 		}

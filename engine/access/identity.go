@@ -19,7 +19,7 @@ type Identity struct {
 	// buyer has that of the key that signed its token. It is empty for a key of all venues, and for a caller without a key.
 	Organizer string
 
-	// Page is set if the caller is a page of an origin that only some venues allow. Venues then has no others.
+	// Page is set if the call comes from a web page whose origin only some venues allow. Venues is then narrowed to those.
 	Page string
 
 	// The remaining fields apply only to buyers.
@@ -33,8 +33,8 @@ type Identity struct {
 	Expires time.Time
 }
 
-// May reports whether the caller has the permission, at least for some objects. What Govern guards belongs to all venues, so
-// a caller that is limited to some never has it.
+// May reports whether the caller has the permission, at least for some objects. Govern affects all venues, so a caller that is
+// limited to some venues or events never has it.
 func (i *Identity) May(right Right) bool {
 	return i == nil || i.Role.May(right) && (right != Govern || !i.Limited())
 }
@@ -71,7 +71,7 @@ func (i *Identity) IsStaffOf(eventID string) bool {
 // Limited reports whether the caller is limited to some venues or events.
 func (i *Identity) Limited() bool { return i != nil && (len(i.Venues) > 0 || len(i.Events) > 0) }
 
-// OwnsChart reports whether the caller may name a chart so. A caller that is limited to some venues names each chart after one of
+// OwnsChart reports whether the caller may use this chart id. A caller that is limited to some venues names each chart after one of
 // them: "metalist", or "metalist.seated". The engine still rejects the latter if it is the id of somebody else's venue.
 func (i *Identity) OwnsChart(chartID string) bool {
 	return i == nil || len(i.Venues) == 0 || slices.ContainsFunc(i.Venues, func(venue string) bool {

@@ -143,7 +143,7 @@ func roleList(roles []Role) string {
 	return strings.Join(all, ", ")
 }
 
-// idIn returns the id, without its own prefix, of the key or session whose secret this may be.
+// idIn extracts the id from a secret of the form prefix + id + "_" + random text. It does not verify the secret.
 func idIn(prefix, secret string) (id string, ok bool) {
 	rest, ok := strings.CutPrefix(secret, prefix)
 	if !ok || len(rest) <= idLength || rest[idLength] != '_' {

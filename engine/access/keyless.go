@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// While a shop migrates to API keys, it may send a request without a key and retry it with one. This file tracks that period.
+
 const (
 	// responsesKept is how long the log keeps the response for an idempotency key.
 	responsesKept = 24 * time.Hour

@@ -35,7 +35,7 @@ type service struct {
 	Access
 	life     context.Context // ends when the engine is closed
 	replicas cluster
-	ready    func(context.Context) error // nil while the engine works
+	ready    func(context.Context) error // returns nil while the engine is open
 	now      func() time.Time
 	audience string // that buyers' tokens must name; "": any
 

@@ -22,7 +22,7 @@ const maxNote = 2048
 //go:noinline
 func (acc *Access) Now() time.Time { return serviceOf(acc).now() }
 
-// BeginNote is Begin for an entry with a Note. It waits until all nodes keep notes: an erasure by an older one would drop them.
+// BeginNote is Begin for an entry with a Note. It waits for cluster version 16, since an erasure on an older node would drop them.
 // Errors: *[FieldError] if the note is too long, consensus errors.
 func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {

@@ -10,12 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// ring is a copy of the keys, which callers need no lock to read.
+// ring is the key ring: an immutable copy of the API keys, which callers read without a lock.
 type ring struct {
 	applied uint64 // the last entry of the log that it has
 	keys    []*directory.Key
 	byID    map[string]*directory.Key
-	keyless int64 // directory.Keyless
+	keyless int64 // when a call without a key was last recorded, in unix ms
 }
 
 // HasKeys reports whether there has ever been a key.
@@ -32,7 +32,7 @@ func (acc *Access) KnowsKeys() error {
 	if _, ready := a.replicas.Reader(0).Inherited(); ready {
 		return nil
 	}
-	if err := a.replicas.Reader(0).Replaced(); err != nil { // it never will
+	if err := a.replicas.Reader(0).Replaced(); err != nil { // a restored cluster has replaced this one, so it will never be ready
 		return err
 	}
 	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
@@ -92,15 +92,15 @@ func (a *service) catchUp(ctx context.Context) error {
 }
 
 func (a *service) catchUpTogether() error {
-	came := time.Now()
+	arrivedAt := time.Now()
 	a.syncMu.Lock()
 	defer a.syncMu.Unlock()
-	if a.lastSync.After(came) {
+	if a.lastSync.After(arrivedAt) {
 		return a.lastSyncErr
 	}
-	begun := time.Now()
+	startedAt := time.Now()
 	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Leader)
-	if a.lastSync = begun; a.lastSyncErr != nil {
+	if a.lastSync = startedAt; a.lastSyncErr != nil {
 		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either
 	}
 	return a.lastSyncErr

@@ -136,7 +136,7 @@ func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identi
 		return nil, ErrSessionEnded
 	}
 	if k, err := a.existingKey(s.KeyID); err == nil && !s.Link {
-		_ = a.use(k) // so that nobody takes the key for unused; the session ends no later than the key
+		_ = a.use(k) // updates the key's LastUsedAt. The key is valid, since a session ends no later than its key
 	}
 	return &Identity{Role: Role(s.Role), KeyID: s.ID, Name: s.Name, Venues: s.Venues, Organizer: organizerOf(s.Venues), Expires: timeOf(s.Expires)}, nil
 }

@@ -66,9 +66,9 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 	return Link{describeSession(s), token}, nil
 }
 
-func checkLength(field string, length, most time.Duration) error {
-	if length != 0 && (length < time.Second || length > most) {
-		return &FieldError{field, fmt.Sprintf("must be from 1 to %.0f seconds", most.Seconds())}
+func checkLength(field string, length, limit time.Duration) error {
+	if length != 0 && (length < time.Second || length > limit) {
+		return &FieldError{field, fmt.Sprintf("must be from 1 to %.0f seconds", limit.Seconds())}
 	}
 	return nil
 }
@@ -205,7 +205,7 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 		return err
 	}
 	var ended []apikey.Expiring
-	// A group forgets a revocation once both clocks have passed ForgetAt.
+	// A group forgets a revocation once both the wall clock and the log's clock have passed ForgetAt.
 	now := min(a.now().UnixMilli(), a.replicas.Reader(0).Now())
 	for _, s := range all {
 		if s.Started != 0 && matches(s) && now < s.ForgetAt() {

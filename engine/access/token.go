@@ -29,8 +29,8 @@ const (
 //go:noinline
 func (acc *Access) RequireAudience(audience string) { serviceOf(acc).audience = audience }
 
-// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
-// cheaper to verify again than to cache. It evicts the older half all at once.
+// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Those that verifyFast accepts are
+// cheaper to verify again than to cache. It has two generations: when now is full, it replaces old.
 type tokens struct {
 	mu       sync.RWMutex
 	now, old map[string]*Identity

@@ -17,9 +17,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the claim
-// itself. This file verifies valid tokens of the usual form without it. It never rejects a token: whatever it does not accept
-// goes to the library, which decides and words the error. FuzzFastPath checks that the library accepts all that is accepted here.
+// In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the seat claim
+// itself. This file verifies valid tokens of the usual form without it. It never rejects a token: whatever it does not accept goes
+// to the library, which decides and words the error. FuzzFastPath checks that the library accepts all that is accepted here.
 
 // signer is a JWT header with which the library has verified a token. All tokens of a shop have the same header, byte for byte.
 type signer struct {

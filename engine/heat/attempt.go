@@ -6,8 +6,8 @@ package heat
 // sampled and weighted.
 func (m *Map) Attempt(seats []uint32, won bool) { m.attempt(seats, won) }
 
-// attempt is Attempt. It returns how many claims were not counted at all of their seats,
-// because there was no room for the pages.
+// attempt is Attempt. It returns how many claims were not counted at all of their seats, because the memory limit allowed no more
+// pages (blocks of counters for 256 seats).
 func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 	weight := m.weight()
 	if weight == 0 {
@@ -17,7 +17,7 @@ func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 	if len(seats) > 0 {
 		first = seats[0]
 	}
-	m.claims[first>>pageBits%stripes].add(won, weight)
+	m.claims[first>>pageBits%stripes].add(won, weight) // striped by the first seat's page, so that cores rarely share a counter
 	for _, s := range seats {
 		if p := m.page(s); p != nil {
 			p.add(s%pageSeats, won, weight)

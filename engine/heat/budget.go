@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// budget limits the pages that exist: left more may be allocated, 0 <= left <= max. A nil
+// budget limits memory by counting pages, the blocks of counters for 256 seats. left more may be allocated, 0 <= left <= max. A nil
 // budget has no limit.
 type budget struct {
 	max  int64

@@ -2,7 +2,7 @@ package heat
 
 import "math"
 
-// PriorStrength is the weight, in attempts, of the prior of a success chance.
+// PriorStrength is how many attempts the prior estimate of a success chance counts for, when it is averaged with real attempts.
 const PriorStrength = 8
 
 // winRate returns the share of attempts that won, smoothed: the fewer attempts there are, the closer it is to prior.

@@ -17,7 +17,7 @@ type Config struct {
 	HalfLife  time.Duration // of counts; 0 means 30 s, at least 1 s
 	Interval  time.Duration // between ticks; 0 means 1 s, at least 10 ms
 	MaxEvents int           // events with counts at the same time; 0 means 256, at least 1
-	MaxBytes  int64         // of all pages; 0 means 64 MiB (3.2 million seats), at least one page (5376 bytes)
+	MaxBytes  int64         // of all seat counters; 0 means 64 MiB (3.2 million seats), at least one page (5376 bytes)
 }
 
 func (c Config) withDefaults() Config {

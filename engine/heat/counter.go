@@ -35,7 +35,7 @@ func (c *Counter) open() *Map {
 	return m
 }
 
-// countTogether is how many seats attempts looks up before it adds to the first.
+// countTogether is how many seats' counters Map.attempts prefetches before it increments them.
 const countTogether = 32
 
 // Attempts counts many claims that had the same outcome. seats are those of all claims, each as for Attempt. This costs
@@ -55,7 +55,7 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 	if len(seats) > 0 { // claims of places in areas have none
 		first = seats[0]
 	}
-	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims))
+	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims)) // striped by page, so that cores rarely share a counter
 	for len(seats) > 0 {
 		n := min(len(seats), countTogether)
 		var pages [countTogether]*page

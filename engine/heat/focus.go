@@ -39,20 +39,20 @@ func (s *Shape) OnSection(section int) (Focus, error) {
 // Target returns what a focus is on: seats, which are ascending and must not be changed, or else a section. section is −1 if there is
 // none. A focus of a different shape is on nothing.
 func (s *Shape) Target(f Focus) (seats []uint32, section int) {
-	if f.isOfOther(s) {
+	if f.hasOtherShape(s) {
 		return nil, -1
 	}
 	return f.seats, f.section - 1
 }
 
-func (f Focus) isOfOther(s *Shape) bool {
+func (f Focus) hasOtherShape(s *Shape) bool {
 	return f.shape != nil && f.shape != s && (f.shape.seats != s.seats || !slices.Equal(f.shape.starts, s.starts))
 }
 
 func (f Focus) none() bool { return f.section == 0 && len(f.seats) == 0 }
 
-// addViewer counts a viewer as so many people. It returns false, and counts nothing, if the map
-// has ended or has no room for the pages.
+// addViewer counts a viewer that stands for this many people. It returns false, and counts nothing, if the map has ended or has no
+// room for the pages.
 func (m *Map) addViewer(f Focus, people int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

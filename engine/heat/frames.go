@@ -8,9 +8,9 @@ import (
 // FrameSeats is the recommended limit of seats in a live frame.
 const FrameSeats = 512
 
-// Frames computes, frame by frame, which classes have changed, for an event's subscribers. It remembers what it has
-// sent, one byte a seat, so each group of subscribers (a hub) has its own Frames. Invariant: a subscriber that received
-// a Snapshot and every Change after it knows exactly sent and sections.
+// Frames computes, frame by frame, which heat classes (0 for quiet to MaxClass) have changed, for an event's subscribers. It
+// remembers what it has sent, one byte a seat, so each group of subscribers (a hub) has its own Frames. Invariant: a subscriber
+// that received a Snapshot and every Change after it has exactly the classes in the fields sent and sections.
 type Frames struct {
 	shape    *Shape
 	sent     []uint8 // the class last sent, by seat
@@ -131,20 +131,20 @@ type changedSeats struct {
 
 func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
 	var before, after []Ranked // changed seats before and after the cursor
-	t, room, count := top{n: limit}, max(limit/4, 1), 0
+	t, sweepSize, count := top{n: limit}, max(limit/4, 1), 0
 	for i := range f.warm {
 		for r := range f.changedIn(m, i) {
 			count++
 			t.add(r)
-			if r.Seat < f.cursor && len(before) < room {
+			if r.Seat < f.cursor && len(before) < sweepSize {
 				before = append(before, r)
-			} else if r.Seat >= f.cursor && len(after) < room {
+			} else if r.Seat >= f.cursor && len(after) < sweepSize {
 				after = append(after, r)
 			}
 		}
 	}
 	sweep := append(after, before...)
-	return changedSeats{count, t.result(), sweep[:min(room, len(sweep))]}
+	return changedSeats{count, t.result(), sweep[:min(sweepSize, len(sweep))]}
 }
 
 // changedIn yields the changed seats of a page.

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Key identifies an event and its current shape. If the shape changes, counting restarts.
+// Key identifies an event and its Shape (its seats and sections). If the shape changes, counting restarts.
 type Key struct {
 	Group int    // 1…64
 	Event uint32 // the event's number in its group's log

@@ -26,10 +26,10 @@ func (m *Map) Looks(foci []Focus, available func(seat uint32) bool) (looks []Loo
 // Looks returns a Look for each focus on one event, see [Map.Looks]. A focus on seats of one of the event's earlier
 // shapes counts as the zero Focus.
 func (h *Heat) Looks(event Key, shape *Shape, foci []Focus, available func(seat uint32) bool) ([]Look, int) {
-	if slices.ContainsFunc(foci, func(f Focus) bool { return f.isOfOther(shape) }) {
+	if slices.ContainsFunc(foci, func(f Focus) bool { return f.hasOtherShape(shape) }) {
 		foci = slices.Clone(foci)
 		for i := range foci {
-			if foci[i].isOfOther(shape) {
+			if foci[i].hasOtherShape(shape) {
 				foci[i] = Focus{}
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Map is the heat of one event. It starts without pages and allocates one where the first attempt or viewer is. Its
-// methods are safe for concurrent use.
+// Map is the heat of one event. It starts without pages (blocks of counters for 256 seats) and allocates one where the first
+// attempt or viewer is. Its methods are safe for concurrent use.
 type Map struct {
 	// A cache line that every attempt reads and only ticks write to.
 	shape       *Shape
@@ -45,7 +45,7 @@ const stripes = 8
 
 type stripe struct {
 	tally
-	_ [56]byte
+	_ [56]byte // pads the stripe to a cache line
 }
 
 // NewMap returns the map of an event whose counts halve in halfLife.

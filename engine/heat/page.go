@@ -65,7 +65,7 @@ func (p *page) tick(d decay) {
 	case p.dirty.Swap(false):
 		p.fold(d)
 	case p.warm:
-		p.cool(d)
+		p.decayOnly(d)
 	}
 }
 
@@ -78,7 +78,7 @@ func (p *page) fold(d decay) {
 	p.forget()
 }
 
-func (p *page) cool(d decay) {
+func (p *page) decayOnly(d decay) {
 	for i := range p.won {
 		p.won[i] *= d.all
 		p.lost[i] *= d.all

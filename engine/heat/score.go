@@ -7,7 +7,7 @@ const (
 	viewerWeight = 1
 	// sectionSeats is the number of average seats whose score gives a section's class.
 	sectionSeats = 16
-	// MaxClass is the class of the hottest seats. The class of quiet seats is 0.
+	// MaxClass is the class of the hottest seats. A class is a score (attempts plus viewers) on a logarithmic scale, 0 if quiet.
 	MaxClass = 7
 )
 

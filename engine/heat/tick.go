@@ -16,8 +16,8 @@ func decayOver(elapsed, halfLife time.Duration) decay {
 	return decay{float32(f), float32(math.Sqrt(f))}
 }
 
-// Tick advances the map by elapsed: it decays all counts, adds what came since the last tick, and drops pages that are
-// forgotten. A quiet page costs one check of its flags.
+// Tick advances the map by elapsed: it decays all counts, adds what came since the last tick, and drops pages whose counts have
+// decayed to zero. A quiet page costs one check of its flags.
 func (m *Map) Tick(elapsed time.Duration) {
 	d := decayOver(elapsed, m.halfLife)
 	m.mu.Lock()

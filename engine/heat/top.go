@@ -8,7 +8,7 @@ import (
 // Ranked is a seat and its score.
 type Ranked struct {
 	Seat  uint32  // index in chart order
-	Score float32 // see the package comment
+	Score float32 // decayed attempts plus viewers
 }
 
 // byScore orders the hottest seats first, breaking ties by the lower number.

@@ -35,7 +35,7 @@ type Document struct {
 	Near            int `json:"near"`              // positions, see IsNear
 
 	Pace   Pace    `json:"pace"`
-	Clock  int64   `json:"clock"`  // by which the lanes share the admissions
+	Clock  int64   `json:"clock"`  // a logical clock, in general admissions: see Lane
 	Nights []Night `json:"nights"` // the waiting room's published events
 	Lanes  []Lane  `json:"lanes"`  // the general lane, then the tiers by name
 
@@ -50,9 +50,9 @@ type Night struct {
 	SaleOver    bool   `json:"sale_over,omitempty"`
 }
 
-// Lane is the general lane or a tier.
+// Lane is one line of a waiting room: the general one, or that of a tier. Admissions alternate between the lanes.
 type Lane struct {
-	// A tier gets Share admissions for Every of the general lane, and has had Served since the clock was at Base.
+	// A tier gets Share admissions per Every general admissions. It has had Served since Document.Clock was at Base.
 	Tier   string `json:"tier,omitempty"`
 	Every  int64  `json:"every,omitempty"`
 	Share  int64  `json:"share,omitempty"`

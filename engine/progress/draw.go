@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
-// ChunkTickets is how many queue tickets a chunk of the draw covers. It has their drawn places in the order of their numbers, each
-// as a big-endian uint32.
+// ChunkTickets is how many queue tickets a chunk of the draw covers. The draw's result is published in such chunks. Each has the
+// drawn places in the order of the tickets' numbers, as big-endian uint32s.
 const ChunkTickets = 1024
 
 // TicketNumber returns the number in the id of a queue ticket, from 1. It does not verify the id.

@@ -25,14 +25,14 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 // position adds to a place's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
 func (d *Document) position(lane, place int) int {
 	rank := d.rank(lane, place)
-	due, n := d.Clock+rank, rank
-	if l := &d.Lanes[lane]; lane > 0 {
+	due, n := d.Clock+rank, rank       // due is the value of Clock at which the place is admitted
+	if l := &d.Lanes[lane]; lane > 0 { // a tier's line; lane 0 is the general one
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
 		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))
 	}
 	for i := 1; i < len(d.Lanes); i++ {
 		switch {
-		case i < lane:
+		case i < lane: // of tickets that are due together, the lower lane goes first
 			n += d.Lanes[i].dueBy(due)
 		case i > lane:
 			n += d.Lanes[i].dueBy(due - 1)

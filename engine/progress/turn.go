@@ -19,8 +19,9 @@ func (d *Document) Night(t Ticket) (n Night, ok bool) {
 	return n, ok
 }
 
-// Passed reports whether admission has passed a ticket, whose holder must then read their place at once. It is true for
-// every unused admission. It is false for a ticket that still waits, even one that was skipped, except within Lane.CheckUpTo.
+// Passed reports whether the front of the line has moved past a ticket, whose holder must then fetch their place at once. It is
+// true for every unused admission. It is false for a ticket that still waits, even one that was skipped, except within
+// Lane.CheckUpTo.
 func (d *Document) Passed(t Ticket) bool {
 	lane, ok := d.laneOf(t)
 	return ok && (t.Drawn <= d.Lanes[lane].CheckUpTo || d.anyFront(lane, t, func(_ Night, front int) bool { return t.Drawn < front }))
@@ -35,10 +36,10 @@ func (d *Document) IsNear(t Ticket) bool {
 	})
 }
 
-// anyFront reports whether is accepts the front of one of a ticket's nights.
-func (d *Document) anyFront(lane int, t Ticket, is func(n Night, front int) bool) bool {
+// anyFront reports whether matches is true for one of the ticket's events. front is the first place that waits for that event.
+func (d *Document) anyFront(lane int, t Ticket, matches func(n Night, front int) bool) bool {
 	for i, front := range d.Lanes[lane].Fronts {
-		if i < len(d.Nights) && slices.Contains(t.Events, d.Nights[i].EventID) && is(d.Nights[i], front) {
+		if i < len(d.Nights) && slices.Contains(t.Events, d.Nights[i].EventID) && matches(d.Nights[i], front) {
 			return true
 		}
 	}

@@ -32,7 +32,7 @@ func Choose(in *Inputs, s State, t *Table) Decision {
 	return d
 }
 
-// whyFlooded returns the reason why there is a flood for this holder, or "" if there is none.
+// whyFlooded says why the load is high enough to queue this holder (a flood), or returns "" if it is not.
 func whyFlooded(in *Inputs, s *State, t *Table) string {
 	rate, band := s.Flood, t.Queue.Rate
 	if in.hasPriority(t) {
@@ -49,7 +49,7 @@ func whyFlooded(in *Inputs, s *State, t *Table) string {
 	return ""
 }
 
-// decideNights decides a request for several nights.
+// decideNights decides a request for several events ("nights"): shows of a series, or the nights of a hotel stay.
 func decideNights(in *Inputs, s *State, t *Table) Decision {
 	several := fmt.Sprintf("%d nights at once: ", in.Nights)
 	contested, band := s.Stay, t.Lease.Stay
@@ -68,17 +68,17 @@ func decideNights(in *Inputs, s *State, t *Table) Decision {
 
 // decideOneNight decides a request for one night.
 func decideOneNight(in *Inputs, s *State, t *Table) Decision {
-	contested, band, which := s.Contested, t.SkipLocked.Contention, ""
+	contested, band, runNote := s.Contested, t.SkipLocked.Contention, ""
 	if in.hasManyShows(t) {
 		contested, band = s.Run, t.SkipLocked.Run
-		which = fmt.Sprintf(", for a run of %d shows a week", in.SeriesShows)
+		runNote = fmt.Sprintf(", for a run of %d shows a week", in.SeriesShows)
 	}
 	if !contested.On {
-		return Decision{Direct, explainOff(lost, in.Contention, in, band, t) + which}
+		return Decision{Direct, explainOff(lost, in.Contention, in, band, t) + runNote}
 	}
-	because := explainOn(lost, in.Contention, in, band, t) + which
-	if not := whyNotReplaceable(in, t); not != "" {
-		return Decision{Direct, because + "; but " + not}
+	because := explainOn(lost, in.Contention, in, band, t) + runNote
+	if obstacle := whyNotReplaceable(in, t); obstacle != "" {
+		return Decision{Direct, because + "; but " + obstacle}
 	}
 	if in.Accept == Suggest {
 		because += "; other seats are only proposed"

@@ -30,7 +30,8 @@ type Latch struct {
 	Since int64 // unix milliseconds; 0 if the signal has never changed, so it may change immediately
 }
 
-// next returns the latch after a measurement. If the clock has gone back, the dwell time starts again.
+// next returns the latch after a measurement. dwell is the minimum time between two changes, in ms. It starts again if the clock
+// has gone back.
 func (l Latch) next(b Band, x float64, now, dwell int64) Latch {
 	l.Since = min(l.Since, now)
 	turn := b.entered(x)

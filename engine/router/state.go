@@ -5,16 +5,16 @@ import "time"
 // State has the signals of an event, each with its hysteresis. The zero value is the State
 // of a new, quiet event.
 type State struct {
-	Flood         Latch // queue.rate
+	Flood         Latch // many attempts a second (queue.rate in the Table)
 	PriorityFlood Latch // the same, for priority tiers
-	Crush         Latch // queue.crush
-	CrushRate     Latch // queue.crush_rate
-	Slow          Latch // queue.latency_ms
-	Series        Latch // lease.series
-	Scarce        Latch // lease.series_left
-	Stay          Latch // lease.stay
-	Contested     Latch // skip_locked.contention
-	Run           Latch // skip_locked.run
+	Crush         Latch // most attempts lose (queue.crush)
+	CrushRate     Latch // enough attempts a second for Crush to count (queue.crush_rate)
+	Slow          Latch // claims take long (queue.latency_ms)
+	Series        Latch // contested, for a request for several shows (lease.series)
+	Scarce        Latch // few seats are left (lease.series_left)
+	Stay          Latch // contested, for a request for several hotel nights (lease.stay)
+	Contested     Latch // contested, for a request for one event (skip_locked.contention)
+	Run           Latch // contested, for one show of a series with many a week (skip_locked.run)
 }
 
 // Sense returns the event's state at now, unix milliseconds. It uses only the signals of in.

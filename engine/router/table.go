@@ -11,7 +11,7 @@ type Table struct {
 	SkipLocked SkipLockedTable `json:"skip_locked"`
 }
 
-// QueueTable determines when there is a flood.
+// QueueTable determines when there is a flood: so much load that buyers must go through the waiting room.
 type QueueTable struct {
 	Rate      Band `json:"rate"`       // attempts a second
 	Crush     Band `json:"crush"`      // share of attempts lost; needs CrushRate as well

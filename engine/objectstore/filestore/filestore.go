@@ -74,7 +74,7 @@ func (s *Store) Delete(ctx context.Context, name string) error {
 	return err
 }
 
-// List implements objectstore.Store. It reads one directory at a time, and ignores files with other names than objects have.
+// List implements objectstore.Store. It reads one directory at a time, and ignores files whose names are not valid for objects.
 func (s *Store) List(ctx context.Context, dir string) iter.Seq2[string, error] {
 	return objectstore.List(ctx, s, dir)
 }
@@ -109,7 +109,7 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 	for _, name := range names {
 		var info fs.FileInfo
 		switch isDir := strings.HasSuffix(name, "/"); {
-		case name <= after && !(isDir && strings.HasPrefix(after, name)):
+		case name <= after && !(isDir && strings.HasPrefix(after, name)): // before the cursor, and not a directory that contains it
 		case isDir:
 			err = s.walk(ctx, name, after, visit)
 		default:

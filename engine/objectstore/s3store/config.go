@@ -34,7 +34,7 @@ type Config struct {
 	Endpoint string
 	// Region is the bucket's. Empty means $AWS_REGION, the region of the AWS profile, or else us-east-1.
 	Region string
-	// PathStyle puts the bucket into the path of requests instead of the host name. nil means: except at Amazon.
+	// PathStyle puts the bucket into the path of requests instead of the host name. nil means true, except for Amazon S3.
 	PathStyle *bool
 	// AccessKeyID and SecretAccessKey are static credentials. Without them the SDK looks in $AWS_ACCESS_KEY_ID and
 	// $AWS_SECRET_ACCESS_KEY, in the AWS profile, and for a role. It asks for an EC2 instance's role only if the store is at

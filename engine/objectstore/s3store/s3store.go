@@ -132,8 +132,8 @@ func (s *Store) call(ctx context.Context, name string, do func(ctx context.Conte
 	return nil
 }
 
-// isMissing reports whether the bucket lacks an object. Any other 404 means that the bucket or the endpoint is wrong, which
-// must not look like an empty place.
+// isMissing reports whether the bucket lacks an object. Any other 404 means that the bucket or the endpoint is wrong, which must
+// not look like an empty store.
 func isMissing(err error) bool {
 	api, ok := errors.AsType[smithy.APIError](err)
 	return ok && api.ErrorCode() == "NoSuchKey"

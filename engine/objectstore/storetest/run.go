@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/objectstore"
 )
 
-// Run checks that a store does what [objectstore.Store] promises. open returns a new, empty place on each call.
+// Run checks that a store does what [objectstore.Store] promises. open returns a new, empty store on each call.
 func Run(t *testing.T, open func(t *testing.T) objectstore.Store) {
 	for _, c := range []struct {
 		name string

@@ -150,7 +150,7 @@ func (c *Catalog) Event(ctx context.Context, id string) (*Event, error) {
 	return ref, err
 }
 
-// loadPlaced loads the event that this replica of the directory has under an id.
+// loadPlaced loads the event that this replica of the directory (group 0) has under an id.
 func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 	var p *directory.Placement
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { p = d.Placement(id) }); err != nil {

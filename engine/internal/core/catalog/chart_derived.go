@@ -16,7 +16,7 @@ func (s *ChartStore) Scale(x *chart.Index) *Scale {
 	return v.(*Scale)
 }
 
-// Apart returns x.Apart(), cached.
+// Apart reports for each seat whether a gap, such as an aisle, separates it from the previous one.
 func (s *ChartStore) Apart(x *chart.Index) []bool {
 	if v, ok := s.aisles.Load(x); ok {
 		return v.([]bool)

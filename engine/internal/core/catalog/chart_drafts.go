@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// draftSum identifies a document of a draft. The prefix keeps it apart from a chart or a plan with the same bytes, and the chart id
-// from the documents of other drafts, so that nobody can tell from a quick save what another organizer has stored.
+// draftSum returns the hash that identifies the design or the pictures of a draft, an editor's unfinished chart. The prefix keeps
+// it apart from a chart or a plan with the same bytes, and the chart id from the documents of other drafts, so that nobody can tell
+// from a quick save what another organizer has stored.
 func draftSum(chartID string, data []byte) ChartSum {
 	h := sha256.New()
 	fmt.Fprintf(h, "usher draft\x00%s\x00", chartID)

@@ -12,7 +12,7 @@ import (
 // When an event moves to another chart, its seats keep their numbers in the log, and new seats get new ones: see chart.Grown. The
 // event's floor plan stores these numbers. This file reads them, and computes those for the next move.
 
-// grown is what is cached of the chart of an event whose chart has changed.
+// grown is a cached chart, with the stable seat numbers that an event uses for it.
 type grown struct {
 	*chart.Grown
 	index *chart.Index // by number

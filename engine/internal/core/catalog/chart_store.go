@@ -23,11 +23,10 @@ import (
 // This file stores charts in the Raft log, and caches in memory what is computed from
 // them.
 //
-// A chart is compressed and sent in chunks, first to the directory and from there to each group
-// that has an event on it. Its floor plan is sent in the same way, under a sum of its own. Creating
-// an event takes several steps, and another node may finish them: the sum then leads to the same
-// plan. What a sum stands for never changes. The documents of drafts are stored in the same way, but
-// stay in the directory.
+// A chart is compressed and sent in chunks, first to the directory and from there to each group that has an event on it. Its floor
+// plan is sent in the same way, under its own SHA-256, or sum. Creating an event takes several steps, and another node may finish
+// them: the sum then leads to the same plan. What a sum stands for never changes. The documents of drafts are stored in the same
+// way, but stay in the directory.
 
 // chunkBytes is how many bytes of a document one command carries.
 const chunkBytes = 64 << 10
@@ -196,16 +195,16 @@ func (s *ChartStore) Send(ctx context.Context, group int, c *shard.Chart) error 
 	return nil
 }
 
-func (s *ChartStore) hasDocument(group int, sum ChartSum) (has bool) {
+func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
 	if group == 0 {
-		_ = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { has = d.Chart(sum) != nil })
-		return has // if the replica has halted, the proposal that follows returns the reason
+		_ = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { found = d.Chart(sum) != nil })
+		return found // if the replica has halted, the proposal that follows returns the reason
 	}
 	_ = s.replicas.Reader(group).View(func(st *shard.State) {
 		c := st.Charts.Get(sum)
-		has = c != nil && c.Complete()
+		found = c != nil && c.Complete()
 	})
-	return has
+	return found
 }
 
 // Find returns the sum of the chart that chartID stands for now. With hexSum it accepts any chart

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Lists read charts without an index, which takes far more memory than the stored document.
+// This file reads a chart's name and counts for lists. It builds no chart.Index, which takes far more memory than the document.
 
 // ChartSummary is what a list shows of a chart, besides its name.
 type ChartSummary struct {

@@ -40,7 +40,7 @@ type Event struct {
 	Gated    bool         // a claim needs an admission token
 	Chart    *chart.Index // by the numbers that seats have in the log; Chart.Shown is in chart order
 	Shape    *heat.Shape  // of Chart.Shown
-	Scale    *Scale       // likewise
+	Scale    *Scale       // of Chart.Shown
 	Attempts *heat.Counter
 	ChartSum [32]byte
 	ChartSHA string   // ChartSum in hex
@@ -54,7 +54,7 @@ type Event struct {
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
-	pastCharts []*chart.Index           // likewise
+	pastCharts []*chart.Index           // by index in past
 }
 
 // Signals caches the router's inputs for an event. claims.Router maintains it.
@@ -144,7 +144,7 @@ func (ref *Event) lacks(codes []uint32) bool {
 	return false
 }
 
-// InChartOrder converts a packed map whose seats are in the order of their numbers to one in chart order.
+// InChartOrder converts a seat map of two bits a seat whose seats are in the order of their numbers to one in chart order.
 func (ref *Event) InChartOrder(packed []byte) []byte {
 	x := ref.Chart
 	if x.Shown() == x {

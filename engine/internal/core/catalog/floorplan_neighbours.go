@@ -88,7 +88,7 @@ func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := coordinates(s.chart, first)
 	bx, by := coordinates(s.chart, first+s.size-1)
 	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
-	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // not fused, so that all CPUs break ties alike
+	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // float64() prevents FMA, so all CPUs round alike
 }
 
 // keep adds a group, unless it overlaps one that is at least as near, and drops the farther groups that it

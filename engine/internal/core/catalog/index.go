@@ -17,9 +17,9 @@ import (
 
 // index is an immutable, sorted list of all events. It is rebuilt when an event was added, changed or removed.
 type index struct {
-	placed   []*directory.Listed // the directory's list that it was built from
+	placed   []*directory.Listed // the directory's list of events that the index was built from
 	stamps   []stamp             // each group's stamp at that time
-	byPlace  []*Listing          // for each of placed
+	byPlace  []*Listing          // in the order of placed
 	listings []*Listing          // by Key
 	halted   []*Listing          // the events of groups that have halted, which are not in listings
 	groups   []int               // that have events
@@ -55,7 +55,7 @@ type Summary struct {
 	ShowTime    string
 	StartsAt    time.Time
 	LowerName   string // in lower case, for searches
-	FoldedName  string // likewise: see spelling.Fold
+	FoldedName  string // also without accents: see spelling.Fold
 	Unpublished bool
 	Corrupt     bool // the settings cannot be decoded
 
@@ -206,25 +206,25 @@ func (c *Catalog) fill(x, old *index) error {
 	return nil
 }
 
-// listingOf returns was if that is still right, and otherwise a listing without a Key. was may be nil.
-func listingOf(o *boxoffice.Office, p *directory.Listed, was *Listing) *Listing {
+// listingOf returns old if it is still current, and otherwise a new listing without a Key. old may be nil.
+func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing {
 	no, found := o.Seats().Find(p.ID)
 	if !found {
 		return &Listing{Listed: p}
 	}
 	facts, cancelled, version := o.Seats().Facts(no), o.IsCancelled(no), o.SettingsVersion(no)
-	sameSettings := was != nil && was.epoch == facts.Epoch && was.version == version && version > 0
-	if sameSettings && was.Listed == p && was.Offsale == facts.OffsaleAt && was.Cancelled == cancelled {
-		return was
+	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
+	if sameSettings && old.Listed == p && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
+		return old
 	}
 	l := &Listing{Listed: p, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
 	if sameSettings {
-		l.summary.Store(was.summary.Load())
+		l.summary.Store(old.summary.Load())
 	}
 	return l
 }
 
-// setKey sets an event's position in lists. Its id has its date and time, unless its settings were changed.
+// setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
 func (c *Catalog) setKey(l *Listing) error {
 	var at, showTime string
 	l.venue, at, _ = strings.Cut(l.ID, ":")

@@ -17,14 +17,14 @@ type Filter struct {
 
 // Selects reports whether a filter without After selects an event.
 func (f Filter) Selects(ref *Event) bool {
-	return f.hasPlace(ref.Settings.Series, ref.Settings.VenueID) && f.hasDate(ref.Settings.EventDate)
+	return f.matchesSeriesAndVenue(ref.Settings.Series, ref.Settings.VenueID) && f.matchesDate(ref.Settings.EventDate)
 }
 
-func (f Filter) hasPlace(series, venue string) bool {
+func (f Filter) matchesSeriesAndVenue(series, venue string) bool {
 	return (f.Series == "" || series == f.Series) && (f.VenueID == "" || venue == f.VenueID)
 }
 
-func (f Filter) hasDate(date string) bool {
+func (f Filter) matchesDate(date string) bool {
 	return date >= f.From && (f.To == "" || date <= f.To)
 }
 
@@ -46,12 +46,12 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
-			if f.hasPlace(l.Series, l.Venue()) && !yield(l) {
+			if f.matchesSeriesAndVenue(l.Series, l.Venue()) && !yield(l) {
 				return
 			}
 		}
 		for _, l := range inOrder {
-			if !f.hasDate(l.date) || f.hasPlace(l.Series, l.venue) && !yield(l) {
+			if !f.matchesDate(l.date) || f.matchesSeriesAndVenue(l.Series, l.venue) && !yield(l) {
 				return
 			}
 		}

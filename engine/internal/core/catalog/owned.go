@@ -22,7 +22,8 @@ type ListedChart struct {
 	Events int // of the caller, on any of its versions
 }
 
-// OwnCharts returns up to limit charts of the caller's venues, by id. They come after an id, and have query in their id or name.
+// OwnCharts returns up to limit charts of the caller's venues, sorted by id. It selects those whose id sorts after the cursor, and
+// whose id or name contains query.
 func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int) (list []ListedChart, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {
@@ -41,8 +42,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	uses := make(map[string]int)
 	for _, l := range events {
 		for i, u := range l.Charts {
-			again := slices.ContainsFunc(l.Charts[:i], func(earlier directory.ChartUse) bool { return earlier.ChartID == u.ChartID })
-			if !again && (len(venues) == 0 || slices.Contains(venues, l.Venue())) {
+			counted := slices.ContainsFunc(l.Charts[:i], func(earlier directory.ChartUse) bool { return earlier.ChartID == u.ChartID })
+			if !counted && (len(venues) == 0 || slices.Contains(venues, l.Venue())) {
 				uses[u.ChartID]++
 			}
 		}
@@ -141,7 +142,7 @@ type ListedVenue struct {
 	Events int
 }
 
-// OwnVenues returns up to limit venues after an id, by id: the caller's or, if it has all, those with an event.
+// OwnVenues returns a page of venues, sorted by id: the caller's or, for an unrestricted caller, all that have an event.
 func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list []ListedVenue, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {

@@ -15,10 +15,10 @@ import (
 // PriceList has the prices of an event with one version of its settings.
 type PriceList struct {
 	*pricing.List
-	ForBuyers *pricing.Settings // settings.Settings.TypesFor a buyer in no channel
-	Chart     *chart.Index      // by number
+	ForBuyers *pricing.Settings // the ticket types and rules that a buyer without a channel sees
+	Chart     *chart.Index      // indexed by the log's seat numbers
 	Currency  string            // empty: nothing costs anything
-	// NeedsTerms means that all claims of the event carry terms, because the price of a place depends on more than the place.
+	// NeedsTerms means that a price depends on more than the seat, so every claim must carry its ticket types and voucher.
 	NeedsTerms bool
 	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
 }
@@ -41,7 +41,7 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	return p
 }
 
-// pastPrices has the price lists of earlier settings, as they are needed.
+// pastPrices caches the price lists of an event's earlier settings. Each is built on first use.
 type pastPrices []atomic.Pointer[PriceList]
 
 // PricesAt returns the price list that a hold was made with.

@@ -35,27 +35,27 @@ func BookingID(id string) Target {
 	}
 }
 
-func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, unknown error) (*Event, uint32, error) {
+func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, notFoundErr error) (*Event, uint32, error) {
 	if id == "" {
-		return nil, 0, input.Missing(kind.Field(), unknown)
+		return nil, 0, input.Missing(kind.Field(), notFoundErr)
 	}
 	raw, ok := publicid.Parse(kind, id)
-	ref, err := c.Owner(ctx, raw.Group, raw.Event, ok, unknown)
+	ref, err := c.Owner(ctx, raw.Group, raw.Event, ok, notFoundErr)
 	if err == nil && !raw.MadeWith(&ref.Ciphers) {
-		return nil, 0, unknown
+		return nil, 0, notFoundErr
 	}
 	return ref, raw.Number, err
 }
 
-// Owner returns the event whose group and number are in an id. The error is unknown if the id could not be parsed, or if
-// there is no such event. The caller must still verify the id with the event's ciphers.
-func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed bool, unknown error) (*Event, error) {
+// Owner returns the event whose group and number are in an id. It returns notFoundErr if the id could not be parsed, or if there is
+// no such event. The caller must still verify the id with the event's ciphers.
+func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed bool, notFoundErr error) (*Event, error) {
 	if !parsed {
-		return nil, unknown
+		return nil, notFoundErr
 	}
 	ref, err := c.ByNumber(ctx, group, event)
 	if errors.Is(err, shard.ErrUnknownEvent) {
-		return nil, unknown
+		return nil, notFoundErr
 	}
 	return ref, err
 }

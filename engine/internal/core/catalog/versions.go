@@ -18,8 +18,8 @@ type ListedVersion struct {
 	Current bool
 }
 
-// ChartVersions returns up to limit versions of one of the caller's charts, the newest first. They come after the one whose SHA-256
-// is after, in hex.
+// ChartVersions returns up to limit versions of one of the caller's charts, the newest first. The cursor after is the hex SHA-256
+// of the previous page's last version.
 func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limit int) (list []ListedVersion, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 // An unpublished event exists only for its organizer's staff. That is decided wherever a caller names an event by its id. The ids
 // of holds, bookings and tickets are unguessable and need no such check, so buyers keep what they already have.
 
-// Visible is Event for an id that a caller has given.
+// Visible finds an event like Catalog.Event, but reports it as unknown if the caller may not see it.
 func (c *Catalog) Visible(ctx context.Context, id string) (*Event, error) {
 	ref, err := c.Event(ctx, id)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// A caller sees a version of a chart if it may see an event on that version, or may replace the chart. A version without events is
-// often a hidden version before or after a correction. So a caller sees it only if it sees every version that has events.
+// A caller sees a version of a chart if it may see an event on that version, or may replace the chart. A version without events may
+// be a near copy of an unpublished event's version, so it is shown only to callers who see every version that has events.
 
 // VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
 // private means that other callers may get another result. The error for a hidden version is that for an unknown one.
@@ -59,18 +59,18 @@ func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([3
 }
 
 // hasEventOn reports whether one of a caller's events is on a chart.
-func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (has bool) {
+func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (found bool) {
 	isChart := func(u directory.ChartUse) bool { return u.ChartID == chartID && u.Sum == sum }
 	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
 		for _, venue := range i.Venues {
 			for _, id := range slices.Backward(d.EventsAt(venue)) {
-				if has = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id); has {
+				if found = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id); found {
 					return
 				}
 			}
 		}
 	})
-	return has
+	return found
 }
 
 func (c *Catalog) mayReplace(i *access.Identity, chartID string) bool {

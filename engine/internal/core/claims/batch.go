@@ -36,9 +36,9 @@ const (
 
 // Batch has claims of one call that one group decides. Call Add until it is full, then Propose, then Wait.
 //
-// In a rush most claims have lost already, and the early check finds them. Many others find their seats free, but somebody else is
-// claiming them. They have probably lost, but that is not certain before an entry is decided. So they wait here, where it costs
-// little, and are checked again in the next round.
+// In a rush most claims have lost already, and the early check rejects them from the leader's memory, without a log entry. Many
+// others find their seats free, but somebody else is claiming them. They have probably lost, but that is not certain before an
+// entry is decided. So they wait here, where it costs little, and are checked again in the next round.
 type Batch struct {
 	set      *replicas.Set
 	group    int
@@ -46,12 +46,12 @@ type Batch struct {
 	check    propose.EarlyCheck
 	checking bool // false: all claims are proposed
 	round    int
-	marks    propose.Marks
-	waiting  []Claim
-	sent     []Claim     // those that this round proposes
-	wait     timing.Wait // for them
+	marks    propose.Marks // on the seats that this round's proposed claims want
+	waiting  []Claim       // those that are checked again in the next round
+	sent     []Claim       // those that this round proposes
+	wait     timing.Wait   // measures how long the log takes for the sent claims
 
-	packed *propose.Holds
+	packed *propose.Holds // the sent claims as one request
 	// If the claims cannot be packed, or their entry has failed, each is a request of its own.
 	requests []*propose.Request
 	many     *replicas.Many

@@ -15,7 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file completes or aborts bundles, and tells the other groups what their home has decided. bundle_reserve.go has the overview.
+// This file completes or aborts bundles. A bundle links the holds of a reservation over several groups. Its home, the group of the
+// first event, decides it, and the other groups are then told. bundle_reserve.go has the overview.
 
 const (
 	finishEvery = 500 * time.Millisecond
@@ -68,11 +69,11 @@ func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.Bun
 	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
 	defer cancel()
 	switch {
-	case b.Home != 0 && b.State == shard.BundleOpen:
+	case b.Home != 0 && b.State == shard.BundleOpen: // undecided, and another group is the home; Since is when it began
 		if b.Since+WaitToAsk.Milliseconds() <= now {
 			c.askHome(ctx, group, b)
 		}
-	case b.State == shard.BundleOpen:
+	case b.State == shard.BundleOpen: // undecided, and this group is the home; Since is its deadline
 		if b.Since <= now {
 			if _, err := c.Decide(ctx, group, &shard.Decide{Bundle: b.Number, Late: true}); err != nil {
 				c.logWait(group, b.Number, err)
@@ -191,22 +192,22 @@ func (c *Coordinator) TellOfHold(ctx context.Context, group int, event, hold uin
 
 // TellOfHolds is TellOfHold for many releases of one group. Few holds have a bundle, and all are looked up together.
 func (c *Coordinator) TellOfHolds(ctx context.Context, group int, holds []shard.Release) {
-	var others []shard.Release
+	var maybeBundled []shard.Release
 	read := func(s *shard.State) {
 		for _, h := range holds {
 			if _, bundle, known := s.Event(h.Event).HoldState(h.Hold); !known || bundle != 0 {
-				others = append(others, h)
+				maybeBundled = append(maybeBundled, h)
 			}
 		}
 	}
 	if len(holds) == 0 || c.replicas.Reader(group).View(read) != nil {
 		return
 	}
-	var told sync.WaitGroup
-	for _, h := range others {
-		told.Go(func() { c.TellOfHold(ctx, group, h.Event, h.Hold) })
+	var wg sync.WaitGroup
+	for _, h := range maybeBundled {
+		wg.Go(func() { c.TellOfHold(ctx, group, h.Event, h.Hold) })
 	}
-	told.Wait()
+	wg.Wait()
 }
 
 // TellOfBooking is TellOfHold for a booking.
@@ -220,12 +221,12 @@ func (c *Coordinator) TellOfBooking(ctx context.Context, group int, event, booki
 // tellPending calls TellGroups if a group of the bundle has not acknowledged its state. A hold or
 // booking without a bundle never gets one, so tellPending returns for it without waiting until this
 // replica shows the latest write.
-func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, of func(*inventory.Event) (bundle uint32, known bool)) {
+func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, bundleOf func(*inventory.Event) (bundle uint32, known bool)) {
 	var bundle, number uint32
 	known := false
 	read := func(s *shard.State) {
 		number = 0
-		bundle, known = of(s.Event(event))
+		bundle, known = bundleOf(s.Event(event))
 		if b, ok := s.Bundle(bundle); ok && len(b.Pending) > 0 {
 			number = b.Number
 		}

@@ -53,7 +53,7 @@ type BundleItem struct {
 type Bundle struct {
 	Items []BundleItem // the first one's group is the home
 	TTL   time.Duration
-	Life  inventory.Life // as in shard.Decide
+	Life  inventory.Life // the limit on the hold's total lifetime that the events of other groups set
 	Key   inventory.Key  // idempotency key, stored in the home group
 	// FormerKey is the hash under which the same reservation may have been made before; nil: none.
 	FormerKey *[16]byte
@@ -93,9 +93,9 @@ func (r *Bundle) Groups(withHome bool) []int {
 	return slices.Compact(all)
 }
 
-// Reserve holds all items or none. known reports that an earlier reservation with the same key got the result res, and
-// that this call did nothing.
-func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result, known bool, err error) {
+// Reserve holds all items or none. replayed reports that an earlier reservation with the same key got the result res, and that this
+// call did nothing.
+func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result, replayed bool, err error) {
 	before, err := c.Begin(ctx, r)
 	switch {
 	case err != nil:
@@ -112,8 +112,8 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result,
 	return res, false, err
 }
 
-// Begin opens the bundle in its home. If the key was used before, known is the result of that first reservation.
-func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (known *shard.Result, err error) {
+// Begin opens the bundle in its home. If the key was used before, earlier is the result of that first reservation.
+func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Result, err error) {
 	r.parts, r.Granted = make([]shard.Part, len(r.Items)), make([]inventory.Granted, len(r.Items))
 	b := &shard.Begin{Event: r.Items[0].Event, Wait: waitToDecide.Milliseconds(), Key: r.Key}
 	for _, g := range r.Groups(false) {
@@ -130,7 +130,7 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (known *shard.Result
 		}
 		return nil, err
 	}
-	if res.Bundle == 0 {
+	if res.Bundle == 0 { // no bundle state: this is the stored result for the key
 		return &res, nil
 	}
 	r.bundle = res.Number
@@ -151,7 +151,7 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 	cmd.Any, cmd.Same = false, false
 	cmd.Txn = shard.Txn{Home: uint16(r.Home()), Bundle: r.bundle}
 	if group == r.Home() {
-		cmd.Txn.Home = 0
+		cmd.Txn.Home = 0 // 0 means the group that gets the command
 	}
 	req := propose.NewRequest()
 	req.Cmd, req.Admission = cmd, r.Pass(group)
@@ -175,8 +175,8 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 	return nil
 }
 
-// giveUp gives up the bundle and releases its holds. It returns why, wrapped to tell whether the
-// reservation may have been applied.
+// giveUp gives up the bundle and releases its holds. It returns the error why, wrapped to tell whether the reservation may have been
+// applied.
 func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 	if errors.Is(why, shard.ErrBundleEnded) { // after waitToDecide, or by an earlier attempt with the same key. A retry begins anew
 		why = fmt.Errorf("%w: the reservation's groups did not respond in time, or another attempt with its idempotency key has failed", outcome.ErrNoQuorum)

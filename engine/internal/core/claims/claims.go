@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Decide returns the request that has the result of a claim, as replicas.Set.Decide does.
+// Decide decides one claim. The result is in the returned request, which may differ from r, and which the caller must free.
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
 	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
 		var verdict [1]propose.Verdict
@@ -26,7 +26,7 @@ func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Reques
 	return set.Decide(ctx, group, r, hasKey(r))
 }
 
-// earlyCheck returns false if another node leads the group, or if few claims lose now.
+// earlyCheck returns the check that rejects lost claims from memory; false if another node leads, or if few claims lose now.
 func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.EarlyCheck, bool) {
 	g := set.Leader(group)
 	if g == nil {

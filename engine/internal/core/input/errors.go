@@ -25,15 +25,15 @@ func WithPath(path string, err error) error {
 // missingID is an *invalid.FieldError that also matches another error.
 type missingID struct {
 	invalid.FieldError
-	unknown error
+	notFoundErr error
 }
 
-// Missing returns the error for an empty id. It also matches unknown, e.g. ErrUnknownHold.
-func Missing(field string, unknown error) error {
-	return &missingID{invalid.FieldError{Field: field, Problem: "is required"}, unknown}
+// Missing returns the error for an empty id. It also matches notFoundErr, e.g. ErrUnknownHold.
+func Missing(field string, notFoundErr error) error {
+	return &missingID{invalid.FieldError{Field: field, Problem: "is required"}, notFoundErr}
 }
 
-func (e *missingID) Unwrap() []error { return []error{&e.FieldError, e.unknown} }
+func (e *missingID) Unwrap() []error { return []error{&e.FieldError, e.notFoundErr} }
 
 // ErrUnknownSection means that the event's chart has no such section.
 var ErrUnknownSection = errors.New("usher: unknown section")

@@ -12,7 +12,7 @@ import (
 // MaxHolder is the maximum length of a holder_id, in characters.
 const MaxHolder = 128
 
-var _ [inventory.MaxHolderLen - MaxHolder*utf8.UTFMax]struct{}
+var _ [inventory.MaxHolderLen - MaxHolder*utf8.UTFMax]struct{} // compiles only if the longest holder_id fits into a command
 
 // Holder returns a holder_id in normal form C, and checks it.
 func Holder(id string) (string, error) {

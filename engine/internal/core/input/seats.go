@@ -18,14 +18,14 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		seats = make([]uint32, len(ids))
 		x.FindAll(ids, seats)
 	}
-	var unknown []string
+	var unknownIDs []string
 	for i, n := range seats {
 		if n == chart.NoSeat {
-			unknown = append(unknown, ids[i])
+			unknownIDs = append(unknownIDs, ids[i])
 		}
 	}
-	if unknown != nil {
-		return nil, &invalid.UnknownSeatError{SeatIDs: unknown}
+	if unknownIDs != nil {
+		return nil, &invalid.UnknownSeatError{SeatIDs: unknownIDs}
 	}
 	if !slices.IsSorted(seats) {
 		slices.Sort(seats)

@@ -89,10 +89,10 @@ func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Tim
 // none if clocks go forward over it, two if they go back. It relies on clock changes being smaller than a day and more than two
 // days apart.
 func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
-	for _, beside := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
-		_, offset := clock.Add(beside).In(zone).Zone()
+	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
+		_, offset := clock.Add(shift).In(zone).Zone()
 		at := clock.Add(-time.Duration(offset) * time.Second).In(zone)
-		if _, there := at.Zone(); there == offset && (len(found) == 0 || !found[0].Equal(at)) {
+		if _, actualOffset := at.Zone(); actualOffset == offset && (len(found) == 0 || !found[0].Equal(at)) {
 			found = append(found, at)
 		}
 	}

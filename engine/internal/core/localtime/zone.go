@@ -40,7 +40,7 @@ func Zone(name string) *time.Location {
 
 // load returns a zone, or UTC and false. It also takes the names that only earlier releases accepted for an event.
 func load(name string) (*time.Location, bool) {
-	name = inDatabase(name)
+	name = trimZonePrefix(name)
 	if zone, ok := zones.Load(name); ok {
 		return zone.(*time.Location), true
 	}
@@ -48,7 +48,7 @@ func load(name string) (*time.Location, bool) {
 	if err != nil || name == "Local" || isMiscased(systemZones, name) {
 		return time.UTC, false
 	}
-	if isZoneName(name) { // a file has endless other paths
+	if isZoneName(name) { // other paths to the same file, which are unlimited, must not fill the cache
 		zones.Store(name, zone)
 	}
 	return zone, true
@@ -71,8 +71,8 @@ func isMiscased(dir fs.FS, name string) bool {
 	return false
 }
 
-// inDatabase removes the directories in which some machines have copies of the tz database.
-func inDatabase(name string) string {
+// trimZonePrefix removes the directories in which some machines have copies of the tz database.
+func trimZonePrefix(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "posix/"), "right/")
 }
 
@@ -91,7 +91,7 @@ func suggestZone(name string) string {
 		}
 		start = r == '_' || r == '/'
 		return r
-	}, inDatabase(strings.TrimSpace(name)))
+	}, trimZonePrefix(strings.TrimSpace(name)))
 	for _, area := range []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"} {
 		if _, ok := load(area + name); ok && isZoneName(area+name) {
 			return area + name

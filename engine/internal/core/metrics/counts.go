@@ -22,7 +22,7 @@ type Counts struct {
 	admissions                    map[string]prometheus.Counter // the other results
 }
 
-// Claims counts the claims of one pattern by result.
+// Claims counts the claims of one allocation pattern (an engine.Mode) by result.
 type Claims struct{ Granted, Unavailable, Refused, Failed prometheus.Counter }
 
 type admissionResult struct {
@@ -86,16 +86,16 @@ func (c *Counts) Route(pattern int) { c.routes[pattern].Inc() }
 
 // Claim counts the result of a claim.
 func (c *Counts) Claim(pattern int, err error) {
-	of := &c.Claims[pattern]
+	counters := &c.Claims[pattern]
 	switch {
 	case err == nil:
-		of.Granted.Inc()
+		counters.Granted.Inc()
 	case errors.Is(err, inventory.ErrSeatsUnavailable), errors.Is(err, inventory.ErrVersionConflict):
-		of.Unavailable.Inc()
+		counters.Unavailable.Inc()
 	case isFailure(err):
-		of.Failed.Inc()
+		counters.Failed.Inc()
 	default:
-		of.Refused.Inc()
+		counters.Refused.Inc()
 	}
 }
 

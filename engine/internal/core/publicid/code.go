@@ -29,7 +29,7 @@ const (
 	// CodeTags is the number of tags. In a group, every CodeTags-th event has the same one.
 	CodeTags = 1 << tagBits
 
-	bookingCode Kind = 46
+	bookingCode Kind = 46 // separates the cipher's inputs for codes from those for ids
 )
 
 // Errors of ParseCode. They continue a sentence that begins with the name of a field.
@@ -111,8 +111,9 @@ func (c *Ciphers) Code(group int, event, booking uint32) Code {
 	return Code{permute(c.cipherFor(Booking, booking), uint64(booking), false), tagOf(group, event)}
 }
 
-// Bookings appends the numbers whose code this is, in an event that has the code's tag. There is at most one for each era, and
-// the caller must check whether it was assigned. The code of a booking that a restore has lost fits no number.
+// Bookings appends the numbers whose code this is, in an event that has the code's tag. There is at most one for each era (the time
+// between two restores), and the caller must check whether it was assigned. The code of a booking that a restore has lost fits no
+// number.
 func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 	for i := range len(c.past) + 1 {
 		block := c.now.cipher

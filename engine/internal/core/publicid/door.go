@@ -38,7 +38,7 @@ func (id *TicketID) MadeWith(c *Ciphers) bool {
 	return secureEqual(id.text, c.Ticket(id.Group, id.Event, id.Booking, id.Code))
 }
 
-// MadeEarlier reports whether the ciphers of an earlier era made the id.
+// MadeEarlier reports whether the id was made with a cipher from before a restore. Each restore begins an era with a new cipher.
 func (id *TicketID) MadeEarlier(c *Ciphers) bool {
 	return slices.ContainsFunc(c.past, func(a era) bool {
 		return secureEqual(id.text, a.ticket(id.Group, id.Event, id.Booking, id.Code))
@@ -50,7 +50,7 @@ func secureEqual(a, b string) bool {
 }
 
 const (
-	checkin       Kind = 45
+	checkin       Kind = 45 // separates the MACs of check-ins from those of other ids
 	checkinPrefix      = "chk_"
 	checkinLen         = len(checkinPrefix) + ((plainLen+macLen)*8+4)/5 // characters
 )
@@ -93,7 +93,7 @@ func ParseCheckin(text string) (id CheckinID, ok bool) {
 	}, true
 }
 
-// Names verifies the id. booking and at come from the stored check-in that has the id's number.
+// Names reports whether the id is authentic. booking and at come from the stored check-in that has the id's number.
 func (id *CheckinID) Names(c *Ciphers, booking uint32, at int64) bool {
 	return secureEqual(id.text, c.Checkin(id.Group, id.Event, id.Number, booking, at))
 }

@@ -67,7 +67,7 @@ type ID struct {
 type era struct {
 	hold, booking uint64 // the first number of each kind; in a waiting room, hold is for queue tickets
 	cipher        cipher.Block
-	at            int64 // as in inventory.Era
+	at            int64 // the time of the restore, in unix ms; 0: none is recorded
 }
 
 // Ciphers makes and verifies the ids of an event or a waiting room. A restore from a backup begins
@@ -98,8 +98,8 @@ func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 	return c, nil
 }
 
-// At returns the ciphers for ids of things whose numbers do not tell their era. hold is the number that the event's next
-// hold had when the thing was made. If that does not tell the era either, salt is the era's; otherwise it is nil.
+// At returns the ciphers for a record whose own number does not identify its era, such as a waiting list entry. The era is that of
+// salt or, if salt is nil, that of hold: the event's next hold number when the record was created.
 func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
 	if salt == nil {
 		return Ciphers{now: era{cipher: c.cipherFor(Hold, hold)}}
@@ -208,7 +208,7 @@ func decode(dst []byte, digits string) bool {
 	return acc&(1<<bits-1) == 0
 }
 
-// macOf uses the memory of block: one of its own would escape to the heap for each id.
+// macOf returns an id's MAC. block is scratch space from the caller, because a local array would escape to the heap.
 func macOf(c cipher.Block, block *[aes.BlockSize]byte, kind Kind, group int, event, number uint32) (mac [macLen]byte) {
 	*block = [aes.BlockSize]byte{byte(kind)}
 	block[1] = byte(group)

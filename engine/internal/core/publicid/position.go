@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 )
 
-// Clients get positions in lists and in the feed as opaque text. It has a version, numbers, and a
+// A position is a pagination cursor for a list or the feed, which clients get as opaque text. It has a version, numbers, and a
 // checksum of these and the list's name, so that a position in another list is rejected.
 const positionVersion = 1
 

@@ -10,9 +10,9 @@ import (
 
 const (
 	ticketPrefix = "tkt_"
-	ticketPlain  = plainLen + 4
+	ticketPlain  = plainLen + 4                                     // bytes before the MAC: group, event, booking, and the seat's code
 	ticketLen    = len(ticketPrefix) + ((ticketPlain+macLen)*8+4)/5 // characters
-	// After a restore, new ticket ids begin with the time of that restore, in eraDigits digits.
+	// Each restore begins a new era. Its ticket ids start with the time of the restore, in eraDigits digits.
 	eraDigits = 9
 )
 
@@ -29,7 +29,7 @@ func (a *era) ticketStart(text []byte) []byte {
 	if text = append(text, ticketPrefix...); a.at == 0 {
 		return text
 	}
-	const aboveGroups = 1 << (5*eraDigits - 1)
+	const aboveGroups = 1 << (5*eraDigits - 1) // the top bit sorts these ids after those that start with a group's number
 	for i := eraDigits - 1; i >= 0; i-- {
 		text = append(text, alphabet[(aboveGroups|a.at)>>(5*i)&31])
 	}
@@ -57,14 +57,14 @@ func (a *era) ticket(group int, event, booking, code uint32) string {
 // ticketsFrom returns a text that sorts after the ticket ids of an event's earlier bookings, and before those of this booking and
 // all later ones.
 func (a *era) ticketsFrom(group int, event, booking uint32) string {
-	var raw [plainLen + 2]byte // the whole number of digits
+	var raw [plainLen + 2]byte // 10 bytes are exactly 16 digits in base 32
 	binary.BigEndian.PutUint32(raw[:], uint32(group)<<24|event)
 	binary.BigEndian.PutUint32(raw[4:], booking)
 	return string(Encoding.AppendEncode(a.ticketStart(nil), raw[:]))
 }
 
-// SoldAfter returns a text that sorts after all ticket ids that an event has had, lost ones included, and before those of its booking
-// next and all later ones. After a restore without a time, lost ids are among the later ones, and the text sorts after both.
+// SoldAfter returns a text that sorts after all ticket ids that an event has had, lost ones included, and before those of the
+// bookings from number next on. If a restore recorded no time, lost and future ids are mixed, and the text sorts after both.
 func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 	if len(c.past) > 0 && c.now.at == 0 {
 		next = math.MaxUint32

@@ -18,7 +18,7 @@ const (
 // Span is a range for a time from now, in whole seconds; Low <= High.
 type Span = progress.Span
 
-// estimateInput holds the input of an estimate.
+// estimateInput has what the estimate of a wait is computed from. The shop is the set of admitted buyers, at most MaxActive.
 type estimateInput struct {
 	Position int           // place in the line, from 1
 	Waiting  int           // tickets in the whole line

@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// minCode is the smallest number of letters and digits in a code.
+// minCode is the smallest number of letters and digits in an invitation code.
 const minCode = 4
 
 // CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type
@@ -90,21 +90,21 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
 	}
-	has, fresh := 0, 0
+	existing, added := 0, 0
 	for part := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
 		if err := r.View(func(room *waitroom.Room, now int64) {
-			has = int(room.Info(now).Invitations)
+			existing = int(room.Info(now).Invitations)
 			for i := range part {
 				if _, known := room.Invitation(part[i].Code); !known {
-					fresh++
+					added++
 				}
 			}
 		}); err != nil {
 			return err
 		}
 	}
-	if has+fresh > waitroom.MaxInvitations {
-		return fmt.Errorf("%w: it has %d, and %d more would be above the limit of %d", waitroom.ErrTooManyInvitations, has, fresh, waitroom.MaxInvitations)
+	if existing+added > waitroom.MaxInvitations {
+		return fmt.Errorf("%w: it has %d, and %d more would be above the limit of %d", waitroom.ErrTooManyInvitations, existing, added, waitroom.MaxInvitations)
 	}
 	return nil
 }

@@ -87,21 +87,21 @@ func (q *joinQueue) take() []*joiner {
 }
 
 // giveUp handles a caller that stops waiting. The error tells whether the join may still happen.
-func (q *joinQueue) giveUp(j *joiner, why error) (waitroom.Joined, error) {
+func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch j.state {
 	case joinWaits:
 		j.state = joinAbandoned
-		return waitroom.Joined{}, replicas.NotApplied(why)
+		return waitroom.Joined{}, replicas.NotApplied(cause)
 	case joinDone:
 		return j.got, j.err
 	default:
-		return waitroom.Joined{}, replicas.MaybeApplied(why)
+		return waitroom.Joined{}, replicas.MaybeApplied(cause)
 	}
 }
 
-// Join gives a guest a place, or returns the place that it already has. Only an invitation-only room reads more than its Entrant.
+// Join gives a guest a place, or returns the place that it already has. The guest's code matters only in an invitation-only room.
 // Joins of many callers share a command.
 func (r *Room) Join(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)

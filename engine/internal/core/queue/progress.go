@@ -13,10 +13,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file builds a room's progress document, from which waiting buyers compute their own positions: see package progress.
+// This file builds a room's progress document, from which waiting buyers compute their own positions: see package progress. A night
+// is one of the room's events, and a lane is the line of one tier; lane 0 is the general one.
 
 const (
-	// placesPerSecond is how fast a crowd should read its drawn places, if the first admissions leave enough time.
+	// placesPerSecond is the target rate at which buyers fetch their places after the draw: see Document.SpreadSeconds.
 	placesPerSecond = 5000
 	maxPollSeconds  = 30
 	minNear         = 100 // positions
@@ -28,7 +29,7 @@ var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.D
 // Report is a progress document, which its readers share.
 type Report struct {
 	Document *progress.Document
-	Basis    string // see engine.LineUpdate
+	Basis    string // a hash that changes when cached places must be read again: see engine.LineUpdate
 
 	outline waitroom.Outline
 }
@@ -89,7 +90,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		}
 		d.Lanes = append(d.Lanes, l)
 	}
-	if len(info.Events) > len(listed) {
+	if len(info.Events) > len(listed) { // holders who were admitted for an unpublished event cannot see that in the document
 		room.EachUnused(func(lane uint8, place uint32, n waitroom.Nights) {
 			shows := func(i int) bool { return (n.Set() == 0 || n.Set()>>i&1 == 1) && place < outline.Lanes[lane].Fronts[i] }
 			if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, shows) {
@@ -101,8 +102,8 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	return Report{d, hex.EncodeToString(sum[:8]), outline}
 }
 
-// newDocument returns a document without nights and lanes. Its intervals leave a holder who is admitted while away at least
-// half of the time for the first use.
+// newDocument returns a document without nights and lanes. Its polling intervals are short enough that a holder learns of an
+// admission with at least half of the time to use it left.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	f, firstUse, rate := inputOf(info), int(info.Config.FirstUse/1000), PerMinute(info)
 	d := &progress.Document{

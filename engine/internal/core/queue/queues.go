@@ -20,7 +20,7 @@ const defaultWaiting = 65_536
 // Config holds what Queues needs.
 type Config struct {
 	Replicas   *replicas.Set
-	Ready      func() error // nil once the engine is ready
+	Ready      func() error // returns nil once the engine is ready
 	Logger     *slog.Logger
 	MaxWaiting int // how many joins of a room may wait to be sent; 0 means 65,536
 }

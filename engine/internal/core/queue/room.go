@@ -20,23 +20,23 @@ type Room struct {
 	ID      string // event/… or series/…
 	Group   int
 	No      uint32   // in its group
-	Tiers   []string // names by lane − 1
+	Tiers   []string // each tier waits in its own lane: Tiers[i] in lane i+1, and everybody else in lane 0
 	Invited bool     // as in waitroom.Config
 
-	q        *Queues
-	inTokens string // the part of a token's payload between the key and the ticket
-	secret   [32]byte
-	tickets  publicid.Ciphers
-	entrants [32]byte // key for the hashes of holders
-	joins    joinQueue
-	report   latestReport
-	samples  samples
+	q           *Queues
+	tokenFields string // the part of a token's payload between the key and the ticket
+	secret      [32]byte
+	tickets     publicid.Ciphers
+	entrants    [32]byte // key for the hashes of holders
+	joins       joinQueue
+	report      latestReport
+	samples     samples
 }
 
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
 	id, _ := json.Marshal(r.ID) // it cannot fail for a string
-	r.inTokens = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
+	r.tokenFields = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
 	for _, t := range info.Config.Tiers {
 		r.Tiers = append(r.Tiers, t.Name)
 	}

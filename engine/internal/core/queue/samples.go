@@ -23,7 +23,7 @@ type Sample struct {
 	onsale.Line
 }
 
-// samples is the history of a room. The replicated state has none, since a queue ticket has no times.
+// samples is the history of a room's counts, for the graph of a sale. Each node keeps its own, since the log's state has none.
 type samples struct {
 	mu   sync.Mutex
 	list []Sample
@@ -44,7 +44,7 @@ func (q *Queues) Sample() {
 				if _, archived := rs.Archived(no); archived {
 					continue
 				}
-				if _, _, joined := rs.Room(no).State(1); joined {
+				if _, _, joined := rs.Room(no).State(1); joined { // ticket 1 exists once anybody has joined
 					used = append(used, rs.Room(no).Info(now))
 				}
 			}
@@ -57,7 +57,7 @@ func (q *Queues) Sample() {
 	}
 }
 
-// Samples returns the room's history, the oldest first. It ends with the results of Info.
+// Samples returns the room's history, the oldest first. The last sample has the current counts, from info.
 func (r *Room) Samples(info *waitroom.RoomInfo, now int64) []Sample {
 	r.samples.mu.Lock()
 	defer r.samples.mu.Unlock()

@@ -43,7 +43,7 @@ func (r *Room) Token(keyNo, n uint32, entrant [16]byte, until int64) string {
 
 // beginPayload appends what all of the room's payloads with a key begin with.
 func (r *Room) beginPayload(p []byte, keyNo uint32) []byte {
-	return append(strconv.AppendUint(append(p, `{"v":1,"k":`...), uint64(keyNo), 10), r.inTokens...)
+	return append(strconv.AppendUint(append(p, `{"v":1,"k":`...), uint64(keyNo), 10), r.tokenFields...)
 }
 
 // Key returns the room's signing key with a number, from 1.
@@ -119,6 +119,6 @@ func (c *codec) parse(text string) (t token, ok bool) {
 
 // signedBy reports whether one of the room's keys has signed the token that parse has just returned.
 func (c *codec) signedBy(r *Room, t *token) bool {
-	return hmac.Equal(c.sign(r, t.key), c.mac) && string(c.room) == r.inTokens &&
+	return hmac.Equal(c.sign(r, t.key), c.mac) && string(c.room) == r.tokenFields &&
 		t.ticket.Group == r.Group && t.ticket.Event == r.No && t.ticket.MadeWith(&r.tickets)
 }

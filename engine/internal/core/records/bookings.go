@@ -26,8 +26,8 @@ type BookingQuery struct {
 	After             string
 	Limit             int
 	Scope             *access.Identity
-	// List returns what a cursor is bound to, given the epoch of the event that it points into. A restore changes the
-	// epoch, and so invalidates cursors.
+	// List returns the strings that a cursor's checksum covers: the query, and the epoch of the event that the cursor points into.
+	// A restore changes the epoch, and so invalidates cursors.
 	List func(epoch string) []string
 }
 
@@ -37,11 +37,11 @@ type bookingWalk struct {
 	BookingQuery
 	found  []position // by the last scan
 	want   int        // how many a scan should find
-	orders int        // how many the last scan could look at
+	orders int        // how many orders the last scan was allowed to check
 }
 
-// Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders or a code it also gets
-// bookings of other events than the query's, since their later parts may be in that event.
+// Bookings returns one page of bookings. read may get one event's part of a multi-event booking: see WholeBooking. In a search for
+// orders or a code it also gets bookings of other events than the query's, since their later parts may be in that event.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
 	w := bookingWalk{BookingQuery: q}
 	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && (!q.Order.IsZero() || q.Code != nil) {
@@ -99,7 +99,7 @@ func (w *bookingWalk) scanBookings(s *shard.State) {
 			continue
 		}
 		scan := shard.BookingScan{
-			Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.only != nil,
+			Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.onlyEvent != nil,
 			Look: budget, Most: w.want - len(w.found),
 		}
 		w.buf = s.ScanBookings(&scan, w.buf[:0])
@@ -144,7 +144,7 @@ func (w *bookingWalk) resume(ctx context.Context) (position, error) {
 	if err != nil {
 		return at, err
 	}
-	if _, valid := parseCursor(w.After, w.List(ref.Epoch)); !valid || w.only != nil && ref.ID != w.only.ID {
+	if _, valid := parseCursor(w.After, w.List(ref.Epoch)); !valid || w.onlyEvent != nil && ref.ID != w.onlyEvent.ID {
 		return at, input.ErrCursor
 	}
 	if !w.Scope.Reaches(ref.ID) {

@@ -19,7 +19,7 @@ import (
 func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) {
 	ref, set := b.Event, b.Event.Replicas
 	var info inventory.BookingInfo
-	var bundle shard.BundleInfo
+	var bundle shard.BundleInfo // links the parts of a multi-event booking
 	err = set.RetryAfterCatchUp(ctx, ref.Group, func() error {
 		found := false
 		if err := txn.Group(set, ref.Group, func(s *shard.State) {
@@ -42,8 +42,8 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 		}
 		return set.Reader(group).ViewOffice(fn)
 	}
-	home, at := ref.Group, bundle.Number
-	if bundle.Home != 0 {
+	home, at := ref.Group, bundle.Number // the group that lists all parts, and the bundle's number there
+	if bundle.Home != 0 {                // here and in Part.Group, 0 means the group that stores the record
 		home, at = int(bundle.Home), bundle.At
 	}
 	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(at) })

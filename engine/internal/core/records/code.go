@@ -18,7 +18,7 @@ import (
 // scanCode tries the next event of a group that can have the query's code. Few can, so it reads hardly any archived event.
 func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	at := w.at
-	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 {
+	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 { // only every CodeTags-th event can
 		at.event, at.number = at.event+skipped, 0
 	}
 	exists, wanted := false, false
@@ -65,7 +65,8 @@ func Code(ctx context.Context, b Ref) (string, error) {
 	return whole.Event.BookingCode(whole.Number), nil
 }
 
-// BuyerName returns the buyer's name of the booking that contains b, or "". It is a later step of a read.
+// BuyerName returns the buyer's name of the booking that contains b, or "". It reads the name locally, and does not wait for
+// freshness.
 func BuyerName(ctx context.Context, b Ref) (name string, err error) {
 	whole, err := WholeBooking(ctx, b)
 	if errors.Is(err, inventory.ErrUnknownBooking) {

@@ -19,17 +19,17 @@ type HoldQuery struct {
 	Scope                    *access.Identity
 }
 
-// Holds returns one page of a holder's active holds. A multi-event hold is in each event's list, and once in the list of all
-// events.
+// Holds returns one page of a holder's active holds. There is no index by holder, so it scans the events in order: see walk. A
+// multi-event hold matches a query for any of its events, and appears once in a query for all events.
 func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
 	w, err := newWalk(ctx, c, q.Scope, q.EventID)
 	if err != nil {
 		return out, err
 	}
-	list := []string{"holds", q.EventID, q.HolderID}
+	cursorScope := []string{"holds", q.EventID, q.HolderID} // a cursor is valid only for the same query
 	if q.After != "" {
 		var valid bool
-		if w.at, valid = parseCursor(q.After, list); !valid || !c.Replicas.Has(w.at.group) {
+		if w.at, valid = parseCursor(q.After, cursorScope); !valid || !c.Replicas.Has(w.at.group) {
 			return out, input.ErrCursor
 		}
 	}
@@ -39,7 +39,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		if err := g.View(func(s *shard.State) { at.event = w.scanHolds(s, q.HolderID, g.Now()) }); err != nil {
 			return false, err
 		}
-		for _, at.number = range w.buf {
+		for _, at.number = range w.buf { // the numbers of the holds that scanHolds has found
 			whole, ok, err := w.listedHold(ctx, at)
 			if ok {
 				err = p.offer(at, whole)
@@ -54,15 +54,16 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		return true, nil
 	})
 	if out.Items, out.Incomplete = p.items, w.partial; p.more {
-		out.Next = p.last.cursor(list)
+		out.Next = p.last.cursor(cursorScope)
 	}
 	return out, err
 }
 
-// listedHold returns the hold that the list has for one event's hold, if any.
+// listedHold returns the hold to show for one that the scan has found. A multi-event hold has a part in each event, and is shown as
+// its first part. In a scan of all events, ok is false for the other parts, so that the hold appears only once.
 func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err error) {
 	whole, ok, err := wholeHold(w.catalog.Replicas, at)
-	if err != nil || !ok || w.only == nil && whole != at {
+	if err != nil || !ok || w.onlyEvent == nil && whole != at {
 		return r, false, err
 	}
 	ref, err := w.catalog.ByNumber(ctx, whole.group, whole.event)
@@ -75,7 +76,7 @@ func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32
 	w.buf = w.buf[:0]
 	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0 && !w.leaveGroup(s); budget-- {
 		if w.skipEvent(s) {
-			continue
+			continue // out of the caller's scope
 		}
 		if event = w.at.event; !s.Archived(event) { // an archived event has no holds
 			ev := s.Event(event)

@@ -24,7 +24,8 @@ type Part struct {
 	Token, Version uint64   // the hold's fencing token, and the event's version
 }
 
-// Parts reads the parts of a bundle whose first event is home.
+// Parts reads the parts of a bundle whose first event is home. In Part.Group and BundleInfo.Home of package shard, 0 means the
+// group that stores the record. The first event's group lists all parts, and the other groups only their own.
 func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
@@ -139,7 +140,7 @@ func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err err
 	return position{home, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
 }
 
-// EachPart calls fn with each event of a whole booking, and the booking's number there. It is a later step of a read.
+// EachPart calls fn with each event of a whole booking, and the booking's number there. The caller must have awaited freshness.
 func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32) error) error {
 	var bundle shard.BundleInfo
 	if err := txn.Local(ctx, whole.Event, func(v txn.View) error {

@@ -13,7 +13,7 @@ import (
 func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	at := w.at
 	w.at = position{group: at.group + 1}
-	return txn.Read(ctx, w.only, func(v txn.View) error {
+	return txn.Read(ctx, w.onlyEvent, func(v txn.View) error {
 		seats, err := v.Resolve([]string{w.SeatID}, 1)
 		if err != nil {
 			return err
@@ -22,7 +22,7 @@ func (w *bookingWalk) scanSeat(ctx context.Context) error {
 		if n == 0 {
 			return nil
 		}
-		if moved := v.Office.PaidFor(v.No, n); moved != 0 {
+		if moved := v.Office.PaidFor(v.No, n); moved != 0 { // n only records the extra payment for moving another booking
 			n = moved // the seat's surcharge is paid, and the booking is about to get the seat
 		}
 		if n > at.number && w.selects(v.Office, boxoffice.OrderAt{Event: v.No, Booking: n}) {
@@ -41,8 +41,8 @@ func bookingWith(e *inventory.Event, seat uint32) uint32 {
 	if h, known := e.Hold(hold); known {
 		return h.Booking()
 	}
-	// Holds are forgotten a day after their sale, but a booking names its hold. Bookings are nearly in the order of their holds, except
-	// those that were moved, so the search starts where the hold would be in that order.
+	// The hold's record is dropped a day after the sale, so search for the booking that refers to it. Bookings are nearly in the
+	// order of their holds, except those that were moved, so the search starts where the hold would be in that order.
 	count := int(e.Bookings())
 	guess := 1 + sort.Search(count, func(i int) bool { return e.Booking(uint32(i+1)).Hold >= hold })
 	for distance := range count + 1 {

@@ -25,13 +25,13 @@ type position struct {
 	event, number uint32
 }
 
-// cursor encodes a position. It is valid only for a list with the same name.
+// cursor encodes a position. list identifies the query, and the cursor is valid only for that query.
 func (p position) cursor(list []string) string {
 	b := binary.BigEndian.AppendUint32([]byte{byte(p.group)}, p.event)
 	return publicid.SealPosition(binary.BigEndian.AppendUint32(b, p.number), list...)
 }
 
-// parseCursor decodes a position. valid says whether the cursor is for a list with this name.
+// parseCursor decodes a position. valid says whether the cursor is for the query that list identifies.
 func parseCursor(text string, list []string) (p position, valid bool) {
 	b, valid := publicid.OpenPosition(text, list...)
 	if len(b) != 9 {
@@ -42,13 +42,13 @@ func parseCursor(text string, list []string) (p position, valid bool) {
 
 // walk scans the records of all events, or of one.
 type walk struct {
-	catalog *catalog.Catalog
-	scope   *access.Identity // events out of its scope are skipped unread
-	only    *catalog.Event   // nil: all events
-	at      position         // the last position that was scanned
-	last    int              // the last group to scan
-	buf     []uint32
-	partial bool // a halted group was left out
+	catalog   *catalog.Catalog
+	scope     *access.Identity // events out of its scope are skipped unread
+	onlyEvent *catalog.Event   // nil: all events
+	at        position         // the last position that was scanned
+	last      int              // the last group to scan
+	buf       []uint32         // the record numbers that the last scan has found
+	partial   bool             // a halted group was left out
 }
 
 // newWalk begins before the first record of an event, or of all events if eventID is empty.
@@ -58,8 +58,8 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 		if !scope.Reaches(eventID) {
 			return w, fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
 		}
-		if w.only, err = c.Visible(ctx, eventID); err == nil {
-			w.last, w.at = w.only.Group, position{group: w.only.Group, event: w.only.No}
+		if w.onlyEvent, err = c.Visible(ctx, eventID); err == nil {
+			w.last, w.at = w.onlyEvent.Group, position{group: w.onlyEvent.Group, event: w.onlyEvent.No}
 		}
 	}
 	return w, err
@@ -69,17 +69,17 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 // all events leaves out the groups that have halted.
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
-	for fresh := 0; w.at.group <= w.last; {
+	for freshGroup := 0; w.at.group <= w.last; {
 		more, err := false, cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
-		if err == nil && fresh != w.at.group {
-			fresh = w.at.group
-			err = set.AwaitFreshness(ctx, fresh)
+		if err == nil && freshGroup != w.at.group {
+			freshGroup = w.at.group
+			err = set.AwaitFreshness(ctx, freshGroup)
 		}
 		if err == nil {
-			more, err = step(set.Reader(fresh))
+			more, err = step(set.Reader(freshGroup))
 		}
-		if w.only == nil && errors.Is(err, outcome.ErrHalted) {
-			w.at, w.partial = position{group: fresh + 1}, true
+		if w.onlyEvent == nil && errors.Is(err, outcome.ErrHalted) {
+			w.at, w.partial = position{group: freshGroup + 1}, true
 		} else if err != nil || !more {
 			return err
 		}
@@ -89,7 +89,7 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 
 // leaveGroup moves on to the next group and returns true, if the current one has no more events to scan.
 func (w *walk) leaveGroup(s *shard.State) bool {
-	done := int(w.at.event) >= s.Events() || w.only != nil && w.at.event != w.only.No
+	done := int(w.at.event) >= s.Events() || w.onlyEvent != nil && w.at.event != w.onlyEvent.No
 	if done {
 		w.at = position{group: w.at.group + 1}
 	}

@@ -32,7 +32,7 @@ func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	return 0
 }
 
-// WithAPIKey returns a context without a caller, whose commands carry this key.
+// WithAPIKey returns a context whose commands carry this key. It replaces any caller in ctx.
 func WithAPIKey(ctx context.Context, key apikey.ID) context.Context {
 	return context.WithValue(ctx, CallerKey{}, onlyKey(key))
 }

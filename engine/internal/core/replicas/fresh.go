@@ -20,9 +20,8 @@ const StaleWait = 500 * time.Millisecond
 // event or a room yet that the directory lists.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
-// AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may
-// also wait for the context's Pauser, so the caller must hold no lock but one from Acquire. A list calls it
-// with a context of OneRead.
+// AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may also wait for the context's
+// Pauser, so the caller must hold no lock but one from Acquire. With a context from OneRead, it waits only once for each group.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	l, r := readOf(ctx)
 	if r != nil && r.fresh[group].Load() {
@@ -165,8 +164,8 @@ func (s *Set) MayBeBehind(ctx context.Context, err error) bool {
 	return !s.alone && IsRejection(err) && LevelOf(ctx) != Local
 }
 
-// CatchUpToReject waits until Reader has everything that any node has acknowledged in a group, even if this one still takes itself
-// for the leader. A flood of bad requests costs the leader little: a node has one such question in flight for a group, which
+// CatchUpToReject waits until Reader has everything that any node has acknowledged in a group, even if this one wrongly believes
+// that it leads. A flood of bad requests costs the leader little: a node has one read-index request in flight for a group, which
 // all waiting callers share, and a leader with a lease responds from memory.
 func (s *Set) CatchUpToReject(ctx context.Context, group int) error {
 	return s.CatchUp(ctx, group, Linearizable)

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Halted reports whether this process cannot read a group because its replica has halted. Calls about all groups go on without
-// it, and say so.
+// Halted reports whether this process cannot read a group because its replica has halted. Calls that cover all groups skip such a
+// group, and mark their result as incomplete.
 func (s *Set) Halted(group int) bool { return s.Reader(group).Halted() }
 
 // HaltedGroups returns the groups that have halted, with bit n−1 for group n.
@@ -44,7 +44,7 @@ func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (i
 	return incomplete, err
 }
 
-// Skip is raftfsm.Node.Skip, but waits out an election.
+// Skip resumes a halted group by skipping the command that panicked: see raftfsm.Node.Skip. It retries during an election.
 func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
 	for end := time.Now().Add(ElectionWait); ; {
 		done, err := s.leaderNode(r.Group).Skip(ctx, r)

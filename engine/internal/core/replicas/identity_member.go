@@ -17,10 +17,10 @@ import (
 // Membership is the part of the identity that concerns the cluster.
 type Membership struct {
 	Cluster     directory.ID128    `json:"cluster"`
-	Incarnation directory.ID128    `json:"incarnation"`
+	Incarnation directory.ID128    `json:"incarnation"` // random; tells this data directory from others with the node's name
 	Voters      int                `json:"voters"`
-	Founders    []directory.Member `json:"founders,omitempty"`
-	// Used: the groups have been opened. A group that is missing later was lost.
+	Founders    []directory.Member `json:"founders,omitempty"` // the nodes that bootstrapped the cluster
+	// Used means that the groups have been opened. A group that is missing later was lost.
 	Used bool `json:"used"`
 }
 

@@ -19,7 +19,7 @@ const (
 	Linearizable Level = 2
 )
 
-// levelKey has a Level or a *read.
+// levelKey is the context key of the consistency level. Its value is a Level or a *read.
 type levelKey struct{}
 
 // read is one read of many records.
@@ -41,7 +41,7 @@ func LevelOf(ctx context.Context) Level {
 
 // OneRead returns a context with which AwaitFreshness waits only once for each group. That is enough, because a level covers the
 // writes before a read begins, and replicas never go back. So the context must not outlive the read, or be used to read back a
-// write. A nested call continues the read, and WithLevel leaves it.
+// write. A nested OneRead shares the outer one's state, and WithLevel discards that state.
 func OneRead(ctx context.Context) context.Context {
 	l, r := readOf(ctx)
 	if r != nil {

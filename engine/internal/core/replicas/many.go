@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// Many is many commands that were proposed together in one group.
+// Many is a batch of commands that were proposed together in one group. Each has its own result.
 type Many struct {
 	set   *Set
 	group int
@@ -49,7 +49,7 @@ func (s *Set) ProposeHolds(ctx context.Context, group int, h *propose.Holds) boo
 	return g != nil && ctx.Err() == nil && g.ProposeHolds(h)
 }
 
-// FailedHolds continues with holds that have failed together: Wait proposes those again that it may.
+// FailedHolds returns a Many for holds whose shared entry has failed with err. Its Wait retries those that are safe to retry.
 func (s *Set) FailedHolds(group int, rs []*propose.Request, err error) *Many {
 	m := &Many{set: s, group: group, batch: propose.NewBatch(rs)}
 	s.nodes[0].Group(group).FailHolds(m.batch, err)
@@ -60,27 +60,27 @@ func (s *Set) FailedHolds(group int, rs []*propose.Request, err error) *Many {
 // commands without a result. A command whose outcome is unknown is retried only if retryable says that this is safe.
 func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) {
 	m.batch.Await(ctx, nil)
-	var until time.Time
+	var deadline time.Time
 	for {
-		var again []*propose.Request
+		var retries []*propose.Request
 		for _, r := range m.batch.Requests {
 			if err := r.Err(); err != nil && mayRetry(err, retryable(r)) {
-				again = append(again, r)
+				retries = append(retries, r)
 			}
 		}
-		if len(again) == 0 {
+		if len(retries) == 0 {
 			return
 		}
-		if until.IsZero() {
-			until = time.Now().Add(ElectionWait)
+		if deadline.IsZero() {
+			deadline = time.Now().Add(ElectionWait)
 		}
-		if time.Now().After(until) || !m.set.backOff(ctx) {
+		if time.Now().After(deadline) || !m.set.backOff(ctx) {
 			return
 		}
-		for _, r := range again {
+		for _, r := range retries {
 			r.Again()
 		}
-		m.propose(ctx, again)
+		m.propose(ctx, retries)
 		m.batch.Await(ctx, nil)
 	}
 }

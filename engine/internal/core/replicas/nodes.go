@@ -37,7 +37,7 @@ type opener struct {
 // OpenNodes opens the replicas and adds them to set. A new member of a cluster first waits until it has joined, or ctx ends.
 // Also after an error, the caller must close the nodes in set, and then the lock unless that is nil.
 func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, error) {
-	cfg.Node.Causes = new(command.VectorClock)
+	cfg.Node.Causes = new(command.VectorClock) // the last known entry of each group, shared by all replicas of this process
 	o := opener{NodeConfig: cfg, set: set}
 	err := o.open(ctx)
 	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))

@@ -37,7 +37,7 @@ func (o *opener) openMember(ctx context.Context) error {
 	id, err := loadMember(o.wanted())
 	if err != nil {
 		if c.Listener != nil {
-			_ = c.Listener.Close() // err says more
+			_ = c.Listener.Close() // err is the more useful error
 		}
 		return err
 	}

@@ -28,8 +28,8 @@ func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retrya
 
 // ProposeFull is Propose for commands whose result has more than shard.Result, such as joins.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
-	if since := r.Since(); since > 1 { // a node halts at a command that it does not know
-		if err := s.AwaitVersion(ctx, since, "requests of this kind"); err != nil {
+	if minVersion := r.Since(); minVersion > 1 { // a node halts at a command that it does not know
+		if err := s.AwaitVersion(ctx, minVersion, "requests of this kind"); err != nil {
 			return command.Result{}, err
 		}
 	}
@@ -65,28 +65,28 @@ func (s *Set) retry(ctx context.Context, group int, r *propose.Request, retryabl
 // retryWith is retry with the function that makes an attempt.
 func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool, err error, attempt func(*propose.Request) error) (*propose.Request, error) {
 	deadline := time.Now().Add(ElectionWait)
-	unknown := false // whether an earlier attempt may have been applied
+	maybeApplied := false // whether an earlier attempt may have been applied
 	for err != nil {
 		if !mayRetry(err, retryable) || time.Now().After(deadline) || !s.backOff(ctx) {
-			if unknown {
+			if maybeApplied {
 				err = &outcome.Error{Outcome: outcome.Unknown, Err: err}
 			}
 			return nil, asNoQuorum(err)
 		}
-		unknown = unknown || outcome.Of(err) == outcome.Unknown
+		maybeApplied = maybeApplied || outcome.Of(err) == outcome.Unknown
 		next := propose.NewRequest()
 		next.Envelope = r.Envelope // the old request is not freed, because the new one shares its memory
 		r = next
 		err = attempt(r)
 	}
-	if extend, ok := r.Cmd.(*shard.Extend); ok && unknown {
+	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}
 	return r, nil
 }
 
-// errOffering is for a command that the log has put off, because a waiting list comes first. If the retries do not outlast that,
-// the caller sees an overload.
+// errOffering means that the log has deferred a command, because free seats must first be offered to a waiting list. The command is
+// retried; if the retries time out, the caller sees an overload.
 var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice.ErrOffering))
 
 // proposeOnce sends the command to this process's replica if it leads the group, and otherwise to

@@ -18,7 +18,7 @@ const (
 	// ElectionWait bounds how long a call waits for a leader. An election can take three
 	// seconds, and many clients give up after ten without learning why.
 	ElectionWait = 8 * time.Second
-	backoff      = 20 * time.Millisecond
+	backoff      = 20 * time.Millisecond // the mean interval between retries
 )
 
 // Owner is the engine that owns the replicas. Set uses it only after an error, or while waiting.

@@ -5,15 +5,14 @@ import "sync/atomic"
 // Signal wakes callers that wait for a group's checkouts or feed to change. The zero value is ready
 // to use. While nobody waits, Raise costs two atomic loads, regardless of the number of groups.
 type Signal struct {
-	groups [MaxGroups + 1]Latch
-	every  Latch
+	groups   [MaxGroups + 1]Latch
+	anyGroup Latch
 }
 
-// Raise reports that a group has changed. Every replica of this process calls it, as its
-// raftfsm.Config.Moved.
+// Raise reports that a group has changed. Every replica of this process calls it, as its raftfsm.Config.OnCheckoutsChanged.
 func (s *Signal) Raise(group int) {
 	s.groups[group].Open()
-	s.every.Open()
+	s.anyGroup.Open()
 }
 
 // Group returns a channel that the next Raise of the group closes. Take the channel first, then
@@ -21,7 +20,7 @@ func (s *Signal) Raise(group int) {
 func (s *Signal) Group(group int) <-chan struct{} { return s.groups[group].Wait() }
 
 // AnyGroup returns a channel that the next Raise of any group closes.
-func (s *Signal) AnyGroup() <-chan struct{} { return s.every.Wait() }
+func (s *Signal) AnyGroup() <-chan struct{} { return s.anyGroup.Wait() }
 
 // Latch is a channel that all waiters share. The first waiter creates it. The zero value is ready to use.
 type Latch struct{ armed atomic.Pointer[chan struct{}] }

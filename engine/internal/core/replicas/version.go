@@ -16,18 +16,17 @@ import (
 
 // This file has the version gates of rolling upgrades: a feature is used only once all nodes support its cluster version.
 
-// KnowFormerKeys reports whether all nodes support commands with a former idempotency key. It waits for no update of the
-// cluster: without callers' keys, which need the same version, no request was made under a former one.
+// KnowFormerKeys reports whether all nodes accept a command's FormerKey: its idempotency key as hashed for a caller without an API
+// key. It does not wait for an upgrade: API keys need the same version, so until then no request has two hashes.
 func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 	version, err := s.Version(ctx, raftfsm.KeysVersion)
 	return err == nil && version >= raftfsm.KeysVersion, err
 }
 
-// AwaitVersion waits up to ElectionWait until all nodes of the cluster support the version want. A
-// cluster that was just bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error
-// is an ErrStarting that names the feature what.
-func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error {
-	if want > raftfsm.FloorsVersion { // a command may name one of the versions that no release had
+// AwaitVersion waits up to ElectionWait until all nodes of the cluster support the version want. A cluster that was just
+// bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error is an ErrStarting that names the feature.
+func (s *Set) AwaitVersion(ctx context.Context, want uint32, feature string) error {
+	if want > raftfsm.FloorsVersion { // the versions between these two were never released
 		want = max(want, raftfsm.Version16)
 	}
 	for end := time.Now().Add(ElectionWait); ; {
@@ -36,19 +35,19 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error 
 			return err
 		}
 		if Pause(ctx); time.Now().After(end) || !s.backOff(ctx) {
-			return &versionError{what, want, version}
+			return &versionError{feature, want, version}
 		}
 	}
 }
 
 // versionError is an ErrStarting, so that callers retry. It does not have that error's text, because no node need be starting.
 type versionError struct {
-	what       string
+	feature    string
 	want, have uint32
 }
 
 func (e *versionError) Error() string {
-	return fmt.Sprintf("usher: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", e.what, e.want, e.have)
+	return fmt.Sprintf("usher: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", e.feature, e.want, e.have)
 }
 
 func (*versionError) Unwrap() error { return outcome.ErrStarting }
@@ -99,9 +98,9 @@ func (s *Set) Supports(want uint32) bool {
 // Upgrade makes a shard group follow the rules of this release, if all nodes support them: see [shard.Upgrade]. It does
 // nothing while the cluster has older nodes.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
-	var has uint32
+	var current uint32
 	want := raftfsm.ClusterVersion
-	if err := s.Reader(group).View(func(st *shard.State) { has = st.Version() }); err != nil || has >= want {
+	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= want {
 		return err
 	}
 	if version, err := s.Version(ctx, want); err != nil || version < want {
@@ -109,7 +108,7 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 	}
 	var key shard.KeyFeed
 	rand.Read(key.Secret[:])
-	if _, err := s.Commit(ctx, group, &key); err != nil { // first, so that every upgraded group has a key
+	if _, err := s.Commit(ctx, group, &key); err != nil { // first, so that every upgraded group has its feed's secret
 		return err
 	}
 	_, err := s.Commit(ctx, group, &shard.Upgrade{Version: want})

@@ -9,13 +9,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// Wait is a call's wait for a group. It counts for the call's stage, and is a span if the call is sampled.
+// Wait measures how long a call waits for a group. It adds to the call's timing of a stage, and is a trace span if sampled.
 type Wait struct {
 	timed timing.Wait
 	span  trace.Span // nil unless the call is sampled
 }
 
-// BeginWait returns the context for what the call does while it waits.
+// BeginWait starts the measurement. The returned context carries the span, if there is one.
 func (s *Set) BeginWait(ctx context.Context, stage timing.Stage, group int) (context.Context, Wait) {
 	w := Wait{timed: timing.Begin(ctx, stage)}
 	if s.Tracer.Sampled(ctx) {

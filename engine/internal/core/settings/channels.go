@@ -16,23 +16,23 @@ import (
 
 // channelEditor converts the channels that an event is to have to changes for the log.
 type channelEditor struct {
-	eventID string
-	chart   *chart.Index // by number
-	has     []string     // the names of the event's channels, in order
+	eventID  string
+	chart    *chart.Index // indexed by the log's seat numbers
+	existing []string     // the names of the event's channels, in order
 
 	// The channel that has listed each key, section and seat so far.
 	keys, sections map[string]string
 	seats          map[uint32]string
 }
 
-// ChannelChanges returns the changes that give an event the wanted channels and no others. has are the names of its
-// current channels, in order.
-func ChannelChanges(eventID string, x *chart.Index, has []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
-	d := channelEditor{eventID: eventID, chart: x, has: has, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
+// ChannelChanges returns the changes that give an event the wanted channels and no others. existing are the names of its current
+// channels, in order.
+func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
+	d := channelEditor{eventID: eventID, chart: x, existing: existing, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
 	if len(want) > inventory.MaxChannels {
 		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
 	}
-	for _, name := range d.has {
+	for _, name := range d.existing {
 		if _, stays := want[name]; !stays {
 			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
 		}
@@ -54,7 +54,7 @@ func ChannelChanges(eventID string, x *chart.Index, has []string, want map[strin
 
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
-	if !slices.Contains(d.has, name) {
+	if !slices.Contains(d.existing, name) {
 		switch {
 		case want.Key == "":
 			return c, input.Invalid("key", "is required for a new channel")

@@ -19,7 +19,7 @@ func (s *Settings) fillCheckout() error {
 		s.Checkout = nil
 		return nil
 	}
-	c := *s.Checkout // the caller's stays as it is
+	c := *s.Checkout // a copy, so that the caller's struct is not modified
 	c.TermsURL, s.Checkout = strings.TrimSpace(c.TermsURL), &c
 	ask := func(field string, v eventspec.Ask) error {
 		return input.OneOf("checkout."+field, v, eventspec.Optional, eventspec.Required)

@@ -71,7 +71,7 @@ func without[V any](m map[string]V, hidden func(name string) bool) map[string]V 
 	return m
 }
 
-// checkReserved rejects reservations of types that the event lacks. A channel may be created later.
+// checkReserved validates ReservedTypes. Each ticket type must exist, but its channels may be created later.
 func (s *Settings) checkReserved() error {
 	for _, name := range input.SortedKeys(s.ReservedTypes) {
 		field, channels := "reserved_types."+name, s.ReservedTypes[name].Channels

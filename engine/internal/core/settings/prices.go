@@ -111,18 +111,18 @@ func CheckRenamedCategories(renamed map[string]string, from, to *chart.Chart) er
 	if len(renamed) == 0 {
 		return nil
 	}
-	old, next, by := categoryNames(from), categoryNames(to), make(map[string]string)
-	for _, was := range input.SortedKeys(renamed) {
-		is := renamed[was]
-		switch other, twice := by[is]; {
-		case !old[was]:
-			return input.Invalid("renamed_categories", "the event's chart has no category %q", was)
-		case !next[is]:
-			return input.Invalid("renamed_categories", "the new chart has no category %q", is)
+	old, next, renamedFrom := categoryNames(from), categoryNames(to), make(map[string]string)
+	for _, oldName := range input.SortedKeys(renamed) {
+		newName := renamed[oldName]
+		switch other, twice := renamedFrom[newName]; {
+		case !old[oldName]:
+			return input.Invalid("renamed_categories", "the event's chart has no category %q", oldName)
+		case !next[newName]:
+			return input.Invalid("renamed_categories", "the new chart has no category %q", newName)
 		case twice:
-			return input.Invalid("renamed_categories", "both %q and %q are renamed to %q", other, was, is)
+			return input.Invalid("renamed_categories", "both %q and %q are renamed to %q", other, oldName, newName)
 		}
-		by[is] = was
+		renamedFrom[newName] = oldName
 	}
 	return nil
 }
@@ -135,19 +135,19 @@ func categoryNames(c *chart.Chart) map[string]bool {
 	return names
 }
 
-// OnChart returns the settings for an event that moves to a chart, given by number. Prices of what the chart lacks are left out.
-// renamed has the new ids of seats, and categories the new names of categories.
+// OnChart returns the settings for an event that moves to the chart x. Prices of what the chart lacks are left out. renamed has the
+// new ids of seats, and categories the new names of categories.
 func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
 	next.ChartID, next.PriceSettings = chartID, clonePrices(&s.PriceSettings)
-	has := categoryNames(x.Shown().Chart())
+	inChart := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
 		prices := maps.Clone(old)
-		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool { return !has[category] || categories[category] != "" })
-		for was, is := range categories { // reads from old, because categories may swap names
-			delete(prices, is)
-			if price, ok := old[was]; ok {
-				prices[is] = price
+		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool { return !inChart[category] || categories[category] != "" })
+		for oldName, newName := range categories { // reads from old, because categories may swap names
+			delete(prices, newName)
+			if price, ok := old[oldName]; ok {
+				prices[newName] = price
 			}
 		}
 		return prices
@@ -183,10 +183,10 @@ func (s *Settings) renameSeatPrices(renamed map[string]string, x *chart.Index) {
 			s.SeatPrices[id] = price
 		}
 	}
-	for was, is := range renamed { // last, because a seat may get the id of one that was taken out
-		delete(s.SeatPrices, is)
-		if price, ok := old[was]; ok {
-			s.SeatPrices[is] = price
+	for oldID, newID := range renamed { // last, because a seat may get the id of one that was taken out
+		delete(s.SeatPrices, newID)
+		if price, ok := old[oldID]; ok {
+			s.SeatPrices[newID] = price
 		}
 	}
 }

@@ -22,7 +22,7 @@ const (
 	defaultFirstUseSeconds = 120
 )
 
-// room is a waiting room that is being checked.
+// room gives eventspec.WaitingRoom the methods that validate it.
 type room eventspec.WaitingRoom
 
 // fillRoom replaces the waiting room with a copy that has the defaults filled in, and checks it.

@@ -47,7 +47,8 @@ func (s *Settings) Rules() inventory.Rules {
 	return r
 }
 
-// HoldLimits returns the event's limits on holds in the log's form. A buyer can hold the largest claim that the event names.
+// HoldLimits returns the event's limits on holds in the log's form. If the event allows claims above a buyer's default limit of
+// held seats, that limit is raised to match.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	if s.Limits == nil {
 		return l
@@ -67,7 +68,7 @@ func AllowsClaim(l *eventspec.Limits, people int) bool {
 // limitsClaims reports whether there is a smallest or largest claim. l may be nil.
 func limitsClaims(l *eventspec.Limits) bool { return l != nil && l.MinPerClaim+l.MaxPerClaim > 0 }
 
-// checkLimits rejects limits that are out of range, or that no claim could keep. l may be nil.
+// checkLimits rejects limits that are out of range, or that no claim could satisfy. l may be nil.
 func checkLimits(l *eventspec.Limits) error {
 	if l == nil {
 		return nil
@@ -81,11 +82,11 @@ func checkLimits(l *eventspec.Limits) error {
 		}
 	}
 	for _, f := range []struct {
-		name    string
-		v, most int
+		name     string
+		v, limit int
 	}{{"per_holder", l.PerHolder, maxPerHolder}, {"min_per_claim", l.MinPerClaim, seating.MaxSeatsPerHold}, {"max_per_claim", l.MaxPerClaim, seating.MaxSeatsPerHold}} {
-		if f.v < 0 || f.v > f.most {
-			return input.Invalid("limits."+f.name, "%d is not between 1 and %d", f.v, f.most)
+		if f.v < 0 || f.v > f.limit {
+			return input.Invalid("limits."+f.name, "%d is not between 1 and %d", f.v, f.limit)
 		}
 		if f.v > 0 && f.v < l.MinPerClaim {
 			return input.Invalid("limits.min_per_claim", "%d is more than %s, %d: nothing could be sold", l.MinPerClaim, f.name, f.v)

@@ -18,9 +18,9 @@ func (s *Settings) Format(t time.Time) string { return localtime.Format(s.Local(
 // When returns the event's date, with its show time if it has one.
 func (s *Settings) When() string { return strings.TrimSpace(s.EventDate + " " + s.ShowTime) }
 
-// MovedFrom reports whether the event has another date or show time than with the settings was, or another start in a new time zone.
-func (s *Settings) MovedFrom(was *Settings) bool {
-	return s.When() != was.When() || !s.StartsAt.Equal(was.StartsAt)
+// MovedFrom reports whether the date, the show time or, after a change of time zone, the start differs from the old settings.
+func (s *Settings) MovedFrom(old *Settings) bool {
+	return s.When() != old.When() || !s.StartsAt.Equal(old.StartsAt)
 }
 
 // Title returns the event's name and its present date, which its id does not tell.
@@ -50,15 +50,15 @@ func (s *Settings) starts() ([]time.Time, error) {
 	return found, nil
 }
 
-// setStart sets StartsAt. was has the event's settings before a change; nil: the event is new. What stays as it was is not checked
+// setStart sets StartsAt. old has the event's settings before a change; nil: the event is new. What stays as it was is not checked
 // again, because earlier releases accepted more time zones, and took either of two equal show times.
-func (s *Settings) setStart(was *Settings) error {
-	if was == nil || was.Timezone != s.Timezone {
+func (s *Settings) setStart(old *Settings) error {
+	if old == nil || old.Timezone != s.Timezone {
 		if err := localtime.CheckZone(s.Timezone); err != nil {
 			return input.Invalid("timezone", "%v", err)
 		}
-	} else if was.EventDate == s.EventDate && was.ShowTime == s.ShowTime {
-		s.StartsAt = was.StartsAt
+	} else if old.EventDate == s.EventDate && old.ShowTime == s.ShowTime {
+		s.StartsAt = old.StartsAt
 		return nil
 	}
 	found, err := s.starts()
@@ -127,7 +127,7 @@ func (s *Settings) missedAt() time.Time {
 }
 
 // Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are
-// in unix ms. Usual holds do not count: buyers are still paying when a show begins.
+// in unix ms. Only long holds count, because it is normal that buyers are still paying when a show begins.
 func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 	missed := s.missedAt().UnixMilli()
 	return func(expires int64) bool { return expires > missed && inventory.IsLong(expires-now) }

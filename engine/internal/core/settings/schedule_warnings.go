@@ -22,24 +22,24 @@ type Schedule struct {
 
 func (s Schedule) saleOver(now time.Time) bool { return s.Offsale != 0 && s.Offsale <= now.UnixMilli() }
 
-// Warnings lists the likely errors in an event's dates. was is the schedule before a change, or the zero value for a new event. Only
-// what the change affects is listed.
-func (s Schedule) Warnings(was Schedule, now time.Time) (all []chart.Problem) {
+// Warnings lists the likely errors in an event's dates. old is the schedule before a change, or the zero value for a new event.
+// Only what the change affects is listed.
+func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	warn := func(field, problem string) {
 		if problem != "" {
 			all = append(all, chart.Problem{Where: field, Problem: problem})
 		}
 	}
-	moved := was.Settings == nil || s.MovedFrom(was.Settings)
+	moved := old.Settings == nil || s.MovedFrom(old.Settings)
 	if moved {
 		warn("event_date", s.dateWarning(now))
 		warn("show_time", s.showTimeWarning())
 	}
-	if moved || s.Onsale() != was.Onsale() {
-		warn("onsale_at", s.onsaleWarning(was, now))
+	if moved || s.Onsale() != old.Onsale() {
+		warn("onsale_at", s.onsaleWarning(old, now))
 	}
-	if moved || s.Offsale != was.Offsale {
-		warn("offsale_at", s.offsaleWarning(was, now))
+	if moved || s.Offsale != old.Offsale {
+		warn("offsale_at", s.offsaleWarning(old, now))
 	}
 	return all
 }
@@ -64,9 +64,9 @@ func (s Schedule) showTimeWarning() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-func (s Schedule) onsaleWarning(was Schedule, now time.Time) string {
+func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
-		if was.Settings != nil && s.Onsale() == was.Onsale() && s.Onsale() > now.UnixMilli() {
+		if old.Settings != nil && s.Onsale() == old.Onsale() && s.Onsale() > now.UnixMilli() {
 			return "the sale still begins " + s.Relative(*s.OnsaleAt)
 		}
 		return ""
@@ -78,10 +78,10 @@ func (s Schedule) onsaleWarning(was Schedule, now time.Time) string {
 	return problem
 }
 
-func (s Schedule) offsaleWarning(was Schedule, now time.Time) string {
-	changed := was.Settings != nil
+func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
+	changed := old.Settings != nil
 	if s.OffsaleAt == nil {
-		if changed && was.saleOver(now) && !s.saleOver(now) && s.MovedFrom(was.Settings) {
+		if changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings) {
 			return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
 		}
 		return ""
@@ -92,7 +92,7 @@ func (s Schedule) offsaleWarning(was Schedule, now time.Time) string {
 	}
 	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
-	case changed && s.Offsale == was.Offsale:
+	case changed && s.Offsale == old.Offsale:
 		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
 		return ends

@@ -26,7 +26,7 @@ type Settings struct {
 	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil
 	// here, because it has the keys.
 	FirstChannels []byte `json:"first_channels,omitempty"`
-	// Rounded is the opposite of pricing.Settings.AnyAmount. It is set only in the currencies where that matters.
+	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
 }
 
@@ -41,17 +41,17 @@ const (
 // depends on the chart.
 func New(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, nil) }
 
-// Changed is New for an event that has the settings s.
+// Changed is like New, for a change of an existing event whose current settings are s.
 func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, s) }
 
-func fromSpec(spec *eventspec.Spec, was *Settings) (*Settings, error) {
+func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
 	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), input.CheckID("chart_id", s.ChartID), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
-	if err := s.setStart(was); err != nil {
+	if err := s.setStart(old); err != nil {
 		return nil, err
 	}
 	return s, cmp.Or(

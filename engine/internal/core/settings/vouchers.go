@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// NormalizeVoucherEnd replaces a voucher's end, as it was typed, by its stored form. path comes before the field's name in an error.
+// NormalizeVoucherEnd replaces a voucher's ValidUntil, as it was typed, by its stored form. path prefixes field names in errors.
 func (s *Settings) NormalizeVoucherEnd(v *pricing.Voucher, path string) error {
 	if v.ValidUntil == "" {
 		return nil

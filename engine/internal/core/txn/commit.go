@@ -22,8 +22,8 @@ type Op[T any] struct {
 	// Fields tell a retry from another request with the same key. Their hash stays in the log for 24 hours, so what an
 	// operation lists here never changes: add a new field only if it is set.
 	Fields []string
-	// NumberedFields is for the operations whose released fingerprints have seat numbers in place of ids, and returns these fields.
-	// Fields then has the request as it was sent, which still identifies a retry after seats were renamed or removed.
+	// NumberedFields is for operations whose fingerprint in earlier releases has seat numbers in place of ids, and returns those
+	// fields. Fields then has the request as it was sent, which still identifies a retry after seats were renamed or removed.
 	NumberedFields func(ref *catalog.Event) ([]string, error)
 	// Prepaid means that the request says that money has been taken: see Request.Prepaid.
 	Prepaid bool
@@ -49,8 +49,8 @@ type Op[T any] struct {
 	Rejected func(ref *catalog.Event, res *shard.Result) error
 	// Result builds the response from the command's result alone. It is optional.
 	Result func(res *shard.Result) T
-	// ReadBack builds the response in place of Result. It runs once this replica has applied the command.
-	// Its errors get the outcome applied.
+	// ReadBack builds the response in place of Result. It runs once this replica has applied the command. Its errors are marked
+	// with outcome.Applied, because the write has taken effect.
 	ReadBack func(ref *catalog.Event, res *shard.Result) (T, error)
 }
 
@@ -128,14 +128,14 @@ func (op *Op[T]) decide(ctx context.Context, r *Request) (res shard.Result, err 
 			cmd, err = op.Command(ref, r.Key)
 			return err
 		})
-		again := op.Optimistic && try < cmp.Or(op.MaxTries, MaxTries)
+		mayRetry := op.Optimistic && try < cmp.Or(op.MaxTries, MaxTries)
 		switch {
-		case err != nil && again && r.Event.Stale(): // what the command has read may be gone
+		case err != nil && mayRetry && r.Event.Stale(): // what the command has read may be gone
 			continue
 		case err != nil || replayed:
 			return res, err
 		}
-		if res, err = r.Propose(ctx, cmd, !op.AtMostOnce); err != nil || !again || !isConflict(res.Err) {
+		if res, err = r.Propose(ctx, cmd, !op.AtMostOnce); err != nil || !mayRetry || !isConflict(res.Err) {
 			return res, err
 		}
 	}
@@ -161,7 +161,7 @@ func isConflict(err error) bool {
 		errors.Is(err, shard.ErrUnknownChart) // the chart was dropped as unused before the command that needs it
 }
 
-// Cause is Get for Op.Rejected: it waits until this replica has the state that the log had when it rejected the command.
+// Cause reads the state that made the log reject a command, for Op.Rejected. It first waits until this replica has that state.
 func Cause[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (none T, _ error) {
 	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
 		return none, err

@@ -14,7 +14,7 @@ import (
 // Key is a request's idempotency key, with its scope.
 type Key struct {
 	Caller    string // callers with different names may use the same key
-	Operation string // likewise. It is hashed into the log, so an operation's name never changes
+	Operation string // different operations may use the same key. The name is hashed into the log, so it never changes
 	Value     string // empty: the request has no key
 	// MayRetryAnonymous means that the request may be the retry of one that was sent without a caller's name.
 	MayRetryAnonymous bool
@@ -22,8 +22,8 @@ type Key struct {
 	Buyer string
 }
 
-// Hash returns the key's hash in the log. former is the hash for a caller without a name if the request may have been
-// sent under that, and otherwise nil. The key must not be empty.
+// Hash returns the key's hash in the log. With MayRetryAnonymous, former is the hash that an earlier attempt without an API key
+// would have had; otherwise it is nil. The key must not be empty.
 func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
 	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
 		return hash, nil, err
@@ -97,11 +97,11 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 }
 
 // NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
-// has nodes that know no shares.
+// has nodes that do not limit each buyer's share of the idempotency table.
 func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
 	if k.Buyer != "" && ref.Replicas.Supports(raftfsm.Version16) {
 		id := input.HalfFingerprint(k.Buyer)
-		key.SetBuyer(binary.LittleEndian.Uint64(id[:]) | 1)
+		key.SetBuyer(binary.LittleEndian.Uint64(id[:]) | 1) // never 0, which means no buyer
 	}
 }
 

@@ -45,8 +45,9 @@ func encodeRejection(err error) []byte {
 	return plain
 }
 
-// decodeRejection returns an error with the text, the identity and the fields of the one that was encoded. It is also an
-// inventory.ErrRemembered. If neither its identity nor its type is known, it is an invalid payment, which is just as final.
+// decodeRejection returns an error with the text, the sentinel (for errors.Is) and the fields of the one that was encoded. It is
+// also an inventory.ErrRemembered. If this release knows neither its sentinel nor its type, it is reported as an invalid payment
+// field, so that clients do not retry it.
 func decodeRejection(data []byte) error {
 	plain, rest, err := outcome.Read(data)
 	if err != nil {

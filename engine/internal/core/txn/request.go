@@ -19,12 +19,12 @@ import (
 type Request struct {
 	Event  *catalog.Event
 	Key    inventory.Key // zero: there is none
-	Former *[16]byte     // see Key.Hash
+	Former *[16]byte     // the key's hash if the request was first sent without an API key: see Key.Hash
 	// Prepaid means that the caller has taken money for the request, and will refund it after a rejection. So a rejection is
 	// logged, and stays the key's result: an earlier attempt may still be waiting in another node.
 	Prepaid bool
 
-	unresolved bool // see Key.SetNumberedFields
+	unresolved bool // the request names a seat or category that the chart lacks now: see Key.SetNumberedFields
 }
 
 // Propose proposes a command that has the request's key, as replicas.Set.Propose does.
@@ -51,31 +51,31 @@ func (r *Request) Recall(res *shard.Result) (known bool) {
 	return known
 }
 
-// Reject ends a request whose attempt has failed with why. If another attempt has succeeded, it returns that result. Otherwise it
-// returns the caller's error. If why was found without the log, it must have been confirmed: see Confirm.
-func (r *Request) Reject(ctx context.Context, why error) (res shard.Result, err error) {
+// Reject ends a request whose attempt has failed with cause. If another attempt has succeeded, it returns that result. Otherwise it
+// returns the caller's error. If cause was found without the log, it must have been confirmed: see Confirm.
+func (r *Request) Reject(ctx context.Context, cause error) (res shard.Result, err error) {
 	set := r.Event.Replicas
 	switch {
-	case !replicas.IsRejection(why):
-		return res, why
-	case errors.Is(why, inventory.ErrRemembered):
+	case !replicas.IsRejection(cause):
+		return res, cause
+	case errors.Is(cause, inventory.ErrRemembered):
 		res.Err = inventory.ErrRemembered
 	case r.Recall(&res):
 		if res.Err == inventory.ErrIdempotencyMismatch && r.unresolved { // it may be a retry from before cluster version 16
-			return res, why
+			return res, cause
 		}
 	case !r.Prepaid:
-		return res, why
+		return res, cause
 	default:
 		if version, err := set.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
-			return res, cmp.Or(err, why)
+			return res, cmp.Or(err, cause)
 		}
-		reason := encodeRejection(why)
+		reason := encodeRejection(cause)
 		if res, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, true); err != nil {
 			return res, err
 		}
 		if res.Err == nil && !res.Replayed {
-			return res, decodeRejection(reason) // and not why, so that retries get exactly the same
+			return res, decodeRejection(reason) // not cause itself, so that this attempt and its retries get the same error
 		}
 	}
 	if res.Err == inventory.ErrRemembered {

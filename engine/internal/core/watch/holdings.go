@@ -41,8 +41,8 @@ type follower struct {
 	holder          string
 	holds, bookings []uint32 // ascending
 	truncated       bool
-	holdStamp       uint64    // of holds, when they were last read
-	partyStamp      uint64    // likewise of the entry
+	holdStamp       uint64    // a hash of the holds' state when they were last read
+	partyStamp      uint64    // a hash of the waiting list entry when it was last read
 	reported        *Holdings // nil: the next poll reports it in any case
 }
 
@@ -58,7 +58,7 @@ type Tracker struct {
 	waiting   set                  // with an entry
 	bundled   set                  // with a record over several events, whose changes this event does not show
 
-	epoch string   // of what follows; empty before the first poll
+	epoch string   // the event's epoch, for which the fields below are valid; empty before the first poll
 	at    position // up to which new records have been scanned
 	seq   uint64   // up to which the feed has been read
 	list  uint64   // the waiting list's stamp when the entries were last compared
@@ -125,12 +125,12 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 	}
 	maps.Copy(t.dirty, t.bundled)
 	for f := range t.dirty {
-		now, err := t.describe(ctx, ref, f)
+		current, err := t.describe(ctx, ref, f)
 		if err != nil {
 			return changed, err
 		}
-		if delete(t.dirty, f); f.reported == nil || !now.equal(f.reported) {
-			f.reported, changed = now, append(changed, *now)
+		if delete(t.dirty, f); f.reported == nil || !current.equal(f.reported) {
+			f.reported, changed = current, append(changed, *current)
 		}
 	}
 	t.dirty = set{} // iterating over a map takes as long as when it was largest

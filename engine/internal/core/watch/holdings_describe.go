@@ -19,11 +19,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file builds the Holdings of a follower (a followed holder). A stamp is a hash of a record's state, which shows changes.
+
 // With up to exactAhead parties ahead, every change of a party's position is reported. Further back, only a change of the position's
 // three highest bits is: otherwise each party that leaves would notify everybody behind it.
 const exactAhead = 8
 
-// part is a record over several events. Its item has the id of the first event's record.
+// part is this event's part of a multi-event hold or booking. It is reported under the id of the first event's part.
 type part struct {
 	number uint32
 	stamp  uint64
@@ -132,7 +134,7 @@ func holdsStamp(v txn.View, holds []uint32) (stamp uint64) {
 	return stamp
 }
 
-// bookingStamp changes with the booking's place in the feed. A group that has only bookings from before the feed has none.
+// bookingStamp changes with the booking's sequence number in the feed. It includes the state, for bookings older than the feed.
 func bookingStamp(b *inventory.Booking) uint64 { return frame.Mix(b.Seq, uint64(b.State)) }
 
 func partyStamp(v txn.View, holder string) uint64 {
@@ -144,7 +146,7 @@ func partyStamp(v txn.View, holder string) uint64 {
 	return frame.Mix(stamp, uint64(ahead))
 }
 
-// revision hides a stamp, which could tell how many changes other organizers have had. All replicas make the same one.
+// revision hashes a stamp with the event's secret, since the stamp could reveal how many changes other organizers have had.
 func revision(secret *[32]byte, stamp uint64) string {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64(append([]byte("revision"), secret[:]...), stamp))
 	return base64.RawURLEncoding.EncodeToString(sum[:9])

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records changed, and mark them dirty.
+
 // comparedAtOnce is how many followers are compared under one lock. Each takes several cache misses.
 const comparedAtOnce = records.ScanAtOnce / 8
 
@@ -65,7 +67,7 @@ func (t *Tracker) scanNewRecords(ctx context.Context, ref *catalog.Event) error 
 	return inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
 }
 
-// scan gives some followers their records after a position, which it advances. It returns true if there may be more.
+// scan adds the records after at to their holders in among, and advances at. It returns true if there may be more.
 func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
 	ev, budget := v.Inventory(), records.ScanAtOnce
 	for ; at.hold < ev.LastHold() && budget > 0; budget-- {
@@ -83,7 +85,7 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 		at.booking++
 		t.noteBooking(v, among, at.booking)
 	}
-	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= 8 {
+	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= 8 { // a party counts as 8 records
 		at.party++
 		if p, _ := v.Office.Party(v.No, at.party); among[p.Holder] != nil {
 			t.dirty[among[p.Holder]] = struct{}{}
@@ -104,7 +106,7 @@ func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) 
 	t.disown(f, dropped)
 }
 
-// add returns an ascending list with n in it, and the number that has made room for it; 0: none.
+// add inserts n into an ascending list. If that exceeds MaxHoldings, it drops the oldest number and returns it; 0: none.
 func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 	if i, found := slices.BinarySearch(list, n); !found {
 		list = slices.Insert(list, i, n)
@@ -117,16 +119,16 @@ func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 }
 
 func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
-	var only shard.EventSet
+	var onlyEvent shard.EventSet
 	var changes []inventory.FeedEntry
 	return inSteps(ctx, ref, func(v txn.View) bool {
 		if v.Seats().FeedEnd() == t.seq {
 			return false
 		}
-		if only == nil {
-			only = append(make(shard.EventSet, v.No), true)
+		if onlyEvent == nil {
+			onlyEvent = append(make(shard.EventSet, v.No), true)
 		}
-		changes = v.Seats().FeedOf(only, t.seq, comparedAtOnce, changes[:0])
+		changes = v.Seats().FeedOf(onlyEvent, t.seq, comparedAtOnce, changes[:0])
 		for _, c := range changes {
 			if t.seq = c.Seq; c.Booking == 0 {
 				continue
@@ -147,7 +149,7 @@ func (t *Tracker) compareHolds(ctx context.Context, ref *catalog.Event) error {
 	return t.compare(ctx, ref, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
 }
 
-// compareEntries can rely on the list's stamp, because an offer that ends is also a hold that ends.
+// compareEntries checks the waiting list entries if the list's stamp has changed. compareHolds detects offers that end.
 func (t *Tracker) compareEntries(ctx context.Context, ref *catalog.Event) error {
 	list, err := txn.Get(ctx, ref, func(v txn.View) (uint64, error) { return v.Office.WaitlistStamp(v.No, v.Now), nil })
 	if err != nil || list == t.list {

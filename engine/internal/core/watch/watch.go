@@ -62,7 +62,7 @@ func (t *Table) Drop(o *One) {
 // FollowAll follows the events of all groups, 1 to groups, until DropAll. At first, all count as changed. count returns
 // how many events a group has: they are numbered from 0. It must not block.
 func (t *Table) FollowAll(groups int, count func(group int) uint32) *All {
-	a := &All{Signal: make(chan struct{}, 1), count: count, has: make(map[Event]struct{})}
+	a := &All{Signal: make(chan struct{}, 1), count: count, queued: make(map[Event]struct{})}
 	t.mu.Lock()
 	t.alls = append(t.alls, a)
 	t.count.Add(1)
@@ -137,7 +137,7 @@ type All struct {
 
 	mu      sync.Mutex
 	changed []Event // the one that has waited longest comes first
-	has     map[Event]struct{}
+	queued  map[Event]struct{}
 }
 
 // note adds these events of a group; nil means all of its events.
@@ -158,8 +158,8 @@ func (a *All) note(group int, events []uint32) {
 }
 
 func (a *All) add(ev Event) {
-	if _, ok := a.has[ev]; !ok {
-		a.has[ev] = struct{}{}
+	if _, ok := a.queued[ev]; !ok {
+		a.queued[ev] = struct{}{}
 		a.changed = append(a.changed, ev)
 	}
 }
@@ -173,7 +173,7 @@ func (a *All) Take() (ev Event, ok bool) {
 		return ev, false
 	}
 	ev, a.changed = a.changed[0], a.changed[1:]
-	delete(a.has, ev)
+	delete(a.queued, ev)
 	return ev, true
 }
 
