@@ -86,9 +86,9 @@ func (w *walk) gaps(order []int) (n int) {
 	return n
 }
 
-func length(way []Point) (sum float64) {
-	for i := 1; i < len(way); i++ {
-		sum += way[i-1].distance(way[i])
+func length(path []Point) (sum float64) {
+	for i := 1; i < len(path); i++ {
+		sum += path[i-1].distance(path[i])
 	}
 	return sum
 }

@@ -62,7 +62,7 @@ func (w *walk) joinChains() {
 	if other := w.follow(last, ends); w.total(other) < w.total(w.order) {
 		w.order = other
 	}
-	rising := 0
+	rising := 0 // steps that go forward in the current order, less those that go back
 	for k := 1; k < len(w.order); k++ {
 		rising += cmp.Compare(w.order[k], w.order[k-1])
 	}
@@ -107,14 +107,14 @@ func (w *walk) follow(seat int, ends []int) []int {
 
 // next returns the seat in left that is closest to end. Seats from which the path would turn back come last.
 func (w *walk) next(end int, left []int) int {
-	best, least, turned := left[0], math.Inf(1), true
+	best, bestDistance, bestTurnsBack := left[0], math.Inf(1), true
 	for _, i := range left {
 		away := w.at[end].square(w.at[i])
-		if !turned && away >= least {
+		if !bestTurnsBack && away >= bestDistance {
 			continue
 		}
-		if back := w.turnsBack(end, i); back == turned && away < least || !back && turned {
-			best, least, turned = i, away, back
+		if back := w.turnsBack(end, i); back == bestTurnsBack && away < bestDistance || !back && bestTurnsBack {
+			best, bestDistance, bestTurnsBack = i, away, back
 		}
 	}
 	return best

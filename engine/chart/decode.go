@@ -102,12 +102,12 @@ func Decode(data []byte) (*Chart, error) {
 	c := new(Chart)
 	jsonread.Object(r, chartFields, c)
 	c.Views = r.Texts()
-	form := Problems(r.Problems())
+	structural := Problems(r.Problems())
 	if r.Stopped() {
-		return nil, bad(form)
+		return nil, bad(structural)
 	}
-	if len(form) > 0 {
-		return nil, bad(append(form, c.ValidateBeyond(form, Place.String)...))
+	if len(structural) > 0 {
+		return nil, bad(append(structural, c.ValidateBeyond(structural, Place.String)...))
 	}
 	return c, nil
 }
@@ -121,22 +121,21 @@ func Problems(noted []jsonread.Problem) []Problem {
 	return problems
 }
 
-// ValidateBeyond returns the problems that ValidateNaming finds in addition to form, the structural errors recorded
-// while the chart was parsed. Both must name locations in the same way. It omits problems at or inside a location that
-// form already names, and problems that merely follow from one in form: if the list of categories could not be read,
-// every seat would lack its category.
-func (c *Chart) ValidateBeyond(form []Problem, name func(Place) string) []Problem {
-	named, categories := map[string]bool{}, true
-	for _, p := range form {
-		named[p.Where] = true
-		categories = categories && !strings.HasPrefix(p.Where, "categories")
+// ValidateBeyond returns the problems that ValidateNaming finds in addition to the structural ones, which were recorded while the
+// chart was parsed. Both must name locations in the same way. It omits problems at or inside the location of a structural one, and
+// those that merely follow from one: if the list of categories could not be read, every seat would lack its category.
+func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []Problem {
+	reported, categoriesRead := map[string]bool{}, true
+	for _, p := range structural {
+		reported[p.Where] = true
+		categoriesRead = categoriesRead && !strings.HasPrefix(p.Where, "categories")
 	}
-	if named["chart"] {
+	if reported["chart"] {
 		return nil
 	}
 	whole := name(Place{})
-	return slices.DeleteFunc(c.check(name, categories), func(p Problem) bool {
-		return len(form) > 0 && p.Where == whole || inside(p.Where, named)
+	return slices.DeleteFunc(c.check(name, categoriesRead), func(p Problem) bool {
+		return len(structural) > 0 && p.Where == whole || inside(p.Where, reported)
 	})
 }
 

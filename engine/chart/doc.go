@@ -23,5 +23,5 @@
 // neighbouring seats 10 apart and rows 16 apart, which in a stadium is about 0.5 m and 0.8 m, and the top left corner at the origin. The canonical
 // form rounds coordinates to two decimals. Floors may lie over each other, in the same coordinates.
 //
-// The package depends on nothing but the standard library and keeps no state. A *Chart must not change while other goroutines read it. An Index is read-only.
+// The package keeps no state. A *Chart must not change while other goroutines read it. An Index is read-only.
 package chart

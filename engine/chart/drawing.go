@@ -11,7 +11,7 @@ const (
 	MaxPoints      = 200_000    // of all polygons and lines together
 	MaxImages      = 32         // drawings of the kind image
 	MaxImageBytes  = 1 << 20    // of all data: URLs together
-	MaxImagePixels = 32_000_000 // likewise. A browser needs 4 bytes for each
+	MaxImagePixels = 32_000_000 // of all data: URLs together. A browser needs 4 bytes for each pixel
 )
 
 // A Drawing is something on the seat map that is not sold: a stage, a wall, the top of a table, a sign. It is data, never markup.

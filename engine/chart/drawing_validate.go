@@ -95,13 +95,13 @@ func (v *checker) drawing(p Place, d *Drawing) {
 		v.position(p, d.X, d.Y)
 	}
 	for _, f := range [...]struct {
-		name         string
-		is, from, to float64
+		name            string
+		value, from, to float64
 	}{
 		{"width", d.Width, 0, MaxCoordinate}, {"height", d.Height, 0, MaxCoordinate}, {"rotation", d.Rotation, -360, 360},
 		{"corner_radius", d.CornerRadius, 0, MaxCoordinate}, {"stroke_width", d.StrokeWidth, 0, MaxCoordinate}, {"text_size", d.TextSize, 0, MaxCoordinate},
 	} {
-		v.between(p.of(f.name), f.is, f.from, f.to)
+		v.between(p.of(f.name), f.value, f.from, f.to)
 	}
 	if d.Opacity != nil {
 		v.between(p.of("opacity"), *d.Opacity, 0.01, 1)
@@ -151,9 +151,9 @@ func (v *checker) drawingFields(p Place, d *Drawing) bool {
 	return true
 }
 
-func (v *checker) between(p Place, is, from, to float64) {
-	if math.IsNaN(is) || is < from || is > to {
-		v.note(p, "%s %v is not between %v and %.0f", p.Field, is, from, to)
+func (v *checker) between(p Place, value, from, to float64) {
+	if math.IsNaN(value) || value < from || value > to {
+		v.note(p, "%s %v is not between %v and %.0f", p.Field, value, from, to)
 	}
 }
 

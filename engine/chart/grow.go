@@ -20,15 +20,15 @@ type Grown struct {
 	memory
 }
 
-// memory is the state that cannot be derived from the chart.
+// memory is the part of a Grown that cannot be derived from the chart. Memo stores it as JSON.
 type memory struct {
 	Seats      uint32     `json:"seats"`                // how many seat numbers have been assigned
 	Areas      uint32     `json:"areas,omitempty"`      // how many area numbers have been assigned
 	Order      []uint32   `json:"order,omitempty"`      // Grown.areas
 	Categories []string   `json:"categories,omitempty"` // by number, including those no longer in the chart
-	Sections   []string   `json:"sections,omitempty"`   // likewise
-	GoneSeats  []goneSeat `json:"gone_seats,omitempty"` // ascending
-	GoneAreas  []goneArea `json:"gone_areas,omitempty"` // likewise
+	Sections   []string   `json:"sections,omitempty"`   // by number, including those no longer in the chart
+	GoneSeats  []goneSeat `json:"gone_seats,omitempty"` // sorted by number
+	GoneAreas  []goneArea `json:"gone_areas,omitempty"` // sorted by number
 }
 
 // goneSeat is a removed seat, as it was when it was removed.
@@ -82,8 +82,8 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 	return g.GrowRenaming(x, renamed, nil)
 }
 
-// GrowRenaming is Grow for a chart in which categories have other names. categories maps former names to new ones, each to a different
-// one. Such a category keeps its number, unless its new name is still that of another number, which it then gets.
+// GrowRenaming is like Grow, but also renames categories. categories maps former names to distinct new ones. A renamed category
+// keeps its number, unless another category keeps the new name: it then gets the number of that one.
 func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old, to := g.Index(), NewGrown(x)
 	next := &Grown{shown: x, memory: memory{
@@ -128,12 +128,12 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 // withRenamed returns a copy of names with the new names, except for those that would then be there twice.
 func withRenamed(names []string, renamed map[string]string) []string {
 	formerly := make(map[string]string, len(renamed))
-	for was, is := range renamed {
-		formerly[is] = was
+	for oldName, newName := range renamed {
+		formerly[newName] = oldName
 	}
 	stays := make(map[string]bool, len(names))
 	for _, name := range names {
-		// A name that stays is not free for the one that wants it, which therefore stays too.
+		// If a category keeps its name, one that is renamed to that name must keep its own too, and so on along the chain.
 		for ok := renamed[name] == ""; ok && !stays[name]; name, ok = formerly[name] {
 			stays[name] = true
 		}
@@ -196,17 +196,17 @@ func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 // rename gives seats and areas their new ids in the maps.
 func rename(old, to *Index, renamed map[string]string, seats, areas map[string]uint32) error {
 	newSeats, newAreas := make(map[string]uint32), make(map[string]uint32)
-	by := make(map[string]string, len(renamed))
-	for was, is := range renamed {
-		bad := func(why string) error { return fmt.Errorf("%w: %q to %q: %s", ErrBadRename, was, is, why) }
-		if other, twice := by[is]; twice {
+	oldIDOf := make(map[string]string, len(renamed))
+	for oldID, newID := range renamed {
+		bad := func(why string) error { return fmt.Errorf("%w: %q to %q: %s", ErrBadRename, oldID, newID, why) }
+		if other, twice := oldIDOf[newID]; twice {
 			return bad(fmt.Sprintf("%q is renamed to this id too", other))
 		}
-		by[is] = was
-		seat, isSeat := old.Find(was)
-		area, isArea := old.FindArea(was)
-		_, toSeat := to.Find(is)
-		_, toArea := to.FindArea(is)
+		oldIDOf[newID] = oldID
+		seat, isSeat := old.Find(oldID)
+		area, isArea := old.FindArea(oldID)
+		_, toSeat := to.Find(newID)
+		_, toArea := to.FindArea(newID)
 		switch {
 		case !isSeat && !isArea:
 			return bad("the event's chart has neither a seat nor an area with the first id")
@@ -215,14 +215,14 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 		case isSeat != toSeat:
 			return bad("one is a seat, the other an area")
 		case isSeat:
-			newSeats[is] = seat
+			newSeats[newID] = seat
 		default:
-			newAreas[is] = uint32(area)
+			newAreas[newID] = uint32(area)
 		}
 	}
-	for was := range renamed { // anything else with the former id in the new chart is new
-		delete(seats, was)
-		delete(areas, was)
+	for oldID := range renamed { // anything else with the former id in the new chart is new
+		delete(seats, oldID)
+		delete(areas, oldID)
 	}
 	maps.Copy(seats, newSeats)
 	maps.Copy(areas, newAreas)

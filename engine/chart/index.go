@@ -14,7 +14,7 @@ type Index struct {
 	rows     []rowSpan // ascending; empty rows are left out
 	sections map[string]span
 	areas    map[string]int
-	numbered *numbering // nil if seats are numbered by position
+	numbered *numbering // nil if seats are numbered by position; set by Grown.Index
 }
 
 // span is the range of seats from ≤ i < to.

@@ -21,7 +21,7 @@ const (
 //     ranks the seats.
 //   - A section's own x and y become the middle of its seats. A chart without a focal point gets one: the middle of the pitch, the stage, or, if the
 //     seats already had coordinates, the middle of everything.
-//   - Drawings stay where they are. That of a section, table or area gets its floor.
+//   - Drawings stay where they are. A drawing of a section, table or area gets the floor of what it refers to.
 //
 // Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout places there share a position.
 // All new coordinates have two decimals.

@@ -1,6 +1,7 @@
 package chart
 
-// drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another.
+// drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another. A block is a
+// measured section, a tier is a line of blocks, and a stand has the tiers of one side.
 func drawBowl(around *stadium) *plan {
 	for i := range around {
 		for _, tier := range around[i].tiers {
@@ -67,11 +68,11 @@ func halfLength(radius float64, sides ...stand) float64 {
 	})
 }
 
-// bisect returns the smallest value in lo…hi, to within 0.01, for which do returns true. do must be true for every value above such a value. It is
-// assumed to be true for hi.
-func bisect(lo, hi float64, do func(float64) bool) float64 {
+// bisect returns the smallest value in lo…hi, to within 0.01, for which fits returns true. fits must be true for hi, and for every
+// value above one for which it is true.
+func bisect(lo, hi float64, fits func(float64) bool) float64 {
 	for hi-lo > 0.01 {
-		if mid := (lo + hi) / 2; do(mid) {
+		if mid := (lo + hi) / 2; fits(mid) {
 			hi = mid
 		} else {
 			lo = mid
@@ -145,7 +146,8 @@ func (s *stand) draw(p *plan, c curve) {
 	}
 }
 
-// run places sections side by side from s = start on, with their fronts at distance front. It returns the s at which the last one ends.
+// run places sections side by side, with their first rows at distance front from the stadium's front line. start, and the end that
+// it returns, are positions along that line: see curve.
 func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 	s := start
 	for i, b := range tier {

@@ -11,14 +11,14 @@ import (
 // such groups, the names no longer count, and the sections fill lines of similar width. The focus is the middle of the stage's edge.
 func drawHall(sections []*Section) *plan {
 	p, y := newPlan(), 0.0
-	var shelves [][]*block
+	var groups [][]*block
 	for _, floor := range byFloor(sections) {
-		shelves = append(shelves, groupSideBySide(floor)...)
+		groups = append(groups, groupSideBySide(floor)...)
 	}
-	for _, shelf := range shelves {
-		align(shelf)
-		x, deepest := -(runLength(shelf)-Aisle)/2, 0
-		for _, b := range shelf {
+	for _, sideBySide := range groups {
+		align(sideBySide)
+		x, deepest := -(runLength(sideBySide)-Aisle)/2, 0
+		for _, b := range sideBySide {
 			b.placeSeats(p, x, y)
 			x += SeatPitch*float64(b.width) + Aisle
 			deepest = max(deepest, b.depth)
@@ -44,8 +44,8 @@ func (b *block) placeSeats(p *plan, x, y float64) {
 
 // groupSideBySide groups the sections that stand side by side, from front to back.
 func groupSideBySide(sections []*Section) [][]*block {
-	const tower = 4 // at most this many families stand one behind another
-	families := map[string]bool{}
+	const maxFamilies = 4         // at most this many families stand one behind another
+	families := map[string]bool{} // a family is the sections with one sharedName
 	for _, s := range sections {
 		families[sharedName(s.Name)] = true
 	}
@@ -55,15 +55,15 @@ func groupSideBySide(sections []*Section) [][]*block {
 		w, d := SeatPitch*float64(b.width)+Aisle, RowPitch*float64(b.depth)+Aisle
 		blocks[i], area, widest = b, area+w*d, max(widest, w)
 	}
-	breadth := max(widest, math.Sqrt(1.6*area))
+	breadth := max(widest, math.Sqrt(1.6*area)) // makes the hall about 1.6 times as wide as deep
 	var all [][]*block
 	for i, b := range blocks {
-		fresh := i == 0 || len(families) <= tower && sharedName(sections[i].Name) != sharedName(sections[i-1].Name)
-		if !fresh {
+		startsGroup := i == 0 || len(families) <= maxFamilies && sharedName(sections[i].Name) != sharedName(sections[i-1].Name)
+		if !startsGroup {
 			last := all[len(all)-1]
-			fresh = runLength(last)+SeatPitch*float64(b.width) > breadth && len(families) > tower
+			startsGroup = runLength(last)+SeatPitch*float64(b.width) > breadth && len(families) > maxFamilies
 		}
-		if fresh {
+		if startsGroup {
 			all = append(all, nil)
 		}
 		all[len(all)-1] = append(all[len(all)-1], b)

@@ -60,8 +60,8 @@ func sides(sections []*Section) (around *stadium, beside []*Section) {
 
 // named reports whether two opposite sides have sections.
 func (around *stadium) named() bool {
-	has := func(s side) bool { return len(around[s].tiers) > 0 }
-	return has(north) && has(south) || has(east) && has(west)
+	hasSections := func(s side) bool { return len(around[s].tiers) > 0 }
+	return hasSections(north) && hasSections(south) || hasSections(east) && hasSections(west)
 }
 
 // sideOf returns the side that the first word of a section's name stands for, and the rest of the name. A corner ("north-east 3") belongs to the side named first.

@@ -80,7 +80,7 @@ func (h *neighbourhood) measure() {
 // addPairsOf adds the pairs of seat i. If a row has several lines, some seats are behind others. Of two seats at about a right angle as seen from i,
 // only the clearly closer one is beside i. At the corner of a horseshoe the farther one is a neighbour too: its own call of addPairsOf adds the pair.
 func (h *neighbourhood) addPairsOf(i int) {
-	const most = 8 // a seat in a grid has eight others around it
+	const maxAround = 8 // a seat in a grid has eight others around it
 	h.around = h.around[:0]
 	reach := maxGap * h.medianGap
 	for j := range h.at {
@@ -89,9 +89,9 @@ func (h *neighbourhood) addPairsOf(i int) {
 			if to := h.at[i].to(h.at[j]); math.Abs(to.Y) > math.Abs(to.X) {
 				p.slant = 1
 			}
-			if len(h.around) < most || p.compare(h.around[most-1]) < 0 { // sorting all is slow if many seats share a position
+			if len(h.around) < maxAround || p.compare(h.around[maxAround-1]) < 0 { // sorting all is slow if many seats share a position
 				at, _ := slices.BinarySearchFunc(h.around, p, pair.compare)
-				h.around = slices.Insert(h.around[:min(len(h.around), most-1)], at, p)
+				h.around = slices.Insert(h.around[:min(len(h.around), maxAround-1)], at, p)
 			}
 		}
 	}
@@ -120,10 +120,10 @@ func (h *neighbourhood) touch(i, j int) bool { return h.isPair[[2]int{min(i, j),
 
 // straight reports whether the path leads from its first point to its last and no step deviates by more than 45°. Such
 // a path counts as the shortest.
-func straight(way []Point) bool {
-	ahead := way[0].to(way[len(way)-1])
-	for i := 1; i < len(way); i++ {
-		step := way[i-1].to(way[i])
+func straight(path []Point) bool {
+	ahead := path[0].to(path[len(path)-1])
+	for i := 1; i < len(path); i++ {
+		step := path[i-1].to(path[i])
 		if forward := ahead.dot(step); forward <= 0 || math.Abs(ahead.cross(step)) > forward {
 			return false
 		}

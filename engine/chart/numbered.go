@@ -2,11 +2,12 @@ package chart
 
 import "slices"
 
-// numbering is the part of an Index that is needed when seats are not numbered by position.
+// numbering maps between seats' stable numbers and their positions in the chart. The two differ once an event has moved to another
+// chart: see Grown.
 type numbering struct {
 	shown      *Index
 	places     []uint32 // the position of each number; NoSeat if the seat was removed
-	areaPlaces []uint32 // likewise for areas
+	areaPlaces []uint32 // the position of each area number; NoSeat if the area was removed
 	numbers    []uint32 // the number at each position
 	gone       []goneSeat
 }

@@ -45,7 +45,7 @@ func (t *seatTable) find(id string) (uint32, bool) {
 
 const (
 	findAtOnce = 32 // how many seats findMany looks up together
-	fewToFind  = 4  // this few are not worth its stack frame
+	fewToFind  = 4  // up to this many ids are looked up one by one, which is faster than findMany
 )
 
 // findAll writes the numbers of seats with these ids, see Index.FindAll.
@@ -70,7 +70,7 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	mask := uint64(len(t.slots) - 1)
 	for len(ids) > 0 {
 		n := min(len(ids), findAtOnce)
-		for i, id := range ids[:n] { // only to fetch the ids themselves
+		for i, id := range ids[:n] { // prefetches the bytes of the ids; the next loop overwrites at
 			if id != "" {
 				at[i] = uint64(id[0])
 			}

@@ -35,7 +35,7 @@ const (
 type Draft struct {
 	ChartID    string    `json:"chart_id"`
 	Revision   string    `json:"revision"`              // opaque, and never used again
-	BaseSHA256 string    `json:"base_sha256,omitempty"` // this and the next three are as in Save
+	BaseSHA256 string    `json:"base_sha256,omitempty"` // BaseSHA256, Name, Seats and Edited are as in Save
 	Name       string    `json:"name"`
 	Seats      int       `json:"seats"`
 	Edited     bool      `json:"edited"`
@@ -55,13 +55,13 @@ type Save struct {
 	ChartID    string
 	IfRevision string          // the revision that it replaces; empty: there must be no draft
 	BaseSHA256 string          // the version of the chart that the design began from; empty: none
-	Name       string          // for lists
-	Seats      int             // likewise
+	Name       string          // shown in lists of drafts
+	Seats      int             // the number of seats, shown in lists of drafts
 	Edited     bool            // false while the design equals the version BaseSHA256
 	Design     json.RawMessage // a JSON object, which Usher does not interpret
 	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones. With nil, those stay.
 	Pictures map[string]string
-	// IdempotencyKey keeps a retry of a draft's first save from bringing it back, for 24 hours after its deletion.
+	// IdempotencyKey prevents a retry of a draft's first save from recreating the draft, for 24 hours after it was deleted.
 	IdempotencyKey string
 }
 

@@ -31,7 +31,7 @@ type service struct {
 	key     keyFunc
 }
 
-// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -52,7 +52,7 @@ func New(c engineCatalog, ready func(context.Context, ...error) error, venues fu
 }
 
 // Save creates or replaces a draft. A retry succeeds as long as its save is the latest one. Errors: ErrChanged, *quota.Error,
-// *invalid.Error, consensus errors.
+// *engine.InvalidError, consensus errors.
 func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	s := serviceOf(svc)
 	replaces, invalid := parseRevision(r.IfRevision)
@@ -80,7 +80,7 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	return describe(&directory.Draft{ChartID: r.ChartID, Revision: res.Token, SavedAt: res.Expires, DraftContent: cmd.DraftContent}), nil
 }
 
-// Delete deletes a draft. Errors: ErrUnknown, ErrChanged, *invalid.Error, consensus errors.
+// Delete deletes a draft. Errors: ErrUnknown, ErrChanged, *engine.InvalidError, consensus errors.
 func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 	s := serviceOf(svc)
 	revision, invalid := parseRevision(r.IfRevision)
@@ -98,8 +98,8 @@ func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
 	return serviceOf(svc).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
 }
 
-// beginWrite returns why a write cannot be proposed. The log knows only the venues that share the caller's quotas, and the origin of
-// a page can leave the caller fewer.
+// beginWrite returns an error if a write may not be proposed. It checks the chart's owner although the state machine does too:
+// that knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
 func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err
@@ -116,7 +116,7 @@ func newRevision() uint64 {
 	return max(binary.BigEndian.Uint64(b[:]), 1)
 }
 
-// Get returns the draft of a chart id. Errors: ErrUnknown, *invalid.Error, read errors.
+// Get returns the draft of a chart id. Errors: ErrUnknown, *engine.InvalidError, read errors.
 func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
 	s := serviceOf(svc)
 	if err := s.ready(ctx, input.CheckID("chart_id", chartID)); err != nil {
@@ -139,7 +139,7 @@ func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error)
 	return whole, nil
 }
 
-// List lists the drafts that the caller's venues own, by chart id. Errors: *invalid.Error, read errors.
+// List lists the drafts that the caller's venues own, by chart id. Errors: *engine.InvalidError, read errors.
 func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	s := serviceOf(svc)
 	if err := s.ready(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {

@@ -42,7 +42,7 @@ func (c *Clock) Attach(e *engine.Engine) {
 	c.engines = append(slices.DeleteFunc(c.engines, hasEnded), e)
 }
 
-// hasEnded reports whether an engine has nothing due any more. Its own methods tell the test why.
+// hasEnded reports whether an engine is closed or has failed, so that Advance need not wait for it.
 func hasEnded(e *engine.Engine) bool { return e.Err() != nil }
 
 // Advance lets d go by, and returns when the engines have done all that became due: holds have expired, sales have begun,

@@ -67,10 +67,10 @@ type Spec struct {
 // A buyer's token holds at most 100 seats and places at a time, unless one of the limits or its invitation is higher.
 type Limits struct {
 	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
-	MinPerClaim int `json:"min_per_claim,omitempty"` // also of a party on the waiting list
-	MaxPerClaim int `json:"max_per_claim,omitempty"` // likewise
-	// MaxHoldSeconds is how long a hold can last from its grant, with all extensions and payments: 1…3,888,000. It binds every
-	// caller, but not a TTL of more than an hour. 0 means two hours for buyers' tokens, and no limit for others.
+	MinPerClaim int `json:"min_per_claim,omitempty"` // also applies to a party on the waiting list
+	MaxPerClaim int `json:"max_per_claim,omitempty"` // also applies to a party on the waiting list
+	// MaxHoldSeconds is how long a hold can last from its grant, with all extensions and payments: 1…3,888,000. It applies to every
+	// caller, but not to a TTL of more than an hour. 0 means two hours for buyers' tokens, and no limit for others.
 	MaxHoldSeconds int `json:"max_hold_seconds,omitempty"`
 }
 

@@ -44,10 +44,10 @@ func New(log *slog.Logger, alarm func()) *Guard {
 	return &Guard{log: log, alarm: alarm, logged: make(map[string]time.Time)}
 }
 
-// Run calls f. The log identifies f as of.method, such as Config.Clock.Wall. If f panics, the error is a *Panic. The
-// same applies if f returns an error whose methods panic, such as a nil pointer in an error.
-func (g *Guard) Run(of, method string, f func() error) error {
-	crash, err := catch(of, method, f)
+// Run calls f. The log identifies f as owner.method, such as Config.Clock.Wall. If f panics, the error is a *Panic. The same
+// applies if f returns an error whose methods panic, such as a nil pointer in an error.
+func (g *Guard) Run(owner, method string, f func() error) error {
+	crash, err := catch(owner, method, f)
 	if crash == nil {
 		return err
 	}
@@ -55,10 +55,10 @@ func (g *Guard) Run(of, method string, f func() error) error {
 	return crash
 }
 
-func catch(of, method string, f func() error) (crash *Panic, err error) {
+func catch(owner, method string, f func() error) (crash *Panic, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			crash = &Panic{of + "." + method, v, debug.Stack()}
+			crash = &Panic{owner + "." + method, v, debug.Stack()}
 		}
 	}()
 	if err = f(); err != nil {

@@ -44,9 +44,9 @@ func (l *listener) Close() error { return l.guard.Run(l.name, "Close", l.inner.C
 
 func (l *listener) Addr() net.Addr { return l.guard.addr(l.name, l.inner.Addr) }
 
-// addr returns the address that of returns, or a *net.TCPAddr without an IP if that panics.
-func (g *Guard) addr(name string, of func() net.Addr) (a net.Addr) {
-	if g.Run(name, "Addr", func() error { a = of(); _ = a.String(); return nil }) != nil {
+// addr returns the result of getAddr, or a *net.TCPAddr without an IP if getAddr panics.
+func (g *Guard) addr(name string, getAddr func() net.Addr) (a net.Addr) {
+	if g.Run(name, "Addr", func() error { a = getAddr(); _ = a.String(); return nil }) != nil {
 		return &net.TCPAddr{}
 	}
 	return a

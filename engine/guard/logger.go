@@ -55,12 +55,12 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) (err error) {
 
 // WithAttrs implements slog.Handler.
 func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return h.with(func(of slog.Handler) slog.Handler { return of.WithAttrs(attrs) })
+	return h.with(func(base slog.Handler) slog.Handler { return base.WithAttrs(attrs) })
 }
 
 // WithGroup implements slog.Handler.
 func (h *handler) WithGroup(name string) slog.Handler {
-	return h.with(func(of slog.Handler) slog.Handler { return of.WithGroup(name) })
+	return h.with(func(base slog.Handler) slog.Handler { return base.WithGroup(name) })
 }
 
 func (h *handler) with(add func(slog.Handler) slog.Handler) slog.Handler {

@@ -40,7 +40,8 @@ type notifier struct {
 	inner payment.Notifier
 }
 
-// Callers also check for payment.Believer, to find out who may pay with a provider.
+// These wrap a payment.Believer, a provider that accepts the caller's word that it has collected the money. Callers check for that
+// interface to find out who may pay with a provider.
 type (
 	believer          struct{ *provider }
 	believingNotifier struct{ *notifier }

@@ -27,7 +27,7 @@ type Item struct {
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
 
 	Method   string         `json:"method,omitempty"`   // of the payment that the amounts are about, if it is only one
-	Paid     *payment.Money `json:"paid,omitempty"`     // this and the next four are nil if there is no such money
+	Paid     *payment.Money `json:"paid,omitempty"`     // each of these amounts is nil if the item has none
 	Refunded *payment.Money `json:"refunded,omitempty"` // for PaidOut, what was handed over
 	Owed     *payment.Money `json:"owed,omitempty"`     // a refund that has yet to be paid out, and is not in Refunded
 	Kept     *payment.Money `json:"kept,omitempty"`     // of a cancellation, and not refunded

@@ -1,8 +1,8 @@
 // Package integration connects a venue with its shop: the webhooks that receive the venue's changes, and the web origins whose
 // pages may act there. Both are stored in the log, and take effect on all nodes without a restart.
 //
-// Get the [Service] from engine.Engine.Integrations. Like the engine it trusts its callers: package transport checks that a
-// key reaches the venue.
+// Get the [Service] from engine.Engine.Integrations. Like the engine it trusts its callers: package transport checks that the
+// venue is in a key's scope.
 package integration
 
 import (
@@ -28,7 +28,7 @@ type service struct {
 	origins atomic.Pointer[originIndex]
 }
 
-// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -49,14 +49,14 @@ func (s *service) read(ctx context.Context, venueID string, invalid ...error) (x
 	if err := s.ready(ctx, append(invalid, checkVenue("venue_id", venueID))...); err != nil {
 		return x, err
 	}
-	if err := s.outbox.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := s.outbox.Replicas.AwaitFreshness(ctx, 0); err != nil { // group 0 is the directory
 		return x, err
 	}
 	return s.outbox.Integrations()
 }
 
-// latest returns a context in which read sees all that the directory's leader has.
-func latest(ctx context.Context) context.Context {
+// withLeaderRead returns a context in which read sees all that the directory's leader has.
+func withLeaderRead(ctx context.Context) context.Context {
 	if ctx == nil {
 		return nil // read rejects it
 	}

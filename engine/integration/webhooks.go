@@ -37,8 +37,8 @@ type Settings struct {
 	// URL receives the POST requests: https, without user and fragment, at most 2,048 bytes. It must lead to a public address
 	// of another machine, or into engine.Config.WebhookNetworks.
 	URL      string `json:"url"`
-	News     bool   `json:"news"`     // as in engine.Hook
-	Imported bool   `json:"imported"` // likewise
+	News     bool   `json:"news"`     // also send event notifications, as in engine.Hook
+	Imported bool   `json:"imported"` // also send imported bookings, as in engine.Hook
 	// OtherVenues are venues that a booking may include besides the webhook's own. A booking over several events is sent to
 	// the webhooks of its first event's venue, and only to those that list the venues of all its other events.
 	OtherVenues []string `json:"other_venues,omitempty"`
@@ -191,7 +191,7 @@ func (r Ref) id() (id [10]byte) {
 
 // find returns a webhook. It may just have been created through another node, so only the leader can say that it does not exist.
 func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory.Webhook, error) {
-	for _, ctx := range []context.Context{ctx, latest(ctx)} {
+	for _, ctx := range []context.Context{ctx, withLeaderRead(ctx)} {
 		x, err := s.read(ctx, r.VenueID, invalid...)
 		if w := x.Webhook(r.VenueID, r.id()); w != nil || err != nil {
 			return w, err
@@ -200,7 +200,7 @@ func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory
 	return nil, ErrUnknownWebhook
 }
 
-// edit changes a copy of a webhook. A second call, with the result of the first, must do no harm.
+// edit changes a copy of a webhook. It must be idempotent, because put may call it again on its own result.
 type edit func(*directory.Webhook) (changed bool, err error)
 
 // update is put for a webhook that must exist.
@@ -213,10 +213,10 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 	}, invalid...)
 }
 
-// put reads a webhook, edits it and writes it, until no other write has come in between. A new one has the Revision 0.
+// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. A new webhook has Revision 0.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
-	for conflicts := 0; ; conflicts++ { // the write in between may be this one, if its result was lost
-		x, err := s.read(latest(ctx), venueID, invalid...)
+	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
+		x, err := s.read(withLeaderRead(ctx), venueID, invalid...)
 		if err != nil {
 			return nil, replicas.AfterSteps(conflicts, err)
 		}

@@ -93,7 +93,7 @@ func (m mapping) undo(text string) (string, bool) {
 	return string(original), len(original) > len(header)
 }
 
-// mappings has all that a computer can make of a ticket, beginning with the ticket itself.
+// mappings has a mapping for each known layout, with and without Caps Lock. The first is the identity.
 var mappings = sync.OnceValue(func() []mapping {
 	all := []mapping{newMapping([]rune(alphabet), ""), newMapping(withCapsLock(alphabet), CapsLock)}
 	for _, typed := range layouts {

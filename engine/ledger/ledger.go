@@ -28,7 +28,7 @@ type Entry struct {
 	Amount    int64     `json:"amount"`      // minor units, never negative
 	At        time.Time `json:"at,omitzero"` // zero if it was not recorded
 	EventID   string    `json:"event_id"`
-	Method    string    `json:"method"` // this and the next two are those of the payment that the entry is about
+	Method    string    `json:"method"` // Method, PaymentID and Seller are those of the entry's payment
 	PaymentID string    `json:"payment_id,omitempty"`
 	Seller    string    `json:"seller,omitempty"`
 	Voucher   string    `json:"voucher,omitempty"`    // of the sale: the code that was used
@@ -45,7 +45,7 @@ type Type string
 const (
 	Payment            Type = "payment"
 	Refund             Type = "refund"
-	Kept               Type = "kept" // moves no money: this much is not refunded for cancelled tickets. Cancelled once it has gone back after all
+	Kept               Type = "kept" // money for cancelled tickets that is not refunded. Its state is Cancelled if it is returned later
 	Chargeback         Type = "chargeback"
 	ChargebackReversal Type = "chargeback_reversal"
 )

@@ -6,7 +6,7 @@ type Preview struct {
 	Due      int64  `json:"due"`                // what the buyer would have to pay
 	Refund   int64  `json:"refund"`
 	Kept     int64  `json:"kept"`
-	// Covered would be refunded or kept too, but the buyer already has it back through a dispute. It is not part of these.
+	// Covered is money that the buyer already has back through a chargeback. It is not included in Refund or Kept.
 	Covered int64 `json:"covered,omitempty"`
 	// Fees is the part of Refund, Covered and Kept that was paid as fees. Only a cancellation has it.
 	Fees int64 `json:"fees"`

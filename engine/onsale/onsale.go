@@ -1,7 +1,7 @@
 // Package onsale has the live figures of one event's sale, which engine.Engine.OnSale returns, and its [Summary].
 //
-// All but [Latency] and [Line] come from the replicated state, so every node gives the same, also after a restart.
-// Other rates follow from two readings: divide the difference of a count by that of ServerTime.
+// All but [Latency] and [Line] come from the replicated state, so they are the same on every node, also after a restart. To get a
+// rate, take two readings, and divide the difference of a count by the difference of ServerTime.
 package onsale
 
 import "time"
@@ -25,7 +25,7 @@ type Figures struct {
 	Latency *Latency `json:"latency,omitempty"`
 }
 
-// Places counts seats and standing places. The others add up to Total.
+// Places counts seats and standing places. Free, Held, Booked and Blocked add up to Total.
 type Places struct {
 	Total   int `json:"total"`
 	Free    int `json:"free"` // on general sale
@@ -41,8 +41,8 @@ type Category struct {
 	Standing int `json:"standing"` // how many of Total are standing places
 }
 
-// Checkouts counts how the attempts to buy have ended since a whole minute. The payment of a booking for several events counts
-// for one of them.
+// Checkouts counts the outcomes of the attempts to buy from Since on, which is the start of a minute. The payment of a multi-event
+// booking counts for only one of its events.
 type Checkouts struct {
 	Since    time.Time `json:"since"`
 	Booked   int       `json:"booked"`   // bookings, as in Figures.Bookings

@@ -16,14 +16,14 @@ type SummaryQuery struct {
 	Minutes int // the history covers only the last so many minutes; 0: the whole sale
 }
 
-// Summary has what follows from all of a sale's bookings.
+// Summary has a sale's totals, forecast and history, computed from all its bookings.
 type Summary struct {
-	// Revenue is the net of the event's report in each currency, first in that of most bookings. It is empty if nothing has a price.
+	// Revenue is the event's net revenue in each currency, the most common currency first. It is empty if nothing has a price.
 	Revenue []payment.Money `json:"revenue"`
 	// Tickets and Bookings count sales, also those that were cancelled since, but no imports and no sales whose payment has failed.
 	Tickets            int `json:"tickets"`
 	Bookings           int `json:"bookings"`
-	TicketsLastMinute  int `json:"tickets_last_minute"` // sold in the last 60 s, like the next
+	TicketsLastMinute  int `json:"tickets_last_minute"` // sold in the last 60 s, as are BookingsLastMinute
 	BookingsLastMinute int `json:"bookings_last_minute"`
 
 	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
@@ -31,8 +31,8 @@ type Summary struct {
 	// to hold: see docs/console/events.md.
 	SellOutSeconds int `json:"sell_out_seconds,omitempty"`
 
-	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined. That of a whole sale in
-	// which nothing has happened for an hour ends with its last change.
+	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined the waiting room. If Minutes
+	// is 0 and nothing has happened for an hour, it ends at the last change instead of now.
 	History     []Point `json:"history"`
 	StepSeconds int     `json:"step_seconds"` // between two points; the last one may be nearer
 }

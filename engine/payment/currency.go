@@ -6,10 +6,9 @@ import (
 	"strings"
 )
 
-// decimals maps each current currency to its number of decimal places, as in ISO 4217's list
-// published on 17 September 2026. CLDR's numbers (golang.org/x/text has them) follow how people
-// write amounts: no decimals for rupiah or Iraqi dinar. transport/web/static/event/money.js has the
-// same table.
+// decimals maps each current currency to its number of decimal places, as in ISO 4217's list published on 17 September 2026.
+// CLDR's numbers in golang.org/x/text cannot replace it: they follow how people write amounts, with no decimals for rupiah or
+// Iraqi dinar. transport/web/static/event/money.js has the same table.
 var decimals = func() map[string]int {
 	all := make(map[string]int, 165)
 	for n, codes := range map[int]string{

@@ -25,7 +25,7 @@ import (
 // the same reference as two payments; avoiding duplicates is up to the shop.
 type External struct {
 	notices noticeSecrets
-	counter string // the method of a NewCounter
+	counter string // the payment method's name if NewCounter made it, otherwise empty
 }
 
 var (

@@ -29,6 +29,6 @@ type Limited interface {
 // payment often, so checkout polls this list too, and does not depend on webhooks being delivered.
 type NoticeLister interface {
 	Limited
-	// RecentNotices returns the notices since a time that report a payment as authorized, captured or declined.
+	// RecentNotices returns the webhooks since a time that report a payment as authorized, captured or declined.
 	RecentNotices(ctx context.Context, since time.Time) ([]Notice, error)
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
+// This file has what Sandbox and External share to verify and parse provider webhooks, which names here call notices.
+
 const (
 	maxSecrets   = 2    // allows rotating a secret without downtime
 	maxReference = 64   // characters of a payment's reference or id

@@ -63,7 +63,7 @@ type Payment struct {
 	// Stuck tells operators why the refund in Returning needs their action, e.g. because the shop's balance is too low. It
 	// is empty if no action is needed.
 	Stuck string
-	// Disputed means that the payment has, or has had, a dispute. In a Notice it needs only ID besides.
+	// Disputed means that the payment has, or has had, a dispute. A Notice about a dispute needs to set only this and ID.
 	Disputed bool
 }
 

@@ -40,8 +40,7 @@ type Sandbox struct {
 	byID    map[string]*record
 	open    *list.List // of *record, pending or authorized, oldest first; kept for at least an hour
 	settled *list.List // of *record, all others, settled longest ago first
-	// begun maps the id of each payment that is not made yet to the time when its charge, one with
-	// a delay, was first requested: len(begun) <= max.
+	// begun has the start of each simulated delay whose payment is not made yet, by payment id: len(begun) <= max.
 	begun map[string]time.Time
 }
 

@@ -37,7 +37,7 @@ type ChartChange struct {
 // Move is what moving one of several events to a chart would do.
 type Move struct {
 	EventID string
-	// ChartChange is also set if only the event's sales stand in the way.
+	// ChartChange is also set if Err is due only to the state of the sale, such as booked seats that the chart lacks.
 	ChartChange
 	Err error // that the move would return; nil: it is possible
 }

@@ -268,8 +268,8 @@ func Code(typed string) string { return strings.ToUpper(strings.TrimSpace(typed)
 func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 // isName reports whether a name is within the byte limit, has no invisible characters, and is not blank.
-func isName(s string, most int) bool {
-	return s != "" && len(s) <= most && utf8.ValidString(s) && strings.TrimSpace(s) == s && !strings.ContainsFunc(s, unicode.IsControl)
+func isName(s string, maxBytes int) bool {
+	return s != "" && len(s) <= maxBytes && utf8.ValidString(s) && strings.TrimSpace(s) == s && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
 func isCurrency(s string) bool {

@@ -49,7 +49,7 @@ func round(amount, step int64) int64 {
 	return (amount + step/2) / step * step
 }
 
-// share returns (amount × part + half) / whole. No operand is negative, and part is at most whole.
+// share returns (amount × part + half) / whole, without overflow. No operand is negative, and part is at most whole.
 func share(amount, part, whole, half int64) int64 {
 	hi, lo := bits.Mul64(uint64(amount), uint64(part))
 	lo, carry := bits.Add64(lo, uint64(half), 0)

@@ -91,7 +91,7 @@ func (s *List) Price(places []Place, voucher string) *Bill {
 	return s.PriceWith(places, CodedVoucher{voucher, v})
 }
 
-// PriceWith is Price with a voucher that need not be in the settings. Without a code it does not count.
+// PriceWith is like Price, with a voucher that need not be in the settings. A voucher with an empty Code is ignored.
 func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: s.currency} }
 	b := newBill(len(places), len(s.fees))
@@ -103,7 +103,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		b.Places[i] = PlacePrice{SeatID: p.SeatID, AreaID: p.AreaID, TicketType: p.Type, Price: money(b.Paid[i])}
 	}
 	if v.Code != "" {
-		step := max(s.step, 1) // a List can be a literal
+		step := max(s.step, 1) // step is 0 in a List that Settings.List did not make
 		off := v.off(sum, step)
 		b.Discounts = []Discount{{Voucher: v.Code, Amount: money(off)}}
 		spread(b.Paid, sum, off, step)
@@ -177,8 +177,8 @@ func (s *List) Deduct(v *Voucher, prices []int64) {
 	spread(prices, sum, v.off(sum, step), step)
 }
 
-// FeesOn returns the sum of the fees on one ticket's price, and that of the fees per booking if price is the sum of all.
-// The price is after any discount.
+// FeesOn returns the fees on a discounted price. Use perTicket if price is that of one ticket, and perBooking if it is the total
+// of a booking.
 func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
 	for _, fee := range s.fees {
 		if fee.Per == PerBooking {

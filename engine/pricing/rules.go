@@ -6,6 +6,7 @@ import (
 	"strings"
 )
 
+// checkRules validates the ticket rules, which sell a type only together with another, such as a child with an adult.
 func (s *Settings) checkRules(*Venue) error {
 	for _, name := range sorted(s.TicketRules) {
 		rule, field := s.TicketRules[name], "ticket_rules."+name

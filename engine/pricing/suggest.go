@@ -21,24 +21,24 @@ func suggestTicketType(name string, types []string) string {
 	return suggest(name, types, "the event has no ticket type", "the event has no ticket types")
 }
 
-// suggest builds the message. It starts with the text in no if there are names, and is the text in none otherwise.
-func suggest(name string, known []string, no, none string) string {
+// suggest builds the message for an unknown name. It starts with prefix, or is ifNone if there are no known names.
+func suggest(name string, known []string, prefix, ifNone string) string {
 	if len(known) == 0 {
-		return none
+		return ifNone
 	}
 	var names []string
-	nearest, least := "", -1
+	nearest, minDistance := "", -1
 	for _, other := range known {
 		if normalized(other) == normalized(name) {
-			return fmt.Sprintf("%s %q: did you mean %q?", no, name, other)
+			return fmt.Sprintf("%s %q: did you mean %q?", prefix, name, other)
 		}
-		if d := editDistance(normalized(other), normalized(name)); least < 0 || d < least {
-			nearest, least = other, d
+		if d := editDistance(normalized(other), normalized(name)); minDistance < 0 || d < minDistance {
+			nearest, minDistance = other, d
 		}
 		names = append(names, fmt.Sprintf("%q", other))
 	}
-	problem := fmt.Sprintf("%s %q; ", no, name)
-	if len(names) > 1 && least <= len([]rune(name))/2 {
+	problem := fmt.Sprintf("%s %q; ", prefix, name)
+	if len(names) > 1 && minDistance <= len([]rune(name))/2 {
 		problem += fmt.Sprintf("the nearest is %q; ", nearest)
 	}
 	more := ""

@@ -1,8 +1,9 @@
 // Package quota limits the memory that the events and charts of one organizer take on each node. Engine.Quotas returns an
 // engine's [Quotas].
 //
-// Each venue has a limit for each [Name]. A limit that was set binds every caller. A default binds only callers whose identity is
-// limited to some venues, and these venues share it. The log decides, so concurrent calls cannot exceed a limit together.
+// Each venue has a limit for each [Name]. A limit that was set applies to every caller. A default limit applies only to callers
+// that are restricted to some venues, and counts these venues together. The state machine enforces the limits, so concurrent calls
+// cannot exceed them.
 package quota
 
 import (
@@ -81,7 +82,7 @@ type service struct {
 	venues   func(context.Context) []string
 }
 
-// serviceOf returns nil for a nil or zero Quotas, on which a method may still do what needs no state.
+// serviceOf unwraps a Quotas. It returns nil for a nil or zero one, so that methods panic only if they need its state.
 func serviceOf(quotas *Quotas) (s *service) {
 	if quotas != nil {
 		s, _ = quotas.impl.(*service)
@@ -103,13 +104,13 @@ type Usage struct {
 // Use is what a venue uses of one quota.
 type Use struct {
 	Used int64 `json:"used"`
-	// Counted is what counts against Limit: Used, and with a default also what the caller's other venues use of it.
+	// Counted is what counts against Limit: Used plus, for a default limit, the usage of the caller's other venues.
 	Counted int64 `json:"counted"`
 	Limit   int64 `json:"limit"`
 	Default bool  `json:"default"` // no limit was set for the venue
 }
 
-// Usage returns what a venue uses. A venue needs no creation, so an unknown one uses nothing. Errors: *invalid.Error, read
+// Usage returns what a venue uses. A venue needs no creation, so an unknown one uses nothing. Errors: *engine.InvalidError, read
 // errors.
 func (quotas *Quotas) Usage(ctx context.Context, venueID string) (Usage, error) {
 	q := serviceOf(quotas)
@@ -139,7 +140,7 @@ type Change struct {
 }
 
 // Set changes a venue's limits, and returns its usage. What the venue already has stays, even above a new limit. Errors:
-// *invalid.Error, consensus errors.
+// *engine.InvalidError, consensus errors.
 func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 	q := serviceOf(quotas)
 	if err := q.ready(ctx, input.CheckID("venue_id", c.VenueID)); err != nil {

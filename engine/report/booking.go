@@ -19,7 +19,7 @@ type booking struct {
 	sale    ledger.Entry   // see billing.SaleOf
 	ledger  *ledger.Ledger // the event's share; nil if nothing has a price
 	voucher string
-	tickets []soldTicket // at least one, so that the money has a place
+	tickets []soldTicket // never empty, because the booking's money is divided among them
 	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
 
 	imported bool
@@ -48,7 +48,7 @@ const (
 	resold
 )
 
-// readBooking reads a record that is not an extra payment.
+// readBooking reads booking n, which must not be the record of a payment for a move.
 func readBooking(v txn.View, n uint32) (booking, error) {
 	record := v.Inventory().Booking(n)
 	sold, err := billing.TicketsToChange(v, n)
@@ -110,8 +110,8 @@ func (t *soldTicket) describe(v txn.View, from *boxoffice.Ticket, terms *boxoffi
 	} else {
 		t.category, t.section = v.Chart.Category(from.Seat), v.Chart.Section(from.Seat)
 	}
-	// A ticket's key is the seat that it was sold with. A sale without terms has stored no channel, but its seats keep theirs,
-	// even one that has ended.
+	// A ticket's Key is the seat that it was sold with. If the sale stored no price terms, the channel is read from that seat, which
+	// remembers it even after the channel has ended.
 	if _, through := slices.BinarySearch(terms.Channel.Seats, from.Key); through {
 		t.channel = terms.Channel.Name
 	} else if ev := v.Inventory(); terms.Seats == nil && from.Key < ev.Seats() {
@@ -152,9 +152,9 @@ const entryPeriod = 5 * time.Minute
 // adder adds bookings up.
 type adder struct {
 	cells
-	zone     *time.Location
-	currency string // of the event
-	latest   int64  // when money last moved, unix ms
+	zone        *time.Location
+	currency    string // of the event
+	lastMovedAt int64  // when money last moved, unix ms
 
 	day            string // the last result of dayOf, which holds from dayFrom until before dayTo
 	dayFrom, dayTo time.Time
@@ -186,9 +186,9 @@ func (a *adder) addBooking(b *booking) {
 			add(ByTime, localtime.FromLog(t.enteredAt).Truncate(entryPeriod).In(a.zone).Format(time.RFC3339), entered)
 		}
 	}
-	add("", "", &whole)
+	add("", "", &whole) // the event's total
 	add(ByVoucher, b.voucher, &whole)
-	whole.setMoney(&ledger.Ledger{})
+	whole.setMoney(&ledger.Ledger{}) // the counts go with the sale's payment, the money with each entry below
 	addPayment(&b.sale, &whole)
 	if b.ledger == nil {
 		return
@@ -198,7 +198,7 @@ func (a *adder) addBooking(b *booking) {
 		one.setMoney(ledger.New(currency, b.ledger.Entries[i:i+1]))
 		addPayment(&b.ledger.Entries[i], &one)
 	}
-	a.latest = max(a.latest, lastMovement(b.ledger))
+	a.lastMovedAt = max(a.lastMovedAt, lastMovement(b.ledger))
 }
 
 // dayOf returns a time's date in the event's zone. Most bookings were made within minutes of the one before.

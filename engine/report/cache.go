@@ -16,7 +16,7 @@ const (
 	maxLayouts = 256
 )
 
-// cache has the last tally of each event. Its methods are safe for concurrent use.
+// cache has the last tally of each event: its sums, one cell for each item of each report. It is safe for concurrent use.
 type cache struct {
 	mu      sync.Mutex
 	events  map[string]*entry
@@ -26,7 +26,7 @@ type cache struct {
 
 // entry is an event's place in the cache.
 type entry struct {
-	turn  chan struct{} // full while the tally is renewed, so that callers share one walk
+	turn  chan struct{} // a lock: full while the tally is recomputed, so that concurrent callers share the work
 	tally *tally        // guarded by turn
 	size  int           // guarded by cache.mu
 }
@@ -58,8 +58,8 @@ func (c *cache) entry(eventID string) *entry {
 	return c.events[eventID]
 }
 
-// resize notes an entry's new size, and evicts others at random while the cache is too large. If it evicted the least recently used
-// ones, a venue that does not quite fit would find none of its events.
+// resize notes an entry's new size, and evicts others at random while the cache is too large. With LRU eviction, a report on a
+// venue that does not quite fit would miss the cache for every event.
 func (c *cache) resize(eventID string, e *entry, size int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// This file gives callers the ledgers of individual bookings, for sums that no report has, such as those of package till.
+
 // LedgerQuery selects ledgers among those of the events that the caller may see.
 type LedgerQuery struct {
 	VenueID string    // empty: all venues
@@ -21,13 +23,13 @@ type LedgerQuery struct {
 // Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
 type Share struct {
 	EventID, BookingID string
-	Tickets            int // that the booking has in this event, and that are valid now
-	Sold               int // likewise, with those that have ended
+	Tickets            int // the booking's valid tickets for this event
+	Sold               int // all its tickets for this event, including cancelled and resold ones
 	*ledger.Ledger         // with all its entries, also those before LedgerQuery.Since
 }
 
-// Ledgers calls fn once for each selected ledger, by event, for sums that no report has. fn runs under no lock, and may keep its
-// argument. Bookings that are made meanwhile may be left out. Errors: *invalid.Error, read errors.
+// Ledgers calls fn once for each selected ledger, event by event. fn runs under no lock, and may keep its argument. Bookings that
+// are made meanwhile may be left out. Errors: *engine.InvalidError, read errors.
 func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) error {
 	s := serviceOf(svc)
 	if err := s.ready(ctx, input.CheckOptionalID("venue_id", q.VenueID)); err != nil {
@@ -36,8 +38,9 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	ctx = replicas.OneRead(ctx)
 	since := q.Since.UnixMilli()
 	return s.eachEvent(ctx, catalog.Filter{VenueID: q.VenueID}, func(t *tally) error {
-		for i := 0; t.latest >= since && uint32(i)*blockSize < t.records; i++ {
-			if t.blocks != nil && t.blocks[i].latest < since {
+		// An event's cached tally knows when money last moved in each block of bookings, so older blocks are skipped unread.
+		for i := 0; t.lastMovedAt >= since && uint32(i)*blockSize < t.records; i++ {
+			if t.blocks != nil && t.blocks[i].lastMovedAt < since { // small events cache no blocks
 				continue
 			}
 			if err := cmp.Or(ctx.Err(), s.sharesOf(ctx, t, i, since, fn)); err != nil {
@@ -48,6 +51,7 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	})
 }
 
+// sharesOf calls fn for each ledger in one block of an event's bookings that has moved money at or after since, in unix ms.
 func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
 	ref, err := s.catalog.Event(ctx, t.id)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Movement is some of what an event has sold, been paid and refunded in one second.
+// Movement counts an event's sales and net revenue within one second. A second may have several, which must be added up.
 type Movement struct {
 	At int64 // unix seconds
 	// Tickets and Bookings count sales, also those that were cancelled since, but no imports and no sales whose payment has failed.
@@ -18,7 +18,7 @@ type Movement struct {
 	Net               payment.Money // what it adds to Figures.Net
 }
 
-// movementsPerCell is how many movements take the memory of a cell.
+// movementsPerCell converts a number of movements to cells, the unit in which the cache counts memory.
 const movementsPerCell = 3
 
 // Movements returns an event's totals, and the movements that have led to them, in no order. The sequence can be read many times.
@@ -39,7 +39,7 @@ func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter
 	}, nil
 }
 
-// movementsOf returns the movements of a block. In a rush, its bookings share one or two.
+// movementsOf returns the movements of some bookings. It merges consecutive ones of the same second and currency.
 func movementsOf(list []booking) (all []Movement) {
 	at := func(t time.Time, currency string) *Movement {
 		if n := len(all); n == 0 || all[n-1].At != t.Unix() || all[n-1].Net.Currency != currency {

@@ -13,12 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A booking over several events has one ledger, with the record of its first event, which may be in another group. The other
-// events read their shares from there, and so their sums also depend on that event.
+// A booking over several events (a bundle) has one ledger, stored with its first event, which may be in another group. The other
+// events read their shares from there, so their cached sums are valid only while that event's digest is unchanged.
 
 // part says where the ledger of a booking over several events is.
 type part struct {
-	group        int    // that decides about the bundle
+	group        int    // the group that coordinates the bundle
 	bundle, hold uint32 // the bundle's number in that group, and the hold of this event's part
 
 	first     catalog.Key // the first event; zero until its group has booked the bundle
@@ -41,11 +41,11 @@ func partOf(v txn.View, record *inventory.Booking) *part {
 	return p
 }
 
-// find looks the part up in the state of the deciding group.
-func (p *part) find(s *shard.State, of *catalog.Event) {
+// find looks the part up in the state of the coordinating group. In a shard.Part, Group 0 means that group itself.
+func (p *part) find(s *shard.State, event *catalog.Event) {
 	b, _ := s.Bundle(p.bundle)
 	p.index = slices.IndexFunc(b.Parts, func(q shard.Part) bool { // after a recovery, another booking may have this number
-		return (int(q.Group) == of.Group || q.Group == 0 && p.group == of.Group) && q.Event == of.No && q.Hold == p.hold
+		return (int(q.Group) == event.Group || q.Group == 0 && p.group == event.Group) && q.Event == event.No && q.Hold == p.hold
 	})
 	if p.index >= 0 && b.Parts[0].Booking != 0 {
 		p.first, p.record = catalog.Key{Group: p.group, No: b.Parts[0].Event}, b.Parts[0].Booking
@@ -113,11 +113,11 @@ func (s *service) readParts(ctx context.Context, ref *catalog.Event, list []book
 		}
 	}
 	return slices.DeleteFunc(list, func(b booking) bool {
-		unknown := b.part != nil && b.part.bookingID == ""
-		if unknown {
+		notFound := b.part != nil && b.part.bookingID == ""
+		if notFound {
 			from[catalog.Key{}] = 0
 		}
-		return unknown
+		return notFound
 	}), nil
 }
 

@@ -25,7 +25,7 @@ type service struct {
 	cache   cache
 }
 
-// serviceOf returns nil for a nil or zero Service, on which a method may still do what needs no state.
+// serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
 	if svc != nil {
 		s, _ = svc.impl.(*service)
@@ -33,7 +33,7 @@ func serviceOf(svc *Service) (s *service) {
 	return s
 }
 
-// engineCatalog is hidden from other programs, which get their Service from the engine.
+// engineCatalog keeps an internal type out of the package's documentation.
 type engineCatalog = *catalog.Catalog
 
 // New is for package engine. ready returns why the engine cannot serve a call.
@@ -43,7 +43,7 @@ func New(c engineCatalog, ready func(context.Context, ...error) error) *Service 
 
 var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay}
 
-// Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *invalid.Error, read errors.
+// Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
 func (svc *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
 	s := serviceOf(svc)
 	t, err := s.ofEvent(ctx, q, salesBy...)
@@ -64,7 +64,7 @@ func (svc *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, e
 }
 
 // Venue returns the sales of a venue's events, each as they were at one moment. A venue needs no creation, so an unknown one has
-// sold nothing. Errors: *invalid.Error, read errors.
+// sold nothing. Errors: *engine.InvalidError, read errors.
 func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	s := serviceOf(svc)
 	invalid := cmp.Or(input.CheckID("venue_id", q.VenueID), checkDates(q.From, q.To), input.OneOf("by", q.By, append([]By{ByEvent}, salesBy...)...))
@@ -166,7 +166,7 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 	})
 }
 
-// stampOf returns an event's stamp; zero if the group lacks the event.
+// stampOf returns an event's stamp, which changes whenever its sums may have. It is zero if the group lacks the event.
 func (s *service) stampOf(eventID string, group int) (now stamp, _ error) {
 	err := s.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(eventID); found {

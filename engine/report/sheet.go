@@ -10,11 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// sheet adds tallies up, in one currency.
+// sheet builds the rows of a report in one currency, by adding up the cached sums (tallies) of its events.
 type sheet struct {
 	by    By
 	total row
-	rows  []*row // the places of charts and the events in their order, among others
+	rows  []*row // in the order in which they were added, until sorted
 	byKey map[string]*row
 }
 
@@ -22,7 +22,7 @@ type row struct {
 	sums
 	key, name string
 	capacity  int
-	ordered   bool // it has its place from a chart, or from the list of events
+	ordered   bool // it keeps its position in the chart or the list of events, and is not sorted by key
 }
 
 // fold normalizes a key. Sellers' names are case-insensitive, and their row shows the spelling of the first sale.
@@ -64,7 +64,7 @@ const houseSeats = "counter.house-seats"
 
 func (s *sheet) addCell(t *tally, c *cell) {
 	switch {
-	case c.by == "" && s.by == ByEvent:
+	case c.by == "" && s.by == ByEvent: // a cell without by is its event's total
 		r := s.row(t.id)
 		r.name, r.ordered = t.title, true
 		r.add(&c.sums)
@@ -81,7 +81,7 @@ func (s *sheet) addCell(t *tally, c *cell) {
 	}
 }
 
-// sorted returns the rows: those with a place of their own first, then the others by key, and last the one without a key.
+// sorted returns the rows: the ordered ones first, then the others by key, and last the one without a key.
 func (s *sheet) sorted() []*row {
 	rank := func(r *row) int {
 		switch {
@@ -161,7 +161,7 @@ func newReport(by By, top int, tallies []*tally) Report {
 	return r
 }
 
-// hideKeys replaces the items' keys by numbers. It ranks the items first, because their order would tell how the keys begin.
+// hideKeys replaces the items' keys by numbers. It sorts by revenue first, because alphabetical order would hint at the keys.
 func (r *Report) hideKeys() {
 	n := 0
 	for _, sales := range append([]Sales{r.Sales}, r.OtherCurrencies...) {
@@ -180,7 +180,7 @@ func (r *Report) hideKeys() {
 	}
 }
 
-// mainCurrency returns the currency of most bookings. Each event counts like one, so that a report without sales has a currency.
+// mainCurrency returns the currency of most bookings. Each event adds one vote, so that a report without sales has a currency.
 func mainCurrency(tallies []*tally) string {
 	weights := make(map[string]int)
 	for _, t := range tallies {

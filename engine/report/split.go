@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// A ledger does not say which ticket an entry is for. But each ticket has the amount that it has cost, and says what has become
-// of it, and each refund has a reason. splitMoney works the rest out from these.
+// This file divides a booking's money among its tickets, for reports by category, section and so on. A ledger does not say which
+// ticket an entry is for, so the shares are inferred from each ticket's amount and state, and each refund's reason.
 
 // splitMoney gives each ticket its share of the ledger's totals. The shares add up to the totals.
 func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
@@ -20,7 +20,8 @@ func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
 	paid := func(t *soldTicket, share int64) { t.paid += share }
 	refunded := func(t *soldTicket, share int64) { t.refunded += share }
 
-	// What a move has refunded is no longer in any ticket's amount. What else exceeds the amounts is the fees per booking.
+	// The tickets' amounts do not include what moves have refunded, so that is divided separately, among the exchanged tickets. The
+	// fees per booking are divided in proportion to the amounts.
 	d.all(l.Paid-forMoves, paid, func(t *soldTicket) int64 { return t.amount })
 	d.all(forMoves, func(t *soldTicket, share int64) { t.paid, t.refunded, t.forMoves = t.paid+share, share, share },
 		func(t *soldTicket) int64 { return onlyIf(t.exchanged, 1) })

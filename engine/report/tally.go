@@ -24,7 +24,8 @@ import (
 // The next report continues from there.
 const (
 	blockSize = 64 // booking records
-	// lastBlocks is how many blocks are read under one lock if they are the last ones. Without that, sales could stay ahead.
+	// Once at most lastBlocks blocks are outdated, all are read under one lock. Otherwise a busy sale could keep the walk from
+	// ending.
 	lastBlocks = 4
 	// changesAtOnce is how many changes are read from the feed under one lock.
 	changesAtOnce = 1024
@@ -51,7 +52,7 @@ type tally struct {
 	layout              *layout
 	types               map[string]eventspec.TicketTypeInfo
 	cells               []cell
-	latest              int64 // when money last moved, unix ms
+	lastMovedAt         int64 // when money last moved, unix ms
 
 	movements [][]Movement // by block
 
@@ -67,9 +68,9 @@ type tally struct {
 
 // block has the sums of blockSize records.
 type block struct {
-	cells    []cell
-	latest   int64
-	hasParts bool
+	cells       []cell
+	lastMovedAt int64
+	hasParts    bool
 
 	movements []Movement
 }
@@ -160,7 +161,7 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	if first {
 		now.channels = channelsOf(ev)
 	}
-	// A feed that is behind is that of another replica. One that has not begun tells nothing.
+	// Start over if the feed cannot tell what has changed: it is empty, too far ahead, or that of a replica that is behind.
 	if end := s.FeedEnd(); now != w.basis || end < w.seq || end-w.seq > maxBehind || end == 0 && first || ev.Bookings() < w.records {
 		w.basis, w.seq, w.records, w.blocks, w.outdated, w.left, w.next = now, end, 0, nil, nil, 0, 0
 		clear(w.sources)
@@ -177,16 +178,16 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	if w.seq == s.FeedEnd() {
 		return true
 	}
-	only := make(shard.EventSet, v.No+1)
-	only[v.No] = true
-	w.changes = s.FeedOf(only, w.seq, changesAtOnce, w.changes[:0])
+	onlyEvent := make(shard.EventSet, v.No+1)
+	onlyEvent[v.No] = true
+	w.changes = s.FeedOf(onlyEvent, w.seq, changesAtOnce, w.changes[:0])
 	for _, c := range w.changes {
 		if w.seq = c.Seq; c.Booking == 0 {
 			continue
 		}
 		w.outdate(blockOf(c.Booking))
-		if of := s.PaidFor(v.No, c.Booking); of != 0 {
-			w.outdate(blockOf(of))
+		if paidFor := s.PaidFor(v.No, c.Booking); paidFor != 0 {
+			w.outdate(blockOf(paidFor))
 		}
 	}
 	if caughtUp = len(w.changes) < changesAtOnce; caughtUp {
@@ -264,7 +265,7 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 	for i := range list {
 		a.addBooking(&list[i])
 	}
-	w.blocks[i] = block{a.take(), a.latest, hasParts, movementsOf(list)}
+	w.blocks[i] = block{a.take(), a.lastMovedAt, hasParts, movementsOf(list)}
 	return nil
 }
 
@@ -276,7 +277,7 @@ func (w *walk) finish(c *cache) *tally {
 		for i := range b.cells {
 			w.adder.add(b.cells[i].heading, &b.cells[i].sums)
 		}
-		t.latest = max(t.latest, b.latest)
+		t.lastMovedAt = max(t.lastMovedAt, b.lastMovedAt)
 		t.movements = append(t.movements, b.movements)
 	}
 	if t.cells = w.adder.take(); len(t.blocks) < keptBlocks {

@@ -2,7 +2,8 @@ package saga
 
 import "github.com/usherhq/usher/shard"
 
-// whileDisputed handles a refund that a dispute withholds, once a lookup has shown that the provider has not made it.
+// whileDisputed handles a refund that is withheld because of a chargeback, and that the provider has not made. It waits while the
+// dispute is open, and then reports that the chargeback has replaced (covered) the refund.
 func (h *judge) whileDisputed() Verdict {
 	if h.c.Disputes.Open {
 		return h.lookUpLater()

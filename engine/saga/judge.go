@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file interprets a provider's response, by the checkout's state: what to write to the log, when to call again, and when
-// to raise an alarm.
+// This file interprets a provider's response, by the checkout's state: what to write to the log, when to call again, and when to
+// raise an alarm. docs/internals/architecture.md has a diagram of the states, and memory.go explains the flags in Memory.
 
 // Answer is the result of a call.
 type Answer struct {
@@ -43,14 +43,14 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 	case a.Err == nil:
 		return h.afterCall(s.Ask)
 	}
-	var nothing *payment.NotDoneError
-	var lost *payment.RefundFailedError
+	var notDone *payment.NotDoneError
+	var refundErr *payment.RefundFailedError
 	var busy *payment.BusyError
 	switch {
-	case errors.As(a.Err, &nothing):
-		m.putOff(now, nothing.After)
+	case errors.As(a.Err, &notDone):
+		m.putOff(now, notDone.After)
 		return Verdict{}
-	case errors.As(a.Err, &lost) && s.Ask == Refund:
+	case errors.As(a.Err, &refundErr) && s.Ask == Refund:
 		return h.refundFailed()
 	case errors.Is(a.Err, payment.ErrDisputed) && s.Ask == Refund:
 		return h.refusedAsDisputed()
@@ -142,8 +142,8 @@ func (h *judge) afterLookup() Verdict {
 	return h.afterEnd()
 }
 
-// moneyVerdict returns the verdict for an authorized or captured payment. there is false for all other payments.
-func (h *judge) moneyVerdict() (v Verdict, there bool) {
+// moneyVerdict returns the verdict for an authorized or captured payment. paid is false for all other payments.
+func (h *judge) moneyVerdict() (v Verdict, paid bool) {
 	switch h.p.Status {
 	case payment.Authorized:
 		return h.report(shard.ReportAuthorized), true
@@ -154,7 +154,7 @@ func (h *judge) moneyVerdict() (v Verdict, there bool) {
 }
 
 func (h *judge) whilePaying() Verdict {
-	if v, there := h.moneyVerdict(); there {
+	if v, paid := h.moneyVerdict(); paid {
 		if !h.p.Amount.Matches(money(h.c, h.c.Amount)) {
 			return h.wrongAmount(v)
 		}
@@ -180,12 +180,12 @@ func (h *judge) whilePaying() Verdict {
 	return v
 }
 
-// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log
-// learns of it, so that the seats stay held. If that fails, known goes into the log, which then records the payment and
-// releases the hold.
-func (h *judge) wrongAmount(known Verdict) Verdict {
+// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log learns of
+// it, so that the seats stay held. If that fails, fallback goes into the log, which then records the payment and releases the
+// hold.
+func (h *judge) wrongAmount(fallback Verdict) Verdict {
 	if h.m.OtherSeen {
-		return known
+		return fallback
 	}
 	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(h.p), true, false, false
 	h.m.Words = wrongAmountReason(h.c, h.p.Amount)
@@ -213,7 +213,7 @@ func (h *judge) whileBooked() Verdict {
 }
 
 func (h *judge) afterLapse() Verdict {
-	if v, there := h.moneyVerdict(); there {
+	if v, paid := h.moneyVerdict(); paid {
 		return v
 	}
 	switch h.p.Status {

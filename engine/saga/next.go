@@ -42,7 +42,7 @@ func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 		return Step{}
 	}
 	if m.Spoken {
-		// The log was unreachable, or the result changes nothing in it. Retrying immediately would not help.
+		// The last verdict has not changed the record: the log was unreachable, or ignored it. Retrying immediately would not help.
 		m.Spoken = false
 		m.Later(now)
 		return Step{}
@@ -80,13 +80,13 @@ func Wants(c *shard.CheckoutInfo) Ask { return new(Memory).ask(c) }
 
 func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 	switch {
-	case m.Other != nil && m.Other.Status == payment.Captured:
+	case m.Other != nil && m.Other.Status == payment.Captured: // Other is a payment of the wrong amount
 		return Refund
 	case m.Other != nil:
 		return Void
 	case c.State == shard.CheckoutUnwinding && !c.Taken && m.Refused == "":
 		return Void // it is safe to retry, and its result gives the payment's state
-	case m.Doubt:
+	case m.Doubt: // the outcome of the last call is unknown
 		return Lookup
 	}
 	switch c.State {

@@ -16,8 +16,8 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 		return v
 	}
 	h := judge{c: c, m: &m, p: p}
-	if known, there := h.moneyVerdict(); there {
-		return known
+	if verdict, paid := h.moneyVerdict(); paid {
+		return verdict
 	}
 	if cannotBook(c.State) {
 		return h.report(shard.ReportUncollected)
@@ -25,14 +25,14 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	return v
 }
 
-// RefusedFirst returns the report to log before word if word is for a payment of the wrong amount. That report says
-// that the payment pays for nothing, so the seats stay held. RefusedFirst returns nil for any other word.
-func RefusedFirst(c *shard.CheckoutInfo, word *shard.Settle) *shard.Settle {
-	paid := payment.Money{Amount: word.Amount}
-	if word.Currency != [3]byte{} {
-		paid.Currency = string(word.Currency[:])
+// RefusedFirst returns nil unless report is for a payment of the wrong amount. It then returns a failure to write to the log
+// before report, so that the payment buys nothing and the seats stay held.
+func RefusedFirst(c *shard.CheckoutInfo, report *shard.Settle) *shard.Settle {
+	paid := payment.Money{Amount: report.Amount}
+	if report.Currency != [3]byte{} {
+		paid.Currency = string(report.Currency[:])
 	}
-	if c.State != shard.CheckoutPaying || word.Word != shard.ReportAuthorized && word.Word != shard.ReportCaptured || paid.Matches(money(c, c.Amount)) {
+	if c.State != shard.CheckoutPaying || report.Word != shard.ReportAuthorized && report.Word != shard.ReportCaptured || paid.Matches(money(c, c.Amount)) {
 		return nil
 	}
 	return &shard.Settle{Checkout: c.Number, Word: shard.ReportFailed, Reason: reason(wrongAmountReason(c, paid))}

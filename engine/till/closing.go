@@ -20,6 +20,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file closes a till: it records the counted cash and card sums of a time span beside the expected ones, in the audit log.
+
 // ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
 var ErrClosed = errors.New("usher: the till has been closed meanwhile")
 
@@ -87,7 +89,7 @@ func venuesOf(ctx context.Context) []string {
 	return nil
 }
 
-// concerns reports whether a caller for these venues has the same till. Two organizers can each have a "till 1".
+// concerns reports whether the closing has a venue in common with these; none means all. Two organizers can each have a "till 1".
 func (r *record) concerns(venues []string) bool {
 	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
 }
@@ -132,7 +134,7 @@ func spanStartsOf(from time.Time, closings []record) spanStarts {
 
 func (b spanStarts) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
 
-// earliest returns the first beginning in these venues, or in all.
+// earliest returns the earliest start in these venues, or in all if venues is empty.
 func (b spanStarts) earliest(venues []string) time.Time {
 	if len(venues) == 0 {
 		return b.others
@@ -205,7 +207,7 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	if err := s.check(ctx, &q); err != nil {
 		return Closing{}, err
 	}
-	for s.audit.Now().Before(q.To) { // for at most clockSkew. A sale in that time would be in no closing
+	for s.audit.Now().Before(q.To) { // wait until To, at most clockSkew, or a sale before To could be in no closing
 		if replicas.Pause(ctx); !clock.Sleep(ctx, 10*time.Millisecond) {
 			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
 		}
@@ -317,7 +319,7 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
 		}
 	}
-	note, _ := json.Marshal(r) // strings, numbers and times of this era can always be encoded
+	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
 	e := entryOf(ctx)
 	e.Note, e.Reason = string(note), strings.TrimSpace(r.summary()+"\n"+q.Reason)
 	return s.audit.BeginNote(ctx, e)

@@ -1,9 +1,9 @@
 // Package till tells what one seller has taken and paid out in a span of time, over all events in the caller's scope, and
 // records when that till is closed.
 //
-// A till is a name, in any letter case: the Seller of payments and the By of payouts. Its money is read from the ledgers, through package report.
-// Its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in exactly one. A
-// closing covers only the venues of whoever makes it, so the next span also has what that left open in other venues.
+// A till is identified by a case-insensitive name: the Seller of payments and the PaidOutBy of payouts. Its money is read from the
+// ledgers, through package report, and its closings are entries of the audit log. Each span begins where the last one ended, so
+// that a payment is in exactly one. A closing covers only its caller's venues; money in other venues stays in the next span.
 package till
 
 import (
@@ -148,20 +148,20 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var noMemory error
-	counted := 0 // entries
+	var memoryErr error
+	counted := 0 // the entries that were charged to the caller's memory budget
 	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
 		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To})
 		if len(r.Entries)/2 > limit {
 			r.keepNewest(limit)
 		}
-		if more := len(r.Entries) - counted; more > 0 && noMemory == nil {
-			if counted, noMemory = len(r.Entries), replicas.Use(ctx, more*entryBytes); noMemory != nil {
+		if more := len(r.Entries) - counted; more > 0 && memoryErr == nil {
+			if counted, memoryErr = len(r.Entries), replicas.Use(ctx, more*entryBytes); memoryErr != nil {
 				stop()
 			}
 		}
 	})
-	if err := cmp.Or(noMemory, err); err != nil {
+	if err := cmp.Or(memoryErr, err); err != nil {
 		return Report{}, err
 	}
 	r.keepNewest(limit)

@@ -42,7 +42,7 @@ type Turns struct {
 	mu          sync.Mutex
 	all         *rate.Limiter
 	kinds       map[string]*rate.Limiter
-	current     float64
+	current     float64   // the share that the limiters are set to
 	shareReadAt time.Time // when share was last called
 	lines       [Paid + 1]line
 	inFlight    int // turns that have not ended
@@ -72,17 +72,17 @@ func New(l payment.Limits, share func() float64) *Turns {
 	if l.PerKind <= 0 {
 		l.PerKind = l.PerSecond
 	}
-	most := 1
+	burst := 1
 	for _, kinds := range l.Kinds {
-		most = max(most, len(kinds))
+		burst = max(burst, len(kinds))
 	}
-	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, most), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}}}
+	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, burst), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}}}
 }
 
 // Turn is the permission to make one call. The call counts as in flight until End.
 type Turn struct {
 	Waited bool // the call had to wait
-	of     *Turns
+	owner  *Turns
 }
 
 // Take waits until a call may be made, and returns ctx's error if ctx ends first. name is a key of
@@ -103,12 +103,12 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 	t.mu.Unlock()
 	select {
 	case <-c.turn:
-		return Turn{of: t}, nil
+		return Turn{owner: t}, nil
 	default:
 	}
 	select {
 	case <-c.turn:
-		return Turn{Waited: true, of: t}, nil
+		return Turn{Waited: true, owner: t}, nil
 	case <-ctx.Done():
 		t.leave(c)
 		return Turn{Waited: true}, ctx.Err()
@@ -117,8 +117,8 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 
 // End reports that the call has returned, or will not be made. Ending a turn again, or the zero Turn, does nothing.
 func (u *Turn) End() {
-	t := u.of
-	if u.of = nil; t == nil {
+	t := u.owner
+	if u.owner = nil; t == nil {
 		return
 	}
 	t.mu.Lock()

@@ -31,8 +31,8 @@ type Reader struct {
 	stopped  bool              // see Stop
 	counts   map[string]int    // see Count
 	lastText string            // the last result of Shared
-	texts    []string          // those of Numbered
-	numbers  map[string]uint32 // of each of texts
+	texts    []string          // the distinct strings that Numbered has read
+	numbers  map[string]uint32 // the position of each in texts, from 1
 	lenient  bool
 }
 

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file has Run's test cases for Provider.Check and Provider.Authorize.
+
 func (s *suite) options() {
 	if err := s.p.Check(s.charges.Good); err != nil {
 		s.Errorf("good options: %v", err)
@@ -86,7 +88,7 @@ func (s *suite) decline() {
 	}
 }
 
-// callerLeaves: a caller whose ctx has ended gets no outcome; Lookup tells it.
+// callerLeaves: a call with a cancelled context must not report an outcome. Lookup then finds no payment, or an authorized one.
 func (s *suite) callerLeaves() {
 	ctx, cancel := context.WithCancel(s.ctx)
 	cancel()

@@ -6,6 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file has Run's test cases for Provider.Capture, Void and Refund.
+
 func (s *suite) capture() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)

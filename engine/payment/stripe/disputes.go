@@ -81,8 +81,8 @@ func isDisputed(e *stripego.Error) bool {
 	return e.Code == stripego.ErrorCodeChargeDisputed || e.Code == stripego.ErrorCodeRefundDisputedPayment
 }
 
-// wasOvertaken reports whether Stripe withdrew a pending refund because the buyer disputed the payment. That is not a failure for
-// staff to make up for, and the refund is made again if the dispute is won.
+// wasOvertaken reports whether Stripe withdrew a pending refund because the buyer disputed the payment. Staff need not act on
+// that: the refund is made again if the dispute is won.
 func wasOvertaken(r *stripego.Refund) bool {
 	return hasFailed(r) && r.FailureReason == "charge_for_pending_refund_disputed"
 }

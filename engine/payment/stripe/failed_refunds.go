@@ -29,17 +29,17 @@ var _ payment.RefundWatcher = (*Provider)(nil)
 func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	since, err := p.failures(ctx)
+	failedAt, err := p.failures(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var all []payment.FailedRefund
-	for id, failed := range since {
-		now, refunds, err := p.retrieveWhole(ctx, id)
+	for id, failed := range failedAt {
+		current, refunds, err := p.retrieveWhole(ctx, id)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, unresolvedRefunds(&now, refunds, failed)...)
+		all = append(all, unresolvedRefunds(&current, refunds, failed)...)
 	}
 	slices.SortFunc(all, func(a, b payment.FailedRefund) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Refund, b.Refund))
@@ -49,7 +49,7 @@ func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 
 // failures returns when refunds have failed, by the intent's id and then the refund's id.
 func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Time, error) {
-	since := make(map[string]map[string]time.Time)
+	failedAt := make(map[string]map[string]time.Time)
 	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "type", string(stripego.EventTypeRefundFailed)) {
 		if err != nil {
 			return nil, asError("list events", err)
@@ -59,31 +59,31 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 			continue // made in the Dashboard, or by another application
 		}
 		id := r.PaymentIntent.ID
-		if since[id] == nil {
-			if len(since) == maxFailed {
+		if failedAt[id] == nil {
+			if len(failedAt) == maxFailed {
 				break
 			}
-			since[id] = make(map[string]time.Time)
+			failedAt[id] = make(map[string]time.Time)
 		}
-		since[id][r.ID] = time.Unix(e.Created, 0)
+		failedAt[id][r.ID] = time.Unix(e.Created, 0)
 	}
-	return since, nil
+	return failedAt, nil
 }
 
 // unresolvedRefunds returns an intent's failed refunds that staff still have to deal with.
-func unresolvedRefunds(now *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
-	first := time.Now()
+func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
+	firstFailure := time.Now()
 	for _, r := range refunds {
 		if at, ok := failed[r.ID]; ok && hasFailed(r) && !wasOvertaken(r) && r.Metadata[metaSeenTo] == "" {
-			all = append(all, payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: now.ID, Charge: now.Charge, Call: r.Metadata[metaCall], At: at})
-			if at.Before(first) {
-				first = at
+			all = append(all, payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: current.ID, Charge: current.Charge, Call: r.Metadata[metaCall], At: at})
+			if at.Before(firstFailure) {
+				firstFailure = at
 			}
 		}
 	}
-	byHand := int64(0)
+	byHand := int64(0) // refunds that staff have made in the Dashboard since the first failure
 	for _, r := range refunds {
-		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= first.Unix() {
+		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= firstFailure.Unix() {
 			byHand += fromStripe(r.Amount, r.Currency).Amount
 		}
 	}
@@ -96,7 +96,7 @@ func unresolvedRefunds(now *payment.Payment, refunds []*stripego.Refund, failed 
 	})
 }
 
-// SeeTo stores how in the refund's metadata at Stripe, as usher_seen_to.
+// SeeTo marks a failed refund as resolved, by storing the note how in its metadata at Stripe, as usher_seen_to.
 func (p *Provider) SeeTo(ctx context.Context, refund, how string) error {
 	if !strings.HasPrefix(refund, "re_") && !strings.HasPrefix(refund, "pyr_") || !isID(refund) {
 		return payment.ErrUnknownPayment

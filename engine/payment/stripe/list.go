@@ -36,14 +36,14 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 		if pi.Metadata[metaCharge] == "" {
 			continue // made in the Dashboard, or by another application
 		}
-		now, err := asPayment(pi)
+		current, err := asPayment(pi)
 		if errors.Is(err, payment.ErrUnknownPayment) {
 			continue
 		} else if err != nil {
 			return nil, "", err
 		}
-		now.Next = nil // it has the intent's client secret
-		page = append(page, payment.Listed{Payment: now, CreatedAt: time.Unix(pi.Created, 0).UTC()})
+		current.Next = nil // it has the intent's client secret
+		page = append(page, payment.Listed{Payment: current, CreatedAt: time.Unix(pi.Created, 0).UTC()})
 	}
 	return page, next, nil
 }

@@ -25,10 +25,10 @@ const (
 
 // ReadNotice verifies and reads an event of Stripe's webhook. The Stripe-Signature must be made
 // with one of the present webhook secrets, within 300 s of now. The error wraps payment.ErrBadNotice.
-// Notices report payment_intent.amount_capturable_updated, .succeeded, .payment_failed, .canceled
-// and .requires_action, charge.refunded, refund.updated and refund.failed, for intents that Usher
-// made. For charge.dispute.*, Payment is Disputed. For all other events Charge is empty. Endpoints with an API version before 2024-10-28 get
-// charge.refund.updated instead of the last two.
+// Notices report payment_intent.amount_capturable_updated, .succeeded, .payment_failed, .canceled and .requires_action,
+// charge.refunded, refund.updated and refund.failed, for intents that Usher made. Endpoints with an API version before 2024-10-28
+// get charge.refund.updated instead of the last two. For charge.dispute.*, Payment is Disputed. For all other events Charge is
+// empty.
 //
 // A notice about an intent does not include refunds, and one about a charge does not tell which
 // refunds have arrived.
@@ -145,11 +145,11 @@ func readIntent(raw json.RawMessage) (payment.Notice, error) {
 	if key == "" {
 		return payment.Notice{}, nil
 	}
-	now, err := asPayment(&pi)
+	current, err := asPayment(&pi)
 	if errors.Is(err, payment.ErrUnknownPayment) { // not confirmed yet: nothing to report
 		return payment.Notice{}, nil
 	}
-	return payment.Notice{Charge: key, Payment: now}, err
+	return payment.Notice{Charge: key, Payment: current}, err
 }
 
 func readCharge(raw json.RawMessage) (payment.Notice, error) {
@@ -161,14 +161,14 @@ func readCharge(raw json.RawMessage) (payment.Notice, error) {
 	if key == "" || c.PaymentIntent == nil {
 		return payment.Notice{}, nil
 	}
-	now := payment.Payment{
+	current := payment.Payment{
 		ID: c.PaymentIntent.ID, Status: payment.Captured,
 		Amount: fromStripe(c.Amount, c.Currency), Refunded: fromStripe(c.AmountRefunded, c.Currency).Amount,
 	}
 	if c.AmountRefunded >= c.Amount {
-		now.Status = payment.Refunded
+		current.Status = payment.Refunded
 	}
-	return payment.Notice{Charge: key, Payment: now}, nil
+	return payment.Notice{Charge: key, Payment: current}, nil
 }
 
 // readRefund reads an event about a refund. Stripe sends several events for one failure; they all

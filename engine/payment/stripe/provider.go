@@ -17,7 +17,7 @@ import (
 
 // Provider is the payment provider for Stripe. It is safe for use by many goroutines.
 type Provider struct {
-	cfg     Config // its secrets are those at the start
+	cfg     Config // as passed to New; the current secrets are in secrets
 	secrets *secrets
 }
 

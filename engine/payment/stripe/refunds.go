@@ -30,9 +30,9 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	now, refunds, err := p.refundable(ctx, id, c.Amount)
+	current, refunds, err := p.refundable(ctx, id, c.Amount)
 	if err != nil || c.Amount.Amount == 0 {
-		return now, err
+		return current, err
 	}
 	made := refundOfCall(refunds, c.Key)
 	if made == nil {
@@ -40,32 +40,32 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 			return payment.Payment{}, err
 		}
 		if replayed(made.LastResponse) { // the response may be old
-			if now, refunds, err = p.retrieveWhole(ctx, id); err != nil {
+			if current, refunds, err = p.retrieveWhole(ctx, id); err != nil {
 				return payment.Payment{}, err
 			}
 			made = cmp.Or(refundOfCall(refunds, c.Key), made)
 		} else {
-			setRefunded(&now, append(refunds, made))
+			setRefunded(&current, append(refunds, made))
 		}
 	}
-	return now, refundError(made, c)
+	return current, refundError(made, c)
 }
 
 // refundable returns an intent and its refunds after checking that it was captured, in the right
 // currency. Stripe would cancel an intent that is only authorized.
 func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (payment.Payment, []*stripego.Refund, error) {
-	now, refunds, err := p.retrieveWhole(ctx, id)
+	current, refunds, err := p.retrieveWhole(ctx, id)
 	switch {
 	case err != nil:
-	case now.Status != payment.Captured && now.Status != payment.Refunded:
-		err = fmt.Errorf("stripe: refund: %w: it is %s", payment.ErrWrongState, now.Status)
-	case m.Amount != 0 && m.Currency != now.Amount.Currency:
-		err = fmt.Errorf("stripe: refund: %w: %s for a payment in %s", payment.ErrRejected, m.Currency, now.Amount.Currency)
+	case current.Status != payment.Captured && current.Status != payment.Refunded:
+		err = fmt.Errorf("stripe: refund: %w: it is %s", payment.ErrWrongState, current.Status)
+	case m.Amount != 0 && m.Currency != current.Amount.Currency:
+		err = fmt.Errorf("stripe: refund: %w: %s for a payment in %s", payment.ErrRejected, m.Currency, current.Amount.Currency)
 	}
 	if err != nil {
 		return payment.Payment{}, nil, err
 	}
-	return now, refunds, nil
+	return current, refunds, nil
 }
 
 // refundError returns an error if a refund has failed or was made for another amount.
@@ -90,22 +90,22 @@ func failure(r *stripego.Refund) *payment.RefundFailedError {
 
 // setRefunded sets how much is refunded and how much is still pending. The charge's amount_refunded
 // does not tell them apart.
-func setRefunded(now *payment.Payment, refunds []*stripego.Refund) {
-	now.Status, now.Refunded, now.Returning, now.Stuck = payment.Captured, 0, 0, ""
+func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
+	current.Status, current.Refunded, current.Returning, current.Stuck = payment.Captured, 0, 0, ""
 	for _, r := range refunds {
 		switch amount := fromStripe(r.Amount, r.Currency).Amount; {
 		case r.Status == stripego.RefundStatusSucceeded:
-			now.Refunded += amount
+			current.Refunded += amount
 		case hasFailed(r):
 		default:
-			now.Returning += amount
+			current.Returning += amount
 			if r.PendingReason == stripego.RefundPendingReasonInsufficientFunds {
-				now.Stuck = "the balance at Stripe is too low: add funds"
+				current.Stuck = "the balance at Stripe is too low: add funds"
 			}
 		}
 	}
-	if now.Refunded >= now.Amount.Amount {
-		now.Status = payment.Refunded
+	if current.Refunded >= current.Amount.Amount {
+		current.Status = payment.Refunded
 	}
 }
 
@@ -129,7 +129,7 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 		case err == nil && n == maxKeys:
 			return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
 		case err == nil:
-			continue
+			continue // the key replays a refund that a dispute withdrew, so use the next key
 		}
 		// A chargeback may have lowered the amount since the key was refused.
 		if n == maxKeys || !isStoredRefusal(err) && !errors.Is(classifyAny(err), payment.ErrKeyReused) {

@@ -30,10 +30,10 @@ func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, e
 	return out, err
 }
 
-// withKeysWhile is withFreshKeys for the errors that kept accepts. It also returns the number of the last key.
-func withKeysWhile[T any](kept func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
+// withKeysWhile is like withFreshKeys, but takes the next key while isStored(err). It also returns the number of the last key.
+func withKeysWhile[T any](isStored func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
 	for n = 1; ; n++ {
-		if out, err = request(nthKey(key, n)); err == nil || n == maxKeys || !kept(err) {
+		if out, err = request(nthKey(key, n)); err == nil || n == maxKeys || !isStored(err) {
 			return out, n, err
 		}
 	}
@@ -97,27 +97,27 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 }
 
 func (p *Provider) retrieve(ctx context.Context, id string) (payment.Payment, error) {
-	now, _, err := p.retrieveWhole(ctx, id)
-	return now, err
+	current, _, err := p.retrieveWhole(ctx, id)
+	return current, err
 }
 
 // retrieveWhole returns the present state of an intent, and its refunds.
-func (p *Provider) retrieveWhole(ctx context.Context, id string) (now payment.Payment, refunds []*stripego.Refund, err error) {
+func (p *Provider) retrieveWhole(ctx context.Context, id string) (current payment.Payment, refunds []*stripego.Refund, err error) {
 	pi, err := p.api().intent(ctx, http.MethodGet, intentPath(id, ""), &stripego.PaymentIntentRetrieveParams{Expand: withRefunds})
 	if err != nil {
-		return now, nil, asError("retrieve", err)
+		return current, nil, asError("retrieve", err)
 	}
-	if now, err = asPayment(pi); err != nil {
-		return now, nil, err
+	if current, err = asPayment(pi); err != nil {
+		return current, nil, err
 	}
-	if now.Status != payment.Captured && now.Status != payment.Refunded {
-		return now, nil, nil
+	if current.Status != payment.Captured && current.Status != payment.Refunded {
+		return current, nil, nil
 	}
 	if refunds, err = p.refundsOf(ctx, pi); err != nil {
 		return payment.Payment{}, nil, err
 	}
-	setRefunded(&now, refunds)
-	return now, refunds, nil
+	setRefunded(&current, refunds)
+	return current, refunds, nil
 }
 
 // classifyAny is classify for any error; it returns nil if err is not from Stripe.

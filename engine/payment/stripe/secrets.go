@@ -11,15 +11,15 @@ import (
 
 // secrets are what a Provider needs to talk to the account. They can be replaced at any time.
 type secrets struct {
-	client    atomic.Pointer[api] // has the API key
-	ofNotices atomic.Pointer[[]string]
+	client    atomic.Pointer[api]      // has the API key
+	ofNotices atomic.Pointer[[]string] // the webhook secrets
 }
 
 func (p *Provider) api() *api { return p.secrets.client.Load() }
 
-// UseAPIKey makes all later requests with another key of the same account. Requests in flight end with the
-// key that they began with, so end that key at Stripe some minutes later. A test key cannot take the place
-// of a live one, nor the other way round, because neither finds the other's payments.
+// UseAPIKey switches later requests to another key of the same account. Requests in flight still use the old key, so wait a few
+// minutes before revoking it at Stripe. A test key cannot replace a live one, nor the other way round, because neither finds the
+// other's payments.
 func (p *Provider) UseAPIKey(key string) error {
 	if err := checkKey(key); err != nil {
 		return err

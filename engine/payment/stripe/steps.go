@@ -62,15 +62,15 @@ func (p *Provider) outcome(ctx context.Context, what, id string, pi *stripego.Pa
 	case err != nil && !errors.Is(classifyAny(err), errState):
 		return payment.Payment{}, asError(what, err)
 	}
-	now, readErr := p.retrieve(ctx, id)
+	current, readErr := p.retrieve(ctx, id)
 	switch {
 	case errors.Is(readErr, payment.ErrUnknownPayment): // created, never confirmed
 		return payment.Payment{}, fmt.Errorf("stripe: %s: %w: it was never confirmed", what, payment.ErrWrongState)
 	case readErr != nil:
 		return payment.Payment{}, readErr
 	}
-	if slices.Contains(want, now.Status) {
-		return now, nil
+	if slices.Contains(want, current.Status) {
+		return current, nil
 	}
-	return payment.Payment{}, fmt.Errorf("stripe: %s: %w: it is %s", what, payment.ErrWrongState, now.Status)
+	return payment.Payment{}, fmt.Errorf("stripe: %s: %w: it is %s", what, payment.ErrWrongState, current.Status)
 }

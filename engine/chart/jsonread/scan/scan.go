@@ -49,7 +49,7 @@ func Value(text string, at, maxDepth int) int {
 			if len(open) == maxDepth {
 				return Malformed
 			}
-			closing := c + ('}' - '{')
+			closing := c + ('}' - '{') // ']' is as far from '[' in ASCII
 			if at, more = First(text, at, closing); more {
 				open = append(open, closing)
 			}

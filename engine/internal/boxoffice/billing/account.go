@@ -32,7 +32,7 @@ type Account struct {
 	byShop  bool // the shop has collected the sale's payment
 }
 
-// Debt is what the shop or an earlier system owes of one payment.
+// Debt is the part of one payment's refunds that the shop, or the system that a booking was imported from, has yet to pay out.
 type Debt struct {
 	Method string
 	Payout shard.JournalEntry // the entry that settles it
@@ -44,7 +44,7 @@ func AccountOf(v txn.View, booking uint32) *Account {
 	sale := paymentOf(v, booking, ledger.Sale)
 	a := &Account{Method: sale.entry.Method, Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
 	a.addPayment(v, &sale, true)
-	spent := v.Seats().ExtraPayments(v.No, booking)
+	spent := v.Seats().ExtraPayments(v.No, booking) // the payments for moves that were carried out
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
 		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
 		if isSpent {
@@ -90,7 +90,7 @@ func ledgerOf(v txn.View, p *paymentRecord) *ledger.Ledger {
 	return ledger.New(string(p.Currency[:]), a.entries)
 }
 
-// combinedState returns the state that stands for two payments.
+// combinedState returns the state to show for two payments together: the one that comes first in the list below.
 func combinedState(a, b inventory.MoneyState) inventory.MoneyState {
 	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneyTaken} {
 		if a == state || b == state {
@@ -122,7 +122,7 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 	case p.Money == inventory.MoneyElsewhere:
 		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
 	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0 && covered(v, n) == 0:
-		p.entry.State = ledger.Cancelled
+		p.entry.State = ledger.Cancelled // never collected, or voided before the capture
 	case p.Money == inventory.MoneyReserved, c.State == shard.CheckoutUnwinding && !c.Taken:
 		p.entry.State = ledger.Pending
 	}
@@ -178,8 +178,8 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 	}
 }
 
-// SplitByEvent gives each event of a bundle its share of the entries. Money that leaves the payment, or is kept, uses up the
-// shares of the first events first, and the last event bears what exceeds the payment.
+// SplitByEvent gives each event of a multi-event booking (a bundle) its share of the entries. Refunds, chargebacks and kept money
+// use up the events' shares of the payment in order. Whatever exceeds the payment goes to the last event.
 func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
 	a.split(bundle, func(part int) string { return parts[part].Event.ID })
 }

@@ -1,5 +1,6 @@
-// Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals
-// and terms, so both are computed from the price list that the hold was made with. Package pricing has the arithmetic.
+// Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals and terms
+// (ticket types, voucher and channel), so both are computed from the price list that the hold was made with. Package pricing has
+// the arithmetic. A code is a seat's number, or an area with a count: see inventory.SplitCode.
 //
 // account.go builds the ledger of a booking, reprice.go prices an exchange, and orders.go validates what a shop stores with a
 // booking. The amount of a refund is computed in bookings/refund.go.
@@ -37,7 +38,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	}
 	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, s.codes)
 	for i, code := range s.codes {
-		if _, kept := slices.BinarySearch(terms.Channel.Seats, code); kept {
+		if _, inChannel := slices.BinarySearch(terms.Channel.Seats, code); inChannel {
 			places[i].Channel = terms.Channel.Name
 		}
 	}
@@ -55,7 +56,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	return s, nil
 }
 
-// priceOn returns the price of places with the voucher of some terms.
+// priceOn returns the price of places, with the voucher that the hold's terms name.
 func priceOn(list *pricing.List, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
 	if t.Discount.Listed {
 		return list.PriceWith(places, listedVoucher(t))
@@ -63,7 +64,7 @@ func priceOn(list *pricing.List, places []pricing.Place, t *boxoffice.HoldTerms)
 	return list.Price(places, t.Voucher)
 }
 
-// listedVoucher returns the voucher of a hold that has its discount in its terms.
+// listedVoucher rebuilds a voucher that is not in the event's settings from the discount that the hold's terms store.
 func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
 	v := pricing.CodedVoucher{Code: t.Voucher, Voucher: pricing.Voucher{Percent: pricing.Percent(t.Discount.Percent)}}
 	if v.Percent == 0 {
@@ -128,12 +129,12 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 		rest = append(rest, t)
 	}
 	for _, t := range rest {
-		area, _, ofArea := inventory.SplitCode(t.Seat)
+		area, _, typeNamesArea := inventory.SplitCode(t.Seat)
 		left := t.Count
-		for _, areas := range []bool{false, true} {
+		for _, fillAreas := range []bool{false, true} {
 			for i := len(places) - 1; i >= 0 && left > 0; i-- {
-				in, _, isPlace := inventory.SplitCode(codes[i])
-				if places[i].Type == "" && isPlace == areas && (!t.OfSeat || !ofArea || isPlace && in == area) {
+				placeArea, _, inArea := inventory.SplitCode(codes[i])
+				if places[i].Type == "" && inArea == fillAreas && (!t.OfSeat || !typeNamesArea || inArea && placeArea == area) {
 					places[i].Type = t.Name
 					left--
 				}

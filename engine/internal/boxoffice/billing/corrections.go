@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file plans corrections of a ledger by staff: changing a payment between cash and card, and refunding money that was
-// kept.
+// This file plans corrections of a ledger by staff: changing a payment's tender (cash or card), and refunding money that the
+// organizer kept at a cancellation.
 
 // maxCorrections limits the corrections of one payment's method, since each stays in memory.
 const maxCorrections = 20

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// covered returns how much of a payment's refunds its chargebacks have replaced.
+// covered returns how much of a payment's refunds is not paid, because chargebacks have already returned that money to the buyer.
 func covered(v txn.View, payment uint32) int64 {
 	return v.Seats().Disputes().Totals(shard.DisputedPayment{Event: v.No, Booking: payment}).Covered
 }
@@ -29,7 +29,7 @@ func coveredRefunds(v txn.View, payment uint32) (entries []shard.JournalEntry) {
 // addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. It returns what the bank
 // has taken.
 func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (chargedBack int64) {
-	taken, open := int64(0), false
+	toOffset, open := int64(0), false
 	for _, d := range v.Seats().Disputes().Of(shard.DisputedPayment{Event: v.No, Booking: p.number}) {
 		a.Disputes = append(a.Disputes, *d)
 		e := p.entry
@@ -39,11 +39,11 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (charged
 			a.entries = append(a.entries, e)
 		} else {
 			chargedBack += d.Amount
-			taken, open = taken+d.Amount-d.Covered, open || d.Status == shard.DisputeOpen
+			toOffset, open = toOffset+d.Amount-d.Covered, open || d.Status == shard.DisputeOpen
 		}
 	}
 	replaced := int64(0)
-	for i := len(r.entries) - 1; i >= 0 && (taken > 0 || open); i-- {
+	for i := len(r.entries) - 1; i >= 0 && (toOffset > 0 || open); i-- {
 		e := &r.entries[i]
 		if e.Type != ledger.Refund || e.State != ledger.Owed && e.State != ledger.Pending {
 			continue
@@ -51,8 +51,8 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (charged
 		if open {
 			e.State = ledger.Pending
 		}
-		if part := min(taken, e.Amount); part > 0 {
-			taken, replaced = taken-part, replaced+part
+		if part := min(toOffset, e.Amount); part > 0 {
+			toOffset, replaced = toOffset-part, replaced+part
 			r.entries[r.split(i, e.Amount-part)].State = ledger.Cancelled
 		}
 	}
@@ -60,7 +60,7 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (charged
 	return chargedBack
 }
 
-// split ends entry i after amount, and returns the index of the entry that has the rest.
+// split splits entry i in two, the first of which has amount. It returns the index of the second, or i if amount is 0.
 func (r *refunds) split(i int, amount int64) int {
 	if amount == 0 {
 		return i

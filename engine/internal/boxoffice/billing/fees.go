@@ -10,16 +10,16 @@ import (
 // of the sale.
 func Fees(v txn.View, booking uint32, tickets boxoffice.TicketList, terms *boxoffice.PriceTerms) (perTicket []int64, perBooking int64, _ error) {
 	b, perTicket := v.Inventory().Booking(booking), make([]int64, len(tickets))
-	then, err := v.PricesAt(terms.Hold)
-	if err != nil || len(then.Fees) == 0 || b.Money == inventory.MoneyElsewhere {
+	pricesAtSale, err := v.PricesAt(terms.Hold)
+	if err != nil || len(pricesAtSale.Fees) == 0 || b.Money == inventory.MoneyElsewhere {
 		return perTicket, 0, err
 	}
-	p, ofTickets := Pricer{list: then.List}, int64(0)
+	p, ticketsTotal := Pricer{list: pricesAtSale.List}, int64(0)
 	for i, t := range tickets {
-		perTicket[i], ofTickets = t.Amount-p.withoutFees(t.Amount), ofTickets+t.Amount
+		perTicket[i], ticketsTotal = t.Amount-p.withoutFees(t.Amount), ticketsTotal+t.Amount
 	}
-	if b.Bundle != 0 { // its tickets never change, and FeesPaid would count the money of all events
-		return perTicket, max(b.Amount-ofTickets, 0), nil
+	if b.Bundle != 0 { // a multi-event booking: its tickets never change, and FeesPaid would count the money of all events
+		return perTicket, max(b.Amount-ticketsTotal, 0), nil
 	}
 	return perTicket, FeesPaid(v, booking, tickets), nil
 }

@@ -54,7 +54,7 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	if total == nil && sum.Currency != "" {
 		total = &sum
 	}
-	rest, sharing := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(is bool) bool { return is }))) // places without an amount share the rest
+	rest, unpriced := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(hasAmount bool) bool { return hasAmount }))) // places without an amount share the rest
 	if total != nil {
 		if rest = total.Amount - sum.Amount; rest < 0 {
 			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)
@@ -62,10 +62,10 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	}
 	for i, code := range codes {
 		if b.Places[i].Seat = code; !priced[i] {
-			if b.Places[i].Amount = rest / sharing; sharing > 1 { // so that the surcharge of a move can be charged
+			if b.Places[i].Amount = rest / unpriced; unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
 				b.Places[i].Amount -= b.Places[i].Amount % payment.Step(sum.Currency)
 			}
-			rest, sharing = rest-b.Places[i].Amount, sharing-1
+			rest, unpriced = rest-b.Places[i].Amount, unpriced-1
 		}
 	}
 	return total, nil

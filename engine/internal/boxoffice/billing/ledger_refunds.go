@@ -22,21 +22,22 @@ type refunds struct {
 	unfinished int64 // how much it has yet to refund
 
 	done, pending int64                // how much of the checkout's totals is not listed yet
-	covered       []shard.JournalEntry // likewise what chargebacks have replaced
+	covered       []shard.JournalEntry // the refunds that chargebacks have replaced, and that are not listed yet
 }
 
-// newRefunds starts the list with the refunds of releases that kept no journal. journaled and kept are the journal's sums.
+// newRefunds starts the list with the refunds that older releases of Usher made without a journal entry. journaled and kept are
+// the journal's sums of refunds and of kept money.
 func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	r := refunds{done: p.Refunded, pending: v.Seats().Refunding(p.Booking)}
-	elsewhere, cancelled := p.Money == inventory.MoneyElsewhere, p.State == inventory.BookingCancelled
+	imported, cancelled := p.Money == inventory.MoneyElsewhere, p.State == inventory.BookingCancelled
 	switch {
-	case elsewhere && cancelled:
+	case imported && cancelled:
 		r.done = p.entry.Amount - kept
-	case elsewhere:
+	case imported:
 		r.done = journaled
 	case p.Bundle != 0 && p.Money == inventory.MoneyReturned:
 		r.done = max(p.entry.Amount-covered(v, p.number), 0)
-	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
+	case p.Bundle != 0 && p.Refunded == p.Amount: // a multi-event booking, whose Refunded is capped at its first event's amount
 		r.done = max(journaled-r.pending-covered(v, p.number), 0)
 	}
 	r.returned, r.unfinished = r.done, r.pending
@@ -46,16 +47,16 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	if cancelled && journaled == 0 {
 		earlier.Reason, earlier.At = ledger.Cancellation, localtime.FromLog(p.CancelledAt)
 	}
-	// Shops were told to pay such refunds, and could not say that they had.
-	r.add(earlier, elsewhere)
+	// Older releases could not record a shop's payouts, so such a refund counts as paid unless the booking was imported.
+	r.add(earlier, imported)
 	return r
 }
 
 // add lists a refund, in several entries if its parts have different states. byHand means that no provider moves its money.
 func (r *refunds) add(e ledger.Entry, byHand bool) {
 	rest := e.Amount
-	list := func(state ledger.State, most int64) int64 {
-		e.Type, e.State, e.Amount = ledger.Refund, state, max(min(rest, most), 0)
+	appendPart := func(state ledger.State, limit int64) int64 {
+		e.Type, e.State, e.Amount = ledger.Refund, state, max(min(rest, limit), 0)
 		if rest -= e.Amount; e.Amount > 0 {
 			r.entries = append(r.entries, e)
 		}
@@ -67,19 +68,19 @@ func (r *refunds) add(e ledger.Entry, byHand bool) {
 	}
 	for len(r.covered) > 0 && rest > 0 {
 		next := &r.covered[0]
-		r.done -= list(made, min(next.From-(r.returned-r.done), r.done))
-		if next.Amount -= list(ledger.Cancelled, next.Amount); next.Amount == 0 {
+		r.done -= appendPart(made, min(next.From-(r.returned-r.done), r.done))
+		if next.Amount -= appendPart(ledger.Cancelled, next.Amount); next.Amount == 0 {
 			r.covered = r.covered[1:]
 		}
 	}
 	if byHand {
-		owed := list(ledger.Owed, r.done+r.pending)
+		owed := appendPart(ledger.Owed, r.done+r.pending)
 		r.done, r.pending = max(r.done-owed, 0), r.pending-max(owed-r.done, 0)
 	} else {
-		r.done -= list(ledger.Succeeded, r.done)
-		r.pending -= list(ledger.Pending, r.pending)
+		r.done -= appendPart(ledger.Succeeded, r.done)
+		r.pending -= appendPart(ledger.Pending, r.pending)
 	}
-	list(ledger.Cancelled, rest)
+	appendPart(ledger.Cancelled, rest)
 }
 
 // each yields the refunds that are not cancelled, each with the sum of those before it.

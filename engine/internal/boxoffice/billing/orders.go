@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms),
-// converts it to its form in the log, and checks it against what an event's checkout requires.
+// This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms), and converts it
+// to its form in the log.
 
 // OrderDetails has the fields of engine.OrderDetails.
 type OrderDetails struct {
@@ -235,7 +235,8 @@ func OrderFingerprint(o *boxoffice.Order) string {
 	return string(b)
 }
 
-// AppendOrderAsSent appends an order to the fields of a fingerprint, with the request's names in place of its own, which have seat numbers.
+// AppendOrderAsSent appends an order to the fields of a request's fingerprint. It uses names, keyed by seat id as in the request,
+// instead of o.Names, which is keyed by seat number.
 func AppendOrderAsSent(fields []string, o boxoffice.Order, names map[string]string) []string {
 	o.Names = nil
 	fields = append(fields, OrderFingerprint(&o))

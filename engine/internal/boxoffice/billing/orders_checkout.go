@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// acceptedTerms returns the addresses of terms as they are stored: sorted, each once.
+// acceptedTerms validates the URLs of the terms and conditions that a buyer has accepted. It returns them sorted, each once.
 func acceptedTerms(addresses []string) (list []string, _ error) {
 	if len(addresses) > shard.MaxItems {
 		return nil, input.Invalid("accepted_terms", "has %d addresses, at most %d are allowed", len(addresses), shard.MaxItems)
@@ -29,8 +29,8 @@ func acceptedTerms(addresses []string) (list []string, _ error) {
 	return slices.Compact(list), nil
 }
 
-// CheckAsked returns an error for the first thing that an event's checkout requires and that an order lacks. part is the event's
-// place in the hold, and seats are the hold's seats and areas there.
+// CheckAsked returns an error for the first field that an event's checkout requires and that an order lacks. part is the event's
+// index among the hold's events, and seats are the hold's seats and areas in that event.
 func CheckAsked(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) error {
 	c := ref.Settings.Checkout
 	missing := func(field string) error {

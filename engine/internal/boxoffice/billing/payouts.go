@@ -15,6 +15,7 @@ import (
 
 // This file handles the refunds that a shop or its staff pay out by hand, because no provider has the money.
 
+// tenders names the ways of paying at the counter. The journal stores them in an entry's Reason field.
 var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.TenderCard: "card"}
 
 func isTender(method string) bool { return method == "cash" || method == "card" }
@@ -35,7 +36,7 @@ func Tender(name string) (shard.RefundReason, error) {
 // Refunder says who makes the refunds of a payment.
 type Refunder uint8
 
-// The refunders, from the one that needs the least attention.
+// The refunders, ordered by how much work they leave to staff.
 const (
 	ByProvider Refunder = iota
 	ByShop              // a shop's backend, which follows the feed and need not record its payouts
@@ -61,7 +62,7 @@ func Owes(v txn.View, n uint32) bool {
 	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
 	undisputed := v.Seats().Disputes().Totals(shard.DisputedPayment{Event: v.No, Booking: n}) == shard.DisputeTotals{}
 	if refunds := shard.JournalSum(entries, shard.JournalRefund); undisputed && refunds > 0 && (refunds == b.Refunded || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
-		return refunds > shard.JournalSum(entries, shard.JournalPayout)
+		return refunds > shard.JournalSum(entries, shard.JournalPayout) // the journal has every refund, and no chargeback replaces one
 	}
 	return ledgerOf(v, new(paymentOf(v, n, ledger.Sale))).Owed > 0
 }

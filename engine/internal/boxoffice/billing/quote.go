@@ -12,9 +12,9 @@ import (
 // nextHold stands for a hold that is yet to be made, and so has the current prices.
 const nextHold = math.MaxUint32
 
-// Quote returns what a hold of these seats would cost if it were made now. Those that are allotted to the named channel have its
-// prices, and so have as many places as the channel has free, or has given to the hold that is being replaced (0: none). The Bill
-// is nil if nothing costs anything.
+// Quote returns what a hold of these seats would cost if it were made now. The channel's prices apply to the seats in that
+// channel. In an area, they apply to as many places as the channel has free, plus those it gave to the replaced hold (0: none).
+// The Bill is nil if nothing costs anything.
 func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
 	t := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
 	for _, seat := range SeatsOf(seats) {
@@ -24,8 +24,8 @@ func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string
 	}
 	for _, code := range seats[len(SeatsOf(seats)):] {
 		area, places, _ := inventory.SplitCode(code)
-		has, _ := v.Inventory().PlacesOfChannel(replaced, area)
-		t.Channel.AddPlaces(area, min(places, has+v.Inventory().ChannelPlaces(area, channel)))
+		alreadyHeld, _ := v.Inventory().PlacesOfChannel(replaced, area)
+		t.Channel.AddPlaces(area, min(places, alreadyHeld+v.Inventory().ChannelPlaces(area, channel)))
 	}
 	return Compute(v.Event, seats, &t)
 }
@@ -33,21 +33,21 @@ func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string
 // HasRisen reports whether a hold's total, or any of its places, would cost more in a hold that is made now with the terms next. A place
 // that got cheaper does not make up for another, since the change may drop it. The hold's voucher counts only if next keeps it.
 func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms) (bool, error) {
-	then := v.Office.PriceTerms(v.No, hold.Number)
-	now := then
-	if now.Hold, now.Discount = nextHold, next.Discount; then.Voucher != next.Voucher {
-		then.HoldTerms = boxoffice.HoldTerms{Types: then.Types}
-		now.HoldTerms = then.HoldTerms
+	oldTerms := v.Office.PriceTerms(v.No, hold.Number)
+	newTerms := oldTerms
+	if newTerms.Hold, newTerms.Discount = nextHold, next.Discount; oldTerms.Voucher != next.Voucher {
+		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types}
+		newTerms.HoldTerms = oldTerms.HoldTerms
 	}
-	was, err := Compute(v.Event, hold.Seats, &then)
+	oldSale, err := Compute(v.Event, hold.Seats, &oldTerms)
 	if err != nil {
 		return false, err
 	}
-	is, err := Compute(v.Event, hold.Seats, &now)
-	risen := is.Total().Amount > was.Total().Amount
-	if was.Bill != nil && is.Bill != nil {
-		for i, paid := range is.Paid {
-			risen = risen || paid > was.Paid[i]
+	newSale, err := Compute(v.Event, hold.Seats, &newTerms)
+	risen := newSale.Total().Amount > oldSale.Total().Amount
+	if oldSale.Bill != nil && newSale.Bill != nil {
+		for i, paid := range newSale.Paid {
+			risen = risen || paid > oldSale.Paid[i]
 		}
 	}
 	return risen, err

@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file works out how much of a booking's money can still be refunded, and how much of a refund the organizer may keep.
+// This file has the limits of a refund: how much of a booking's money is left, and how much of it the organizer may keep. The
+// refund itself is computed in bookings/refund.go.
 
 // Remaining is what cancelling a whole booking would add to the refunds in its ledger, in minor units.
 type Remaining struct {
@@ -32,7 +33,8 @@ func RemainingOf(v txn.View, booking uint32) (r Remaining) {
 	return r
 }
 
-// RemainingOfParts is RemainingOf for the shares of some parts of a bundle, as SplitByEvent makes them. v is of the first part.
+// RemainingOfParts is RemainingOf for the wanted events of a multi-event booking, with the shares that SplitByEvent gives them. v
+// is the view of the first event.
 func RemainingOfParts(v txn.View, bundle *shard.BundleInfo, wanted []bool) Remaining {
 	booking := bundle.Parts[0].Booking
 	r := RemainingOf(v, booking)
@@ -40,7 +42,7 @@ func RemainingOfParts(v txn.View, bundle *shard.BundleInfo, wanted []bool) Remai
 		return r
 	}
 	a := AccountOf(v, booking)
-	a.split(bundle, func(part int) string { return strconv.FormatBool(wanted[part]) })
+	a.split(bundle, func(part int) string { return strconv.FormatBool(wanted[part]) }) // the wanted parts get the event id "true"
 	l := a.Ledger.OfEvent("true")
 	left := max(l.Net-l.Kept, 0)
 	r.ByHand = min(r.ByHand, left)
@@ -63,7 +65,7 @@ func (r *Remaining) add(v txn.View, n uint32, why ledger.Reason) {
 	}
 }
 
-// WholeBooking is the refund of a cancellation that leaves nothing of its booking, and so includes the fees per booking.
+// WholeBooking, passed as ToKeep's refund, means all that is still refundable, including the fees per booking.
 const WholeBooking = math.MaxInt64
 
 // ToKeep returns how much of a cancellation's refund the organizer keeps: everything if all is set, else keep, which may be
@@ -78,25 +80,26 @@ func ToKeep(v txn.View, booking uint32, refund int64, keep *payment.Money, all b
 		return 0, nil // cancelling again changes nothing
 	}
 	refund = min(refund, v.Seats().Refundable(v.No, booking))
-	most := cmp.Or(Money(refund, AccountOf(v, booking).Currency), &payment.Money{})
+	fullRefund := cmp.Or(Money(refund, AccountOf(v, booking).Currency), &payment.Money{})
 	switch {
 	case all && keep != nil:
 		return 0, input.Invalid("keep", "cannot be used together with keeping everything")
 	case all:
 		return refund, nil
-	case keep.Amount < 0 || keep.Amount > refund || keep.Amount > 0 && keep.Currency != most.Currency:
-		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", *keep, *most)
+	case keep.Amount < 0 || keep.Amount > refund || keep.Amount > 0 && keep.Currency != fullRefund.Currency:
+		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", *keep, *fullRefund)
 	}
 	if RemainingOf(v, booking).ByProvider > 0 {
-		return keep.Amount, checkRefundable("keep", refund-keep.Amount, *most)
+		return keep.Amount, checkRefundable("keep", refund-keep.Amount, *fullRefund)
 	}
 	return keep.Amount, nil
 }
 
-// checkRefundable rejects a part of a provider's payment that no card can be credited with, since its refund would fail forever.
-func checkRefundable(field string, part int64, of payment.Money) error {
-	if step := payment.Step(of.Currency); part%step != 0 && of.Amount%step == 0 {
-		return input.Invalid(field, "must be a multiple of %v, like every refund to a card", payment.Money{Amount: step, Currency: of.Currency})
+// checkRefundable rejects a partial refund that is not a multiple of the currency's payment.Step. A provider would never accept
+// it.
+func checkRefundable(field string, part int64, whole payment.Money) error {
+	if step := payment.Step(whole.Currency); part%step != 0 && whole.Amount%step == 0 {
+		return input.Invalid(field, "must be a multiple of %v, like every refund to a card", payment.Money{Amount: step, Currency: whole.Currency})
 	}
 	return nil
 }

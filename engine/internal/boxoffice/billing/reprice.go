@@ -17,7 +17,7 @@ type Pricer struct {
 	list  *pricing.List
 	chart *chart.Index
 	terms boxoffice.PriceTerms
-	// foreign means that the tickets were not sold on such terms: they were imported, or the event had no prices.
+	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
 	foreign  bool
 	channels []ticketChannels // by index: see SetChannels
 }
@@ -25,15 +25,15 @@ type Pricer struct {
 // NewPricer returns the pricer of a booking. soldAs is the hold of its sale: see boxoffice.Office.SoldAs.
 func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	terms := v.Office.PriceTerms(v.No, soldAs)
-	then, err := v.PricesAt(terms.Hold)
+	pricesAtSale, err := v.PricesAt(terms.Hold)
 	if err != nil {
 		return nil, err
 	}
 	p := &Pricer{list: v.Prices.List, chart: v.Chart, terms: terms}
-	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || then.Currency != v.Prices.Currency
-	if then != v.Prices && !p.foreign {
+	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || pricesAtSale.Currency != v.Prices.Currency
+	if pricesAtSale != v.Prices && !p.foreign {
 		s := *v.Prices.Settings
-		s.Fees, s.Vouchers, s.AnyAmount = then.Fees, then.Vouchers, then.AnyAmount
+		s.Fees, s.Vouchers, s.AnyAmount = pricesAtSale.Fees, pricesAtSale.Vouchers, pricesAtSale.AnyAmount
 		p.list = s.List()
 	}
 	return p, nil
@@ -53,7 +53,7 @@ func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ 
 	switch {
 	case len(prices) == 0:
 		return after, 0
-	case p.foreign: // it has not paid the fees per booking, so a refund of them would come out of its tickets
+	case p.foreign: // such a booking paid no fees per booking, so none may be refunded
 		p.keepDiscounts(before, after, prices)
 	default:
 		p.applyVoucher(after, prices)
@@ -65,14 +65,15 @@ func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ 
 	return after, more
 }
 
-// newPrice returns today's price of a changed ticket before discount and fees, and whether the old one's differs. If it does not,
-// the ticket keeps the price that it was bought at. So does one that leaves the channel of its sale for a place with the same general price.
-func (p *Pricer) newPrice(was, is *boxoffice.Ticket, in ticketChannels) (price int64, differs bool) {
-	price, general := p.priceOf(is, in.after), p.priceOf(is, "")
-	if was.Type == is.Type && (was.Seat == is.Seat || !in.joined && p.priceOf(was, "") == general && (!in.takes || price == general)) {
+// newPrice returns today's price of a changed ticket before discount and fees, and whether it differs from today's price of the
+// old ticket. If not, the ticket keeps the price that it was bought at. It also keeps that price if it leaves the channel of its
+// sale for a place with the same general price.
+func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannels) (price int64, differs bool) {
+	price, general := p.priceOf(changed, channels.after), p.priceOf(changed, "")
+	if old.Type == changed.Type && (old.Seat == changed.Seat || !channels.joined && p.priceOf(old, "") == general && (!channels.takes || price == general)) {
 		return 0, false
 	}
-	return price, price != p.priceOf(was, in.before)
+	return price, price != p.priceOf(old, channels.before)
 }
 
 func (p *Pricer) priceOf(t *boxoffice.Ticket, channel string) int64 {
@@ -136,7 +137,7 @@ func (p *Pricer) voucherLeft(tickets boxoffice.TicketList) pricing.Voucher {
 		}
 	}
 	left := max(v.Amount.Amount-ofEnded, 0)
-	if len(tickets) < int(inventory.People(p.terms.Seats)) { // positional commands forget the tickets that they end
+	if len(tickets) < int(inventory.People(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
 		left = min(left, ofValid)
 	}
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}

@@ -13,12 +13,13 @@ import (
 // ticketChannels are the channels whose prices a ticket has before and after an exchange; empty: none.
 type ticketChannels struct {
 	before, after string
-	takes         bool // it takes a free seat or place of that channel
-	joined        bool // an earlier move has brought it into the channel before
+	takes         bool // the exchange takes a free seat or place from the channel in after
+	joined        bool // the ticket entered the channel in before by an earlier move, not by its sale
 }
 
-// SetChannels works out the channels of a booking's tickets, for an exchange that takes some seats and places from a channel. hold is
-// the booking's. Foreign tickets get no channel's prices by a move, since these would pass for a discount at the next one.
+// SetChannels works out the channels of a booking's tickets, for an exchange that takes some seats and places from a channel. hold
+// is the booking's hold. A move never gives a channel's price to an imported ticket (see Pricer.foreign), because the next move
+// would mistake that price for a discount.
 func (p *Pricer) SetChannels(ev *inventory.Event, hold uint32, before, after boxoffice.TicketList, channel string, taken []uint32) {
 	p.channels = make([]ticketChannels, len(before))
 	for i := range before {

@@ -16,7 +16,8 @@ func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return ticketsOf(v, booking, false)
 }
 
-// TicketsToChange is like Tickets, but also sets what a stored ticket list needs: SoldAs, and each ticket's Off.
+// TicketsToChange is like Tickets, but also sets what a stored ticket list needs: SoldAs (the hold of the sale), and each ticket's
+// Off (its discount).
 func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	tickets, err := ticketsOf(v, booking, true)
 	if err == nil {
@@ -57,10 +58,10 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 	if err != nil {
 		return nil, err
 	}
-	usual := s
+	undiscounted := s
 	if withOff && terms.Voucher != "" {
 		terms.Voucher, terms.Discount = "", boxoffice.Discount{}
-		if usual, err = Compute(v.Event, terms.Seats, &terms); err != nil {
+		if undiscounted, err = Compute(v.Event, terms.Seats, &terms); err != nil {
 			return nil, err
 		}
 	}
@@ -70,10 +71,10 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 		t := boxoffice.SoldTicket(code)
 		if s.Bill != nil {
 			if t.Type = s.Places[i].TicketType; b.Money != inventory.MoneyElsewhere {
-				t.Amount, t.Off = s.Paid[i], usual.Paid[i]-s.Paid[i]
+				t.Amount, t.Off = s.Paid[i], undiscounted.Paid[i]-s.Paid[i]
 			}
 		}
-		if _, has := slices.BinarySearch(left, code); has {
+		if _, stillBooked := slices.BinarySearch(left, code); stillBooked {
 			valid = append(valid, t)
 		} else {
 			t.Ended = true

@@ -32,7 +32,7 @@ type Change struct {
 	Keep    *payment.Money
 	KeepAll bool
 
-	// These are an exchange. Their keys are seat ids or ticket ids. In Seats, an area's id stands for one place.
+	// These fields describe an exchange. The maps' keys are seat ids or ticket ids. In Seats, an area's id stands for one place.
 	Seats   map[string]string
 	Areas   []AreaMove
 	Types   map[string]string
@@ -46,7 +46,7 @@ type Change struct {
 
 	Buyer    bool // the caller is a buyer
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
-	// Mixed means that the cluster may have nodes that know only positional tickets.
+	// Mixed means that the cluster may have older nodes, which know only positional commands: see change_positional.go.
 	Mixed bool
 }
 
@@ -71,7 +71,7 @@ type planner struct {
 	positional bool // the result must be a positional command
 }
 
-// PlanChange works out a change. The errors are those that the log would give, *invalid.Error, and *pricing.Missing.
+// PlanChange works out a change. The errors are those that the log would give, *engine.InvalidError, and *pricing.Missing.
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	p := &planner{View: v, Change: r}
 	if err := RefuseBooking(v, r); err != nil {
@@ -81,7 +81,7 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if p.tickets, err = billing.TicketsToChange(v, r.Booking); err != nil {
 		return nil, err
 	}
-	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional()
+	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
 
 	out := &PlannedChange{ChangeTickets: boxoffice.ChangeTickets{
 		Event: v.No, Booking: r.Booking, Action: r.Action, Settings: v.Version, Hold: v.Inventory().Booking(r.Booking).Hold,
@@ -108,7 +108,7 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 
 func (r *Change) overrides() bool { return r.Override && !r.Buyer }
 
-// RefuseBooking returns why the booking allows no such change.
+// RefuseBooking returns an error if the booking does not allow this kind of change, and otherwise nil.
 func RefuseBooking(v txn.View, r *Change) error {
 	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue { // each event has its own tickets
 		return inventory.ErrUnknownBooking

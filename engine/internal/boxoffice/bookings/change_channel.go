@@ -14,13 +14,13 @@ func (p *planner) checkChannel() error {
 	return nil
 }
 
-// channelsFor returns the channels that are open to tickets which leave these places.
-func (p *planner) channelsFor(left []uint32) []string {
+// channelsFor returns the channels from which an exchange may take seats. vacated has the places that its tickets leave.
+func (p *planner) channelsFor(vacated []uint32) []string {
 	switch ev := p.Inventory(); {
 	case p.Channel != "":
 		return []string{p.Channel}
 	case p.OwnChannels && !p.Buyer:
-		return ev.ChannelsOf(ev.Booking(p.Booking).Hold, left)
+		return ev.ChannelsOf(ev.Booking(p.Booking).Hold, vacated)
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ import (
 // exchanged has the changes of an exchange, by the indexes of their tickets.
 type exchanged map[uint32]*boxoffice.TicketChange
 
-// of returns the change of a ticket, which at first leaves it as it is.
+// of returns the change of a ticket. If there is none yet, it adds one with the ticket's current values.
 func (x exchanged) of(t *candidate) *boxoffice.TicketChange {
 	if x[t.number] == nil {
 		x[t.number] = &boxoffice.TicketChange{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off}
@@ -52,7 +52,7 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	switch same := slices.Equal(after, c.tickets.List); {
 	case same && len(c.Types) > 0:
 		return nil, input.Invalid("ticket_types", "would leave the tickets with the types that they have")
-	case same, c.positional && len(take) == 0: // positions cannot be swapped
+	case same, c.positional && len(take) == 0: // the commands of older nodes cannot swap seats within a booking
 		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
 	}
 	seats := after.Seats()

@@ -17,11 +17,11 @@ import (
 // candidate is a ticket that a request may name.
 type candidate struct {
 	boxoffice.Ticket
-	number uint32 // its index, or the number of its listing
+	number uint32 // its index in the booking's tickets, or the number of its resale listing
 	used   bool   // it is checked in
-	hasID  bool   // false for a listing that does not know its ticket
+	hasID  bool   // false for a resale listing that has no reference to its ticket
 	picked bool
-	unused bool // it was picked because it is unused
+	unused bool // it was picked among an area's tickets because it is not checked in
 }
 
 // candidates are the tickets that a request can choose from, ordered by number.
@@ -121,10 +121,10 @@ func typeText(name string) string {
 
 // take picks n more tickets for a seat or an area, of one type unless that is nil. It prefers unused ones, and then the last.
 func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
-	for _, anyone := range []bool{c.positional, true} { // a positional command takes the last ones, used or not
+	for _, evenIfUsed := range []bool{c.positional, true} { // the commands of older nodes take the last ones, used or not
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
-			if t := &c.list[i]; t.Seat == place && !t.picked && (anyone || !t.used) && (ofType == nil || t.Type == *ofType) {
-				t.picked, t.unused = true, !anyone && t.InArea()
+			if t := &c.list[i]; t.Seat == place && !t.picked && (evenIfUsed || !t.used) && (ofType == nil || t.Type == *ofType) {
+				t.picked, t.unused = true, !evenIfUsed && t.InArea()
 				taken = append(taken, t)
 			}
 		}

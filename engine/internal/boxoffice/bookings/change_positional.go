@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// While a cluster is being upgraded to raftfsm.Version16, the requests that its older nodes accept must go on working. They
-// are planned like all others, and then translated to the positional commands that those nodes know.
+// Nodes older than raftfsm.Version16 know only positional commands, which identify a ticket by its seat or by its position in an
+// area. During an upgrade, a change is planned as usual, and this file then translates it to such a command.
 
 // isPositional reports whether positional commands can express the request.
 func (r *Change) isPositional() bool {
@@ -33,8 +33,8 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 		}
 		return &cancel
 	case boxoffice.ActionGiveBack:
-		has := slices.DeleteFunc(positionalPlaces(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
-		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}
+		validPlaces := slices.DeleteFunc(positionalPlaces(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
+		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: validPlaces, Key: c.Key}
 	case boxoffice.ActionTakeBack:
 		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Selection.Places, Key: c.Key}
 	}

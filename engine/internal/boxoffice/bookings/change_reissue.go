@@ -14,8 +14,8 @@ func Reissue(p tickets.Part) *Change {
 	return &Change{Action: boxoffice.ActionReissue, Booking: p.Booking, Selection: Selection{TicketIDs: p.TicketIDs}}
 }
 
-// CheckReissues returns why the tickets of some part cannot be reissued. The parts are changed one after the other, and a
-// request that can never succeed must not end the codes of the first.
+// CheckReissues returns an error if the tickets of any event of a booking cannot be reissued. The events are changed one after the
+// other, so without this check a request could invalidate the first event's tickets and then fail.
 func CheckReissues(ctx context.Context, parts []tickets.Part) error {
 	for _, p := range parts {
 		if err := txn.Read(ctx, p.Event, func(v txn.View) error {

@@ -16,7 +16,7 @@ import (
 // violations says how a booking's tickets break the rules that a claim must follow.
 type violations struct {
 	missing       *pricing.Missing // the first ticket rule that is broken
-	unaccompanied int              // how many tickets break such rules
+	unaccompanied int              // how many tickets lack the companion that a ticket rule requires, such as a child without an adult
 	restOfTables  []uint32         // the other seats of tables that the booking has only a part of
 }
 
@@ -98,7 +98,7 @@ func Warnings(v txn.View, r *Change) (all []chart.Problem, err error) {
 	var over inventory.Outcome
 	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), 0, &over) != nil {
 		p := chart.Problem{Where: "limits.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats, and may have %d", over.Count, ev.Rules().PerHolder)}
-		if over.Number != 0 {
+		if over.Number != 0 { // the limit is an invitation's number of seats
 			p = chart.Problem{Where: "invitation", Problem: fmt.Sprintf("overridden: the holder has %d seats, and is invited for %d", over.Count, over.Number)}
 		}
 		all = append(all, p)

@@ -119,7 +119,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 		kind := typeByReason[e.Reason]
 		switch {
 		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
-			continue // disputes have items of their own, and the refunds of old releases no time
+			continue // disputes have items of their own, and refunds by older releases have no time
 		case kind != history.Booked && slices.Contains(unspent, e.PaymentID):
 			if kind = history.Returned; e.Type == ledger.Payment {
 				continue
@@ -128,7 +128,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 			kind = history.Cancelled
 		}
 		switch it := t.item(kind, e.At, ""); {
-		case e.Type == ledger.Kept: // also if it has gone back since
+		case e.Type == ledger.Kept: // even if it was refunded or charged back later
 			add(it, &it.Kept, &e)
 		case e.State == ledger.Cancelled:
 		case e.State == ledger.Owed:

@@ -24,7 +24,7 @@ import (
 //
 // The scan has no index, so a sale costs nothing more for it. It holds a group's lock only to copy a few records.
 
-// Query is a search. It does not use the Order, the Code and the SeatID of its filters.
+// Query is a search. The fields Order, Code and SeatID of its BookingQuery are ignored.
 type Query struct {
 	records.BookingQuery
 	Text string // empty: all bookings
@@ -38,7 +38,8 @@ type Scan struct {
 	next     string // the cursor at which it can go on
 }
 
-// resume returns the searcher that has made the page before, or nil. A cursor is bound to its query, except for the scope.
+// resume returns the searcher of the previous page if q continues it, or nil. An equal cursor implies an equal query, except for
+// the scope, which is therefore compared too.
 func (k *Scan) resume(q *Query) *searcher {
 	was := *k
 	s, _ := was.searcher.(*searcher)
@@ -63,7 +64,7 @@ type rank struct {
 	location
 }
 
-// aboveAll is above all ranks.
+// aboveAll is the rank at which the first page starts.
 var aboveAll = rank{exact: 2}
 
 func (a rank) compare(b rank) int {
@@ -101,19 +102,20 @@ func maxSortTime(event shard.EventFacts) int64 {
 // sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
 func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, maxSortTime(event)) }
 
-// searcher has what the rounds of a page share, and the pages of a Scan.
+// searcher is the state of a search. A Scan keeps it between pages.
 type searcher struct {
 	Query
-	catalog *catalog.Catalog
-	only    *catalog.Event // nil: all events in scope
-	words   words
-	exact   map[location]rank // by the location of the whole booking
-	sources sources
-	buf     []searchCandidate
-	partial bool // a halted group was left out
+	catalog   *catalog.Catalog
+	onlyEvent *catalog.Event // nil: all events in scope
+	words     words
+	exact     map[location]rank // by the location of the whole booking
+	sources   sources
+	buf       []searchCandidate
+	partial   bool // a halted group was left out
 }
 
-// Search returns one page of bookings. read may get parts, as for records.Bookings, and must check the query's event, state and scope.
+// Search returns one page of bookings. As in records.Bookings, read may be passed one part of a multi-event booking, and must
+// check the query's event, state and scope.
 func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Access, q Query, read records.Read[T]) (page records.Page[T], err error) {
 	list := append(q.List(""), "newest", q.Text)
 	after, err := parseCursor(q.After, list)
@@ -172,9 +174,9 @@ func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err err
 	case !s.Scope.Reaches(s.EventID):
 		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, s.EventID)
 	default:
-		if s.only, err = s.catalog.Visible(ctx, s.EventID); err == nil {
-			s.sources = sources{sourceOf(s.only.Group, s.only.No, math.MaxInt64)}
-			err = s.catalog.Replicas.AwaitFreshness(ctx, s.only.Group)
+		if s.onlyEvent, err = s.catalog.Visible(ctx, s.EventID); err == nil {
+			s.sources = sources{sourceOf(s.onlyEvent.Group, s.onlyEvent.No, math.MaxInt64)}
+			err = s.catalog.Replicas.AwaitFreshness(ctx, s.onlyEvent.Group)
 		}
 	}
 	if err != nil || s.Text == "" {

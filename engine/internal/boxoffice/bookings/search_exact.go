@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	maxExact = 1000 // how many bookings with one order number or address come first. The scan finds the others
-	maxSeats = 200  // how many seats a label can name, in as many sections
+	maxExact = 1000 // how many bookings with one order number or e-mail address rank first. The scan finds the others
+	maxSeats = 200  // how many seats a label such as "A 3" can match: one in each section
 )
 
 // findExact finds the bookings that have the text as their id, ticket, seat, code, order number or e-mail address.
@@ -30,7 +30,7 @@ func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error 
 			ref, n, err := catalog.BookingID(strings.ToLower(s.Text))(ctx, s.catalog)
 			return []records.Ref{{Event: ref, Number: n}}, err
 		},
-		func() ([]records.Ref, error) { // also a ticket that has ended: its owner is the one who asks why
+		func() ([]records.Ref, error) { // ended tickets match too, so that staff can tell their owners what happened
 			ref, t, err := tickets.Find(ctx, s.catalog, secrets, s.Text)
 			return []records.Ref{{Event: ref, Number: t.Booking}}, err
 		},
@@ -74,7 +74,7 @@ func ignoreUnknown(err error) error {
 	return err
 }
 
-// listed asks the indexes that lists of bookings use.
+// listed looks bookings up in the indexes of records.Bookings, with the filters of the search.
 func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]records.Ref, error) {
 	q.EventID, q.HolderID, q.State, q.Scope, q.List, q.Limit = s.EventID, s.HolderID, s.State, s.Scope, s.List, maxExact
 	page, err := records.Bookings(ctx, s.catalog, q, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
@@ -83,10 +83,10 @@ func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]record
 
 // ownersOfSeats returns the bookings that have the seats that the text names. Every event has a seat A-1, so this needs one event.
 func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err error) {
-	if s.only == nil {
+	if s.onlyEvent == nil {
 		return nil, nil
 	}
-	ids := seatsNamed(s.only.Chart, s.Text)
+	ids := seatsNamed(s.onlyEvent.Chart, s.Text)
 	for _, id := range ids[:min(len(ids), maxSeats)] {
 		owner, err := s.listed(ctx, records.BookingQuery{SeatID: id})
 		if err != nil && !errors.Is(err, inventory.ErrUnknownSeat) { // the chart may have changed since

@@ -15,8 +15,8 @@ import (
 
 // word is what stands between spaces in a search, folded as package spelling does.
 type word struct {
-	text   string // with a space for its punctuation
-	joined string // without
+	text   string // punctuation is replaced by spaces
+	joined string // punctuation is removed
 }
 
 // words are those of one search.
@@ -98,7 +98,8 @@ func (ws words) mayBeIn(word, text string) bool {
 	return n == len(word)
 }
 
-// isIn ignores spaces only from the start of a word: O'Brien is found as obrien, but Stefan Nagel not as anna.
+// isIn reports whether a folded text contains w. A match may skip spaces only if it starts at the beginning of a word: obrien
+// finds O'Brien, but anna does not find Stefan Nagel.
 func (w word) isIn(folded string) bool {
 	if strings.Contains(folded, w.text) {
 		return true

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file scans the bookings of events for Search, newest first. A rank is a booking's sort key in the results.
+
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
 
@@ -25,7 +27,7 @@ func sourceOf(group int, event uint32, newest int64) *source {
 	return &source{rank{at: newest, location: location{group, event, math.MaxUint32}}}
 }
 
-// sources is a heap with the highest first, so that a page scans only the events that it can have results of.
+// sources is a max-heap by rank, so that a page scans only the events that can contribute to it.
 type sources []*source
 
 func (h sources) Len() int           { return len(h) }
@@ -79,8 +81,8 @@ func (s *searcher) addSources(group int) error {
 	return nil
 }
 
-// highest returns the next results below a rank, which must not be higher than in the call before. If there are fewer than
-// wanted, they are the last.
+// highest returns the want highest results that rank lower than below. below must not rise from one call to the next. Fewer than
+// want results mean that there are no more.
 func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
 	found := &topRanks{want: want}
 	for _, r := range s.exact {
@@ -93,7 +95,7 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
 		src := heap.Pop(&s.sources).(*source)
 		first, err := s.scan(ctx, src, below, found)
-		if s.only != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
+		if s.onlyEvent != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
 			return nil, err
 		}
 		if first != (rank{}) {
@@ -110,7 +112,7 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 type searchCandidate struct {
 	rank
 	order  boxoffice.Order
-	isPart bool // its order is stored with another event
+	isPart bool // it is a later part of a multi-event booking, whose order is stored with the first event
 }
 
 // scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
@@ -162,7 +164,7 @@ func (s *searcher) passesFilters(o *boxoffice.Office, ev *inventory.Event, c *se
 	if !s.hasHolderAndState(ev, c.number) {
 		return false
 	}
-	if c.isPart = !o.Seats().BookingIsShown(c.event, c.number); c.isPart && (s.only == nil || o.PaidFor(c.event, c.number) != 0) {
+	if c.isPart = !o.Seats().BookingIsShown(c.event, c.number); c.isPart && (s.onlyEvent == nil || o.PaidFor(c.event, c.number) != 0) {
 		return false
 	}
 	if s.Owed && !mayOwe(o, ev, c.number) {
@@ -192,17 +194,17 @@ func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error
 	if s.Text == "" {
 		return true, nil
 	}
-	home := c.location
+	orderAt := c.location
 	if c.isPart {
-		whole, err := records.WholeBooking(ctx, records.Ref{Event: s.only, Number: c.number})
+		whole, err := records.WholeBooking(ctx, records.Ref{Event: s.onlyEvent, Number: c.number})
 		if err != nil {
 			return false, err
 		}
-		home = locationOf(whole)
-		if err := s.catalog.Replicas.Reader(home.group).ViewOffice(func(o *boxoffice.Office) { c.order = o.Order(home.event, home.number).Order }); err != nil {
+		orderAt = locationOf(whole)
+		if err := s.catalog.Replicas.Reader(orderAt.group).ViewOffice(func(o *boxoffice.Office) { c.order = o.Order(orderAt.event, orderAt.number).Order }); err != nil {
 			return false, err
 		}
 	}
-	_, listed := s.exact[home]
-	return !listed && s.words.areIn(&c.order), nil
+	_, isExact := s.exact[orderAt]
+	return !isExact && s.words.areIn(&c.order), nil
 }

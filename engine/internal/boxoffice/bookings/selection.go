@@ -17,7 +17,7 @@ type Selection struct {
 	Areas     []AreaCount
 	Types     []TypeCount
 
-	// Places has SeatIDs and Areas as in shard.Hold. The engine sets it before each attempt, since the chart may have changed.
+	// Places has SeatIDs and Areas as numbers, as in shard.Hold. The engine sets it before each attempt, since the chart may change.
 	Places []uint32
 }
 

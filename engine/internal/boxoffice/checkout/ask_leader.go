@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// leaderRequest is a request to the node that drives a checkout.
+// leaderRequest asks a group's leader for what only it knows, because it calls the payment providers and proposes the claims.
 type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
@@ -21,11 +21,11 @@ type leaderRequest struct {
 	Latency bool `json:"latency,omitempty"`
 }
 
-// leaderResponse is what that node knows beyond the log.
+// leaderResponse is the leader's response: state that is in its memory, and not in the log.
 type leaderResponse struct {
 	Driven bool            `json:"driven"`           // false: that node does not drive the checkout
 	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants from the buyer; empty: nothing
-	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not on their way
+	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not in flight
 	// Latency is that of raftfsm.Group.ClaimLatency. A node before cluster version 16 leaves it 0.
 	Latency time.Duration `json:"latency,omitempty"`
 }

@@ -19,7 +19,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file copies chargebacks from the providers into the log: after a webhook, when a driver meets one, and once an hour.
+// This file copies chargebacks from the providers into the log: after a webhook, when a provider's response mentions one, and once
+// an hour.
 
 const (
 	// disputesEvery is how often the leader of group 1 asks the providers for disputes. A webhook reports one at once.
@@ -82,7 +83,7 @@ func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) 
 	return all, nil
 }
 
-// syncDispute records a provider's dispute, unless the log has it like that.
+// syncDispute records a provider's dispute, unless the log already has it unchanged.
 func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
 	ref, n, try, err := s.holdOfCharge(ctx, d.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
@@ -100,12 +101,12 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	}
 	changed := true
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-		for _, has := range st.Disputes().All() {
-			if has.Event == ref.No && has.Method == method && has.PaymentID == r.PaymentID && has.ID == r.ID {
-				if r.DisputedPayment = has.DisputedPayment; has.Reason == shard.ErasedDisputeReason {
-					r.Reason = has.Reason
+		for _, recorded := range st.Disputes().All() {
+			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == r.PaymentID && recorded.ID == r.ID {
+				if r.DisputedPayment = recorded.DisputedPayment; recorded.Reason == shard.ErasedDisputeReason {
+					r.Reason = recorded.Reason
 				}
-				changed = has.ChangedBy(&r)
+				changed = recorded.ChangedBy(&r)
 			}
 		}
 	}); err != nil || !changed {
@@ -132,13 +133,13 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 
 // findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered.
-func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, text string, hold, try uint32) (p shard.DisputedPayment, err error) {
+func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p shard.DisputedPayment, err error) {
 	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader)
 	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 			e := st.Event(ref.No)
 			for end := min(n+bookingsAtOnce, e.Bookings()); n < end && p.Booking == 0; {
-				if n++; string(e.BookingPayment(n)) == text {
+				if n++; string(e.BookingPayment(n)) == methodAndID {
 					p.Booking = n
 				}
 			}

@@ -60,7 +60,8 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *sha
 	return cmd, err
 }
 
-// AfterDispute tells operators of a dispute's new status, and the other groups of a bundle of its cancellation.
+// AfterDispute logs and counts a dispute's new status. If the dispute has cancelled a multi-event booking, it tells the groups of
+// the other events.
 func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport, res *shard.Result) {
 	booking := ""
 	if res.Number != 0 {
@@ -79,7 +80,7 @@ func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard
 		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String()) // no erasure could remove a reason from here
 }
 
-// CheckDispute rejects what is invalid whatever the booking.
+// CheckDispute validates the fields of a request that do not depend on the booking.
 func CheckDispute(q *ledger.DisputeRequest) error {
 	if q.Status == "" {
 		return input.Invalid("status", "is required")
@@ -109,8 +110,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shar
 		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
 			continue
 		}
-		if at, has := st.Disputes().Find(p, q.DisputeID); at != 0 {
-			r = has.DisputeReport
+		if at, recorded := st.Disputes().Find(p, q.DisputeID); at != 0 {
+			r = recorded.DisputeReport
 		} else if r.ID == "" {
 			r = shard.DisputeReport{DisputedPayment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
 		}
@@ -163,16 +164,16 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		group    int
 		position string // sorts by age, and says nothing about other organizers' disputes
 	}
-	var only *catalog.Event
+	var onlyEvent *catalog.Event
 	if q.EventID != "" {
-		only, _ = s.Catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
+		onlyEvent, _ = s.Catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
 	}
 	var found []listed
 	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
 				id := st.Facts(r.Event).ID
-				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != disputeStatuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, only) {
+				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != disputeStatuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, onlyEvent) {
 					continue
 				}
 				if at := positionOf(r, id); at > string(after) {
@@ -200,7 +201,8 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 	return page, nil
 }
 
-// hasPartIn reports whether a dispute of a group is about a multi-event booking with tickets for an event, which may be nil.
+// hasPartIn reports whether a dispute of a group is about a multi-event booking with tickets for an event, which may be nil. A
+// part whose Group is 0 is in the dispute's own group.
 func hasPartIn(st *shard.State, group int, r *shard.DisputeRecord, event *catalog.Event) bool {
 	if event == nil || r.Booking == 0 {
 		return false
@@ -209,7 +211,7 @@ func hasPartIn(st *shard.State, group int, r *shard.DisputeRecord, event *catalo
 	return slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return cmp.Or(int(p.Group), group) == event.Group && p.Event == event.No })
 }
 
-// positionOf orders disputes of the same millisecond by their ids. The payment's id, which is random, only breaks a tie of those.
+// positionOf returns a dispute's sort key: the time it was opened, a hash of its id, and as a tie-breaker a hash of its payment.
 func positionOf(r *shard.DisputeRecord, eventID string) string {
 	id, paid := input.Fingerprint("dispute", eventID, r.ID), input.Fingerprint(r.PaymentID, strconv.Itoa(int(r.Booking)))
 	return string(slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), id[:8], paid[:8]))

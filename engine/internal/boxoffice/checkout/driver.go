@@ -20,8 +20,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// driver makes the provider calls for one checkout, as package saga decides. At any time it is in one
-// place: its provider's queue, its worker's runners, the recorder, or the resting heap.
+// driver makes the provider calls for one checkout, as package saga decides. It has no goroutine, and is always in exactly one
+// place: queued for a slot of its provider, on a runner goroutine, with the recorder while its response is written to the log, or
+// resting in its worker's heap until its next call is due.
 type driver struct {
 	w      *worker
 	number uint32
@@ -39,7 +40,7 @@ type driver struct {
 	disputed *payment.Charge // the provider has mentioned a dispute that the log may lack
 	synced   bool            // the payment's disputes have been asked for
 
-	// These are only for providers with limits.
+	// These are only for providers with rate limits. A turn is the permission for one call.
 	turn      turns.Turn
 	turnFor   string // the call that turn allows; empty: the driver has no turn
 	inherited bool   // the payment began under another leader, and has not been looked up here
@@ -51,15 +52,15 @@ type driver struct {
 	forBuyer bool
 
 	// Guarded by the worker's mu.
-	heapIndex int     // index in the worker's resting heap; -1: the driver works, or is queued
-	changed   bool    // the checkout has changed since it was read
-	uncertain bool    // this process lost leadership and regained it
-	update    *update // the provider has reported one since the checkout was read
-	polls     bool    // cancel ends a poll's wait for its turn
-	asked     shard.CheckoutState
-	cancel    context.CancelFunc // ends the call in progress; nil: there is none
-	buyer     json.RawMessage    // what the provider wants from the buyer, while it waits for the buyer
-	problem   string             // the last alarm
+	heapIndex int                 // index in the worker's resting heap; -1: the driver works, or is queued
+	changed   bool                // the checkout has changed since it was read
+	uncertain bool                // this process lost leadership and regained it
+	update    *update             // the provider has reported one since the checkout was read
+	polls     bool                // the driver waits for the turn of a low-priority poll, and cancel ends that wait
+	asked     shard.CheckoutState // the checkout's state when the current call or wait began
+	cancel    context.CancelFunc  // ends the call in progress; nil: there is none
+	buyer     json.RawMessage     // what the provider wants from the buyer, while it waits for the buyer
+	problem   string              // the last alarm
 
 	refundInFlight bool // the refund was made, and has not arrived
 }
@@ -301,8 +302,8 @@ func (s *Service) callProvider(ctx context.Context, method string, p payment.Pro
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// reserveIfLate completes the report of a checkout that has expired. It returns false if the report cannot be recorded
-// yet. The provider is then asked again.
+// reserveIfLate handles a late payment: if the checkout has expired, Config.ReserveAgain tries to get its seats back. It returns
+// false if the response cannot be recorded yet. The provider is then asked again.
 func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
 	if info.State != shard.CheckoutLapsed {
 		return true
@@ -341,8 +342,7 @@ func (d *driver) afterRecord() {
 	}
 }
 
-// afterStep reports a checkout's new state in metrics and the log, and to the other groups of its
-// bundle.
+// afterStep counts and logs a checkout's new state. For a multi-event hold, it tells the groups of the other events.
 func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
 	s := d.w.s
 	s.countStep(res.Checkout)

@@ -15,8 +15,8 @@ import (
 // EndRequest has the fields of engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
-// End resolves a stuck payment without its provider: both its open checkout, and a refund that failed late. If the checkout's
-// record is gone, the result has no State, and the booking has it instead.
+// End lets an operator resolve a stuck payment without its provider. It ends the open checkout, and marks a refund that failed
+// after the provider had accepted it as handled. If the checkout's record is gone, the result's State is empty.
 func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 	if err := cmp.Or(input.CheckText("by", r.By), input.CheckReason(r.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
@@ -30,7 +30,7 @@ func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 		return p, err
 	}
 	switch refund, refundErr := s.Refunds.end(ctx, &r); {
-	case refundErr != nil && err == nil: // the open part may have ended
+	case refundErr != nil && err == nil: // endOpen may already have changed the log
 		return p, replicas.MaybeApplied(refundErr)
 	case refundErr != nil:
 		return p, refundErr
@@ -62,7 +62,7 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 	case errors.Is(err, shard.ErrUnknownCheckout):
 		return p, nil // the checkout was completed, and its record has just been removed
 	case errors.Is(err, shard.ErrMoneyWanted):
-		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, cmp.Or(wantedFor[res.Checkout], Withheld))
+		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, cmp.Or(remedyByState[res.Checkout], Withheld))
 	case err != nil:
 		return Payment{}, err
 	}
@@ -74,8 +74,8 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 	return p, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
 }
 
-// wantedFor says what must happen before a payment in this state can be ended.
-var wantedFor = map[shard.CheckoutState]string{
+// remedyByState says what must happen before a payment in this state can be ended.
+var remedyByState = map[shard.CheckoutState]string{
 	shard.CheckoutPaying: "the hold is being paid; release it, or wait until it ends",
 	shard.CheckoutBooked: "its seats are booked, and the payment will be captured; cancel the booking first",
 }

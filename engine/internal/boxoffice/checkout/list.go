@@ -22,8 +22,8 @@ type PaymentQuery struct {
 // ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
 func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "open payments",
-		func(g *raftfsm.Group, after shard.Place, most int) ([]Open, error) {
-			return LongestWaiting(g, after, most, scanAtOnce)
+		func(g *raftfsm.Group, after shard.Place, limit int) ([]Open, error) {
+			return LongestWaiting(g, after, limit, scanAtOnce)
 		},
 		func(c *Open) (uint32, shard.Place) { return c.Event, c.Place() })
 }
@@ -31,8 +31,8 @@ func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []Payment
 // ListEnded returns a page of the payments that operators have ended, the oldest first.
 func (s *Service) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "ended payments",
-		func(g *raftfsm.Group, after shard.Place, most int) (found []shard.EndingInfo, err error) {
-			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, most) })
+		func(g *raftfsm.Group, after shard.Place, limit int) (found []shard.EndingInfo, err error) {
+			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, limit) })
 			return found, err
 		},
 		func(d *shard.EndingInfo) (uint32, shard.Place) {
@@ -49,9 +49,9 @@ type Open struct {
 // Place returns the position of the checkout in the list of its group.
 func (c *Open) Place() shard.Place { return shard.Place{At: c.Since, Number: c.Number} }
 
-// LongestWaiting returns up to most of a group's open checkouts after a position; those that have waited
-// longest come first. It scans all open checkouts, atOnce under one lock.
-func LongestWaiting(g *raftfsm.Group, after shard.Place, most, atOnce int) (found []Open, err error) {
+// LongestWaiting returns up to limit of a group's open checkouts after a position; those that have waited longest come first. It
+// scans all open checkouts, and releases the group's lock after every atOnce of them.
+func LongestWaiting(g *raftfsm.Group, after shard.Place, limit, atOnce int) (found []Open, err error) {
 	last, scanned := uint32(0), atOnce
 	for scanned == atOnce && err == nil {
 		scanned = 0
@@ -67,7 +67,7 @@ func LongestWaiting(g *raftfsm.Group, after shard.Place, most, atOnce int) (foun
 			}
 		})
 		slices.SortFunc(found, func(a, b Open) int { return a.Place().Compare(b.Place()) })
-		found = found[:min(most, len(found))]
+		found = found[:min(limit, len(found))]
 	}
 	return found, err
 }
@@ -84,10 +84,10 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.group, q.group), cmp.Compare(p.Number, q.Number))
 }
 
-// page merges the entries of all running groups after a position; read returns one page from a group. of
-// returns an entry's event and its position in the group.
+// page merges the entries of all running groups after a position. read returns one page from a group, and locate returns an
+// entry's event and its position in the group.
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
-	read func(*raftfsm.Group, shard.Place, int) ([]T, error), of func(*T) (uint32, shard.Place),
+	read func(*raftfsm.Group, shard.Place, int) ([]T, error), locate func(*T) (uint32, shard.Place),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
 	var after PaymentEntry[T]
 	if q.After != "" {
@@ -99,7 +99,7 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	}
 	if incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		from := after.Place
-		switch {
+		switch { // entries with the cursor's time are ordered by group
 		case group < after.group:
 			from.Number = ^uint32(0)
 		case group > after.group:
@@ -107,7 +107,7 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		}
 		got, err := read(s.Replicas.Reader(group), from, q.Limit+1)
 		for i := range got {
-			_, at := of(&got[i])
+			_, at := locate(&got[i])
 			found = append(found, PaymentEntry[T]{Item: got[i], group: group, Place: at})
 		}
 		return err
@@ -122,7 +122,7 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		next = publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.Number), list)
 	}
 	for i := range found {
-		no, _ := of(&found[i].Item)
+		no, _ := locate(&found[i].Item)
 		if found[i].Event, err = s.Catalog.ByNumber(ctx, found[i].group, no); err != nil {
 			return nil, "", false, err
 		}

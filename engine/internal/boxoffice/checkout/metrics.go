@@ -78,7 +78,7 @@ func (s *Service) oldest() (oldest int64) {
 	s.mu.Lock()
 	workers := s.workers
 	s.mu.Unlock()
-	for _, w := range workers[min(1, len(workers)):] {
+	for _, w := range workers[min(1, len(workers)):] { // group 0, the directory, has no worker
 		w.mu.Lock()
 		if w.oldest != 0 && (oldest == 0 || w.oldest < oldest) {
 			oldest = w.oldest

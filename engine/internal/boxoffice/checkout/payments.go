@@ -32,7 +32,7 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 	if err := checkMethod(method); err != nil {
 		return err
 	}
-	if _, believes := p.(payment.Believer); believes && !caller.May(access.Run) {
+	if _, isPrepaid := p.(payment.Believer); isPrepaid && !caller.May(access.Run) {
 		return fmt.Errorf("%w: the payment method %q records money that was collected elsewhere, which needs the permission to run sales", access.ErrForbidden, method)
 	}
 	if len(options) > shard.MaxOptionsLen {
@@ -46,8 +46,8 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 
 // Prepaid reports whether a valid payment says that its money has been taken already, as one by the method external does.
 func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
-	_, believes := s.Providers[method].(payment.Believer)
-	return believes && s.Check(caller, method, options) == nil
+	_, isPrepaid := s.Providers[method].(payment.Believer)
+	return isPrepaid && s.Check(caller, method, options) == nil
 }
 
 // Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
@@ -97,7 +97,8 @@ func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	return p
 }
 
-// checkoutID names the part of a hold's payment that is to be refunded next.
+// checkoutID returns a checkout's public id: its charge key, followed by the amount refunded so far, if any. Each partial refund
+// therefore has an id of its own.
 func checkoutID(hold string, try uint32, returned int64) string {
 	id := saga.ChargeKey(hold, try)
 	if returned > 0 {
@@ -108,8 +109,8 @@ func checkoutID(hold string, try uint32, returned int64) string {
 
 // parseCheckoutID is the reverse of checkoutID.
 func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
-	charge, step, later := strings.Cut(id, ":")
-	if !later {
+	charge, step, hasRefunds := strings.Cut(id, ":")
+	if !hasRefunds {
 		return charge, 0, true
 	}
 	returned, err := strconv.ParseInt(step, 10, 64)

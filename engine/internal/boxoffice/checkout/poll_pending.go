@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// A provider's notices are listed every listMin while the newest pending payment is young. The interval grows with its
-	// age up to listMax, because providers also limit the reads per payment, and some buyers never return.
+	// A provider's list of recent webhooks (notices) is polled every listMin at first. The interval grows with the age of the newest
+	// pending payment, up to listMax, because providers limit the reads per payment, and some buyers never return.
 	listMin = 500 * time.Millisecond
 	listMax = 10 * time.Second
 	// listOverlap allows for the provider's clock, and for notices that appear in its list late.

@@ -79,7 +79,7 @@ func (d *driver) priority(ask saga.Ask) turns.Priority {
 	return turns.Buyer
 }
 
-// noteWait is noteCall for the wait for a turn. It returns false if the checkout must be read again first.
+// noteWait stores cancel, so that the worker can interrupt the wait for a turn. It returns false if the checkout has changed.
 func (d *driver) noteWait(asked shard.CheckoutState, cancel context.CancelFunc, p turns.Priority) bool {
 	d.w.mu.Lock()
 	defer d.w.mu.Unlock()

@@ -92,10 +92,10 @@ func (s *Service) compare(ctx context.Context, method string, p *payment.Listed)
 	if err != nil {
 		return nil, err
 	}
-	switch own := ref != nil && (c.Payment == p.ID || c.Payment == ""); {
-	case own && c.Busy() && c.State != shard.CheckoutRefunding, own && c.State == shard.CheckoutRefunded:
-		return nil, nil // checkout is still at work on it, or has nothing left to refund
-	case own && (c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding):
+	switch samePayment := ref != nil && (c.Payment == p.ID || c.Payment == ""); {
+	case samePayment && c.Busy() && c.State != shard.CheckoutRefunding, samePayment && c.State == shard.CheckoutRefunded:
+		return nil, nil // the checkout is still in progress, or has nothing left to refund
+	case samePayment && (c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding):
 		m.Kind, m.Difference.Amount = ledger.UnknownRefund, p.Refunded-c.Returned-c.Refunding
 		m.BookingID = Describe(ref, c).BookingID
 	case ref == nil && m.HoldID != "": // the hold may be older than the backup, and only its payment newer

@@ -13,7 +13,7 @@ import (
 // batchesInFlight limits a recorder's batches. Reports that arrive meanwhile share the next one.
 const batchesInFlight = 3
 
-// report is a call's checkout, and the provider's response on its way to the log.
+// report is a provider's response that is to be written to the log, with the checkout that it is about.
 type report struct {
 	before shard.CheckoutInfo // as it was when the provider was called
 	settle shard.Settle
@@ -72,10 +72,10 @@ func (r *recorder) record(batch []*driver, deadline time.Time) {
 	}
 	proposed := s.Replicas.ProposeMany(ctx, group, requests)
 	proposed.Wait(ctx, func(*propose.Request) bool { return true })
-	behind := s.Replicas.AwaitWrites(ctx, group)
+	awaitErr := s.Replicas.AwaitWrites(ctx, group)
 	for i, d := range batch {
 		if d.report.err = proposed.Err(requests[i]); d.report.err == nil {
-			d.report.res, d.report.err = requests[i].Result.Result, behind
+			d.report.res, d.report.err = requests[i].Result.Result, awaitErr
 			requests[i].Free()
 		}
 	}

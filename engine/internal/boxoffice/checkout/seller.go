@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Seller returns who takes a payment or pays a refund out: the name that staff state in this field, or else that of the caller's
-// key. For a buyer it is the key that has signed the token.
+// Seller returns the name to record for who takes a payment or pays out a refund: stated, which only staff may set, or else the
+// name of the caller's key. For a buyer that is the key that signed the token. field is the request's field, for errors.
 func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
 	switch stated = input.NFC(strings.TrimSpace(stated)); {
 	case stated != "" && !caller.May(access.Run):
@@ -31,6 +31,6 @@ func (s *Service) Seller(caller *access.Identity, field, stated string) (string,
 // method that is no longer configured is known by its name.
 func CollectedByShop(providers map[string]payment.Provider, method string) bool {
 	p, configured := providers[method]
-	_, believes := p.(payment.Believer)
-	return believes || !configured && (method == "external" || method == "cash" || method == "card")
+	_, isPrepaid := p.(payment.Believer)
+	return isPrepaid || !configured && (method == "external" || method == "cash" || method == "card")
 }

@@ -60,9 +60,9 @@ type Service struct {
 
 	ctx     context.Context             // that of Jobs
 	turns   map[string]*turns.Turns     // by method; only providers with limits
-	pending map[string]*pendingPayments // likewise
+	pending map[string]*pendingPayments // by method; only providers with limits that can list their webhooks
 	metrics metrics
-	causes  causes
+	causes  causes // for tracing: see traces.go
 
 	mu        sync.Mutex
 	workers   []*worker // by group; nil for group 0, the directory

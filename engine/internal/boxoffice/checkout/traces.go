@@ -23,7 +23,7 @@ import (
 const (
 	// causeLife is how long after a command a provider call counts as caused by it.
 	causeLife = time.Minute
-	// maxCauses bounds each of the two generations of causes.
+	// maxCauses is the size at which causes.newer replaces causes.older, which bounds their memory.
 	maxCauses = 1 << 14
 )
 
@@ -33,6 +33,7 @@ type subject struct {
 	event, hold, booking uint32
 }
 
+// cause is the span of a sampled API call that has proposed a command about a subject.
 type cause struct {
 	span trace.SpanContext
 	at   time.Time
@@ -44,7 +45,7 @@ type causes struct {
 	newer, older map[subject]cause
 }
 
-// NoteCause is [telemetry.Tracer.OnPropose].
+// NoteCause remembers the span of a sampled call that proposes cmd. It is used as [telemetry.Tracer.OnPropose].
 func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanContext) {
 	about := subject{group: group}
 	switch c := cmd.(type) {

@@ -38,8 +38,8 @@ func (a *waiter) after(d time.Duration) <-chan time.Time {
 	return a.timer.C
 }
 
-// put replaces an update that was not read yet. An update that no call can return only removes it. The caller holds the
-// worker's mu, or has removed the waiter.
+// put discards any unread update, and then delivers u if u ends a wait. The caller holds the worker's mu, or has removed the
+// waiter.
 func (a *waiter) put(u Update) {
 	select {
 	case <-a.updates:

@@ -59,9 +59,9 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 			return WebhookResult{Known: true}, nil
 		}
 		if first {
-			if left, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
+			if delegated, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
 				return WebhookResult{Known: true}, err
-			} else if left {
+			} else if delegated {
 				continue // the driver may have seen an older state of the payment
 			}
 		}
@@ -155,8 +155,8 @@ func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, r
 }
 
 // leaveToDriver passes a webhook about a payment in progress to its driver, and waits until the log has the outcome. It does so
-// for providers with limits: the driver's node has most of them, and its polls would look the payment up a second time.
-func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (left bool, err error) {
+// only for providers with rate limits: the driver's node has the largest share of the limit, and polls the payment anyway.
+func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (delegated bool, err error) {
 	if c.State != shard.CheckoutPaying || !s.hasLimits(c.Method) || reported.Amount.Amount != c.Amount {
 		return false, nil
 	}

@@ -22,8 +22,8 @@ const (
 	scanAtOnce = 512
 )
 
-// worker handles the checkouts of one group. It sends their results to waiters in this process.
-// While this process leads the group, it gives a driver to each busy checkout.
+// worker handles the checkouts of one group. It sends their results to the calls that wait in this process. While this process
+// leads the group, it starts a driver for each busy checkout: one that needs another call to its provider.
 type worker struct {
 	s     *Service
 	group int
@@ -216,9 +216,9 @@ func (w *worker) refundsInFlight() map[uint32]bool {
 	return all
 }
 
-// inherited returns the number of the last checkout for which the provider may have been called before this
-// process led the group. It is known if no other process can lead, and only during this process's first term.
-// Call it after the checkouts were read: all that began here then have higher numbers.
+// inherited returns the number of the last checkout whose provider may have been called before this process led the group. That is
+// known only if no other process can lead, and only in this process's first term; otherwise it returns MaxUint32. Call it after
+// the checkouts were read: all that began here then have higher numbers.
 func (w *worker) inherited() uint32 {
 	if w.last.first && w.s.Replicas.Alone() {
 		if g := w.s.Replicas.Leader(w.group); g != nil && g.Term() == w.last.term {
@@ -251,7 +251,7 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
 				d.mem = saga.Fresh()
 			} else if d.paying && w.s.hasLimits(d.method) {
-				// The newest go first: the older a payment is, the more likely it is pending, and its update gets reported.
+				// Stagger the lookups, newest first. An older payment probably waits for its buyer, and the provider reports its update.
 				age := time.Duration(w.last.since-info.Began) * time.Millisecond
 				d.inherited, d.mem.At = true, w.s.Jobs.Now()+min(age/10, takeOverWithin)
 			}
@@ -285,7 +285,7 @@ func (w *worker) noteUpdate(d *driver, paymentID string) {
 	case d.heapIndex >= 0:
 		w.resume(d)
 	case d.polls:
-		d.cancel() // it waits again, at the front
+		d.cancel() // it queues for a turn again, with a higher priority
 	}
 }
 

@@ -11,13 +11,15 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// An import keeps the addresses of attendees in the metadata of somebody else's order. That order stays its buyer's, so it loses only
-// what may be about the attendee. The commands only remove, so that two erasures cannot bring back each other's data.
+// This file erases a person who is an attendee in somebody else's imported order, whose metadata (Order.Free) has the attendees'
+// e-mail addresses. The order loses only what may be about that person. The commands only remove fields, so that two erasures
+// cannot bring back each other's data.
 
 // AttendeeKey is described at engine.AttendeeKey.
 const AttendeeKey = "imported attendee "
 
-// ofAttendee is the kind of a noted booking in which the person was an attendee. The number is in logs and never changes.
+// ofAttendee marks a booking in which the person was an attendee, in an erasure's notes (notes.go). It is stored in logs, so never
+// change it.
 const ofAttendee group.EraseKind = 128
 
 // The keys of imported metadata are the headers of a file. Some say whom a field is about.
@@ -101,7 +103,7 @@ func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChan
 		names := namesIn(d)
 		if !s.isIn(d.Value) && !isOwn(d.Value) && !slices.ContainsFunc(names, isOwn) && (listsAttendees(d) || !isBuyer && aboutBuyer.MatchString(d.Key)) {
 			others = append(others, names...)
-		} else { // nothing would lead to these names afterwards
+		} else { // remove its names from the tickets too: without the field, no later erasure could find them
 			gone, c.Order.Free = append(gone, names...), append(c.Order.Free, boxoffice.OrderField{Key: d.Key})
 		}
 	}

@@ -29,21 +29,21 @@ func (r *run) redactAudit(ctx context.Context) error {
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for e := range s.found.Newest() { // with all records of chunks
-		var was, result directory.AuditRecord
-		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
+	for e := range s.found.Newest() { // also yields entries that selects rejects, so they are filtered again
+		var original, result directory.AuditRecord
+		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &original) != nil || original.Holder+original.Reason == "" && !strings.ContainsAny(original.Action, "@%") {
 			continue
 		}
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
-		searched, erased, err := r.refersTo(was.Action + "/" + result.Made)
+		searched, erased, err := r.refersTo(original.Action + "/" + result.Made)
 		if err != nil {
 			return errors.Join(err, commits.Wait())
 		}
-		isOwn := s.ownKeys[was.KeyID] || was.Venues != "" && r.coversVenues(strings.Split(was.Venues, ","))
+		isOwn := s.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}
-		if next := r.redacted(was, erased || r.Kind == directory.OfEvent && was.Holder != ""); next != was {
+		if next := r.redacted(original, erased || r.Kind == directory.OfEvent && original.Holder != ""); next != original {
 			text, _ := json.Marshal(next) // strings and numbers can always be encoded
 			count++
 			commits.Go(func() error { return r.commit(ctx, 0, &directory.RedactAudit{Number: e.Number, Action: string(text)}) })
@@ -58,8 +58,8 @@ func (r *run) redactAudit(ctx context.Context) error {
 
 var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party}
 
-// refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased,
-// or a check-in of such a booking.
+// refersTo examines the ids in a request's path. searched reports whether one belongs to an event that the erasure searches, and
+// erased whether one is a hold or booking that it has erased, or a check-in of such a booking.
 func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	parts := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
 	for i, part := range parts {
@@ -75,11 +75,11 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 			}
 		}
 		if id, ok := publicid.ParseCheckin(part); ok && r.searches(eventRef{id.Group, id.Event}) {
-			of, err := r.isErasedCheckin(id)
+			checkinErased, err := r.isErasedCheckin(id)
 			if err != nil {
 				return false, false, err
 			}
-			searched, erased = true, erased || of
+			searched, erased = true, erased || checkinErased
 		}
 	}
 	return searched, erased, nil
@@ -102,7 +102,7 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	return false, nil
 }
 
-// redacted returns a record without the subject. No text gets longer. A reason is free text, so it goes as a whole.
+// redacted returns a record without the person's data. No text gets longer. A reason is free text, so it is removed entirely.
 func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRecord {
 	mentions := func(part string) bool {
 		plain, err := url.PathUnescape(part)

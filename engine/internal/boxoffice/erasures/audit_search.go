@@ -10,13 +10,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// The audit log has the sales of all organizers, and decoding an entry is expensive. So an erasure skips the shares of other
-// organizers, and preselects the remaining entries by their JSON text, without allocating.
+// This file finds the audit entries that an erasure may have to redact. Decoding an entry is expensive, so the search skips other
+// organizers' partitions (shares) of the audit log, and prefilters the rest by their JSON text, without allocating. In that text,
+// "v" is the caller's venues, "k" the key's id, "h" the holder and "r" the reason.
 
 // auditSearch has the entries that an erasure must decode.
 type auditSearch struct {
 	*run
-	ownKeys map[string]bool // those that have no venues but the erasure's
+	ownKeys map[string]bool // the ids of the API keys that are limited to the erasure's venues
 	found   directory.AuditLog
 }
 
@@ -74,7 +75,7 @@ func rawField(text, opening string) string {
 	return value
 }
 
-// mayReferTo is true for the JSON of each path in which refersTo finds something.
+// mayReferTo is a prefilter on JSON text: it is true whenever refersTo would find something in the decoded path.
 func (s *auditSearch) mayReferTo(text string) bool {
 	previous := ""
 	for part := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == '/' || c == '?' || c == '"' }) {

@@ -31,24 +31,24 @@ func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
 
 // eraseReasons removes the reasons of the selected disputes, by recording each again in its current state without the reason.
 func (r *run) eraseReasons(ctx context.Context, g int, selected func(*shard.State, *shard.DisputeRecord) bool) error {
-	var noted []shard.DisputeReport
+	var withReason []shard.DisputeReport
 	err := r.viewOffice(g, func(o *boxoffice.Office) {
 		for _, d := range o.Seats().Disputes().All() {
 			if d.Booking != 0 && d.Reason != "" && d.Reason != shard.ErasedDisputeReason {
-				noted = append(noted, d.DisputeReport)
+				withReason = append(withReason, d.DisputeReport)
 			}
 		}
 	})
-	for len(noted) > 0 && err == nil {
+	for len(withReason) > 0 && err == nil {
 		var cmd *shard.RecordDispute
 		err = r.viewOffice(g, func(o *boxoffice.Office) { // one at a time, since selected may read the archive
-			if n, d := o.Seats().Disputes().Find(noted[0].DisputedPayment, noted[0].ID); n != 0 && d.Reason != shard.ErasedDisputeReason && selected(o.Seats(), &d) {
+			if n, d := o.Seats().Disputes().Find(withReason[0].DisputedPayment, withReason[0].ID); n != 0 && d.Reason != shard.ErasedDisputeReason && selected(o.Seats(), &d) {
 				d.Reason = shard.ErasedDisputeReason
 				cmd = &shard.RecordDispute{DisputeReport: d.DisputeReport}
 			}
 		})
 		if cmd == nil {
-			noted = noted[1:]
+			withReason = withReason[1:]
 		} else { // it is read again: the log ignores the command if the dispute was closed meanwhile
 			err = r.commit(ctx, g, cmd)
 		}

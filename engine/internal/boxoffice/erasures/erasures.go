@@ -72,7 +72,7 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 		r.Key = rand.Text()
 	}
 	id, err := s.add(ctx, k, &r)
-	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the unscoped id
+	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the same id: see idOf
 		if err = s.catchUp(ctx, 0); err == nil {
 			id, err = s.add(ctx, k, &r)
 		}
@@ -106,7 +106,7 @@ func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exi
 	return id, exists, err
 }
 
-// add lists an erasure in the directory, and waits until this node shows it. A retry needs no share.
+// add stores an erasure in the directory, and waits until this node shows it. A retry skips the organizer's limit (checkShare).
 func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err error) {
 	unlock, err := s.lock(ctx, r.Organizer)
 	if err != nil {
@@ -143,16 +143,16 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error) {
 	wait, cancel := context.WithTimeout(ctx, Wait)
 	defer cancel()
-	for late := false; ; {
+	for timedOut := false; ; {
 		dir := s.Replicas.Reader(0)
 		seen := dir.Applied()
-		if p, err = s.progress(id); err != nil || late && !p.Erased {
+		if p, err = s.progress(id); err != nil || timedOut && !p.Erased {
 			return p, errors.Join(err, ctx.Err())
 		}
 		if p.Erased {
 			break
 		}
-		late = dir.WaitApplied(wait, seen+1) != nil
+		timedOut = dir.WaitApplied(wait, seen+1) != nil
 	}
 	for g := 1; g < s.Replicas.Groups() && err == nil; g++ {
 		err = s.catchUp(ctx, g)
@@ -228,7 +228,7 @@ func (s *Service) open() (k key, open []*directory.Erasure) {
 		all := d.Erasures()
 		k, open = d.ErasureKey(), make([]*directory.Erasure, d.OpenErasures())
 		for i, left := len(all)-1, len(open); left > 0; i-- {
-			if all[i].Sequence == 0 {
+			if all[i].Sequence == 0 { // it is not finished
 				left--
 				open[left] = all[i]
 			}

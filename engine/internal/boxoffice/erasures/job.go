@@ -33,7 +33,7 @@ func (s *Service) Start(r *jobs.Runner) {
 	}
 }
 
-// applyOpen continues the erasures that are not finished. For its result see jobs.Runner.Poll.
+// applyOpen continues the erasures that are not finished. It returns in how long more work is due, as jobs.Runner.Poll expects.
 func (j *job) applyOpen(ctx context.Context) time.Duration {
 	if _, open := j.open(); len(open) == 0 {
 		j.rotation = rotation{}

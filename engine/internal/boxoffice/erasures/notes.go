@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// A booking's e-mail address can change, so the address alone may not find it in a restored state. An erasure by address therefore
-// notes the records that it finds. Holders and events never change.
+// An erasure by e-mail address stores a list of the records that it finds (its notes) in the directory. A booking's address can
+// change, so the address alone may not find it again in a restored backup. Holder ids and event ids never change, and need none.
 
 func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
 	return directory.ErasedRecord{Group: uint8(at.group), Kind: uint8(kind), Event: at.event, Number: n}

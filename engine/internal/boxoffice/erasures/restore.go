@@ -21,8 +21,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Records returns the erasures and the revocations of keys for a continuous backup to keep, except for those that it has stored. Each
-// is a command, and never changes. An erasure has a keyed hash of the person, and not the key.
+// Records returns the erasures and API key revocations that a continuous backup has not stored yet, so that Reapply can repeat
+// them after a restore. Each is an encoded command, and never changes. An erasure has a keyed hash of the person, but not the key.
 func (s *Service) Records(stored func(name string) bool) (records []continuous.Record, err error) {
 	var all []*directory.Erasure
 	var keys []*directory.Key
@@ -170,7 +170,7 @@ func (r *restored) viewRooms(group int, f func(*waitroom.Rooms)) error {
 	return nil
 }
 
-// canNote is false: only the original run has seen the addresses that the person had in the end.
+// canNote is false: a restore adds no notes (see notes.go), because only the original run saw the person's latest addresses.
 func (*restored) canNote() bool { return false }
 
 func (*restored) catchUp(context.Context, int) error { return nil }

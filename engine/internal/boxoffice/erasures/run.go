@@ -78,11 +78,11 @@ func (r *run) saveProgress(ctx context.Context) error {
 	return r.commit(ctx, 0, &saved)
 }
 
-// eraseState erases in all groups. One that fails does not keep the others waiting.
+// eraseState erases in all groups. An error in one group does not stop the others. r.Until has one element for each group.
 func (r *run) eraseState(ctx context.Context) error {
 	errs := make([]error, len(r.Until))
 	events := make([][]eventRef, len(r.Until))
-	for g := 1; g < len(r.Until); g++ { // first of all groups, because a booking can span them
+	for g := 1; g < len(r.Until); g++ { // list all groups' events before erasing any, because a booking can span groups
 		events[g], errs[g] = r.listEvents(ctx, g)
 	}
 	for g := 1; g < len(r.Until); g++ {
@@ -142,7 +142,8 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	return r.eraseInvitations(ctx, g, events)
 }
 
-// endPayments forgets the payments whose options are gone. With force it removes the options of the others first.
+// endPayments stops tracking the person's payments whose provider options are gone. These may have personal data, but are kept for
+// retries while the payment is in progress. With force it erases the remaining options too.
 func (r *run) endPayments(ctx context.Context, force bool) error {
 	var open []directory.CheckoutAt
 	for _, at := range r.progress.Payments {

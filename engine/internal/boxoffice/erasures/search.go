@@ -14,7 +14,7 @@ import (
 
 // This file finds a person's bookings, holds, waiting-list parties, checkouts and invitations in a group, and erases them.
 
-// searchAtOnce is how many records are compared while a group applies no entry. That takes about a millisecond.
+// searchAtOnce is how many records are compared under one lock of a group. That takes about a millisecond.
 const searchAtOnce = 1024
 
 // walk calls visit for the numbers from 1 to last, in views of searchAtOnce. last is evaluated in each view.
@@ -43,8 +43,8 @@ type findings struct {
 	at eventRef
 
 	parties, holds, bookings []group.EraseItem
-	shown                    uint32   // how many of the bookings callers see as such
-	bundles                  []uint32 // whose other parts must be erased too
+	shown                    uint32   // how many of bookings are visible to callers: not payments for moves, nor later parts
+	bundles                  []uint32 // multi-event holds and bookings, whose parts in other events must be erased too
 	mentions                 []mention
 
 	// The holds and bookings that belong to something of the person, whatever their own holder and time.
@@ -86,7 +86,7 @@ func (f *findings) search(ctx context.Context) error {
 
 // commitAll erases bookings last. Only their orders have e-mail addresses, so an attempt that fails earlier can find the rest again.
 func (f *findings) commitAll(ctx context.Context) error {
-	if err := f.note(ctx); err != nil { // first, because nothing leads to the records afterwards
+	if err := f.note(ctx); err != nil { // first, because erased records cannot be found again
 		return err
 	}
 	for _, n := range f.bundles {
@@ -195,7 +195,7 @@ func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
 	if b.Home != 0 {
 		home = shard.Txn{Home: b.Home, Bundle: b.At}
 	}
-	groups := []int{int(home.Home)} // the home lists the others
+	groups := []int{int(home.Home)} // the home group coordinates the bundle, and knows its other groups
 	for i := 0; i < len(groups); i++ {
 		g := groups[i]
 		var parts []*findings
@@ -204,7 +204,7 @@ func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
 				b, _ = o.Seats().Bundle(home.Bundle)
 			}
 			for _, p := range b.Parts {
-				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" {
+				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" { // Group 0 means g itself
 					parts = append(parts, f.newFindings(at).addPart(o, p))
 				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
 					groups = append(groups, int(p.Group))
@@ -258,7 +258,7 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	}); err != nil {
 		return err
 	}
-	if len(r.progress.Payments) > known { // first, because nothing leads to them afterwards
+	if len(r.progress.Payments) > known { // save first, because they cannot be found again once their holds are erased
 		if err := r.saveProgress(ctx); err != nil {
 			return err
 		}

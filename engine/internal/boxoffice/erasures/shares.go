@@ -12,12 +12,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Organizers share the slots for open erasures, and the time of the job. A node checks the share before it proposes. The log knows
-// only the total, so replicas of all releases agree, and a restore is never refused for a share.
+// This file divides the limited number of open erasures, and the job's time, fairly among organizers. A node checks an organizer's
+// share before it proposes. The state machine enforces only the total, so that replicas of all releases agree, and a restore never
+// fails because of a share.
 
-// reserved is how many of the last slots are only for organizers without an open erasure. Otherwise ten keys with different venues,
-// or one of all venues, could take all.
-const reserved = directory.MaxOpenErasures / 10
+// reservedSlots is how many of the last slots are only for organizers without an open erasure. Otherwise ten keys with different
+// venues, or one key for all venues, could take all slots.
+const reservedSlots = directory.MaxOpenErasures / 10
 
 // checkShare returns an error unless an organizer may open another erasure. It may take half of what the others leave free.
 // Erasures in some of its venues count as its own, because a page's origin narrows the venues of a key.
@@ -29,7 +30,7 @@ func checkShare(organizer []string, open []*directory.Erasure) error {
 			own++
 		}
 	}
-	if own > 0 && (free <= reserved || len(organizer) > 0 && own >= free) {
+	if own > 0 && (free <= reservedSlots || len(organizer) > 0 && own >= free) {
 		return overloaded("the caller's share of erasures is used up, with %d in progress", own)
 	}
 	return nil
@@ -59,7 +60,7 @@ func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), 
 // no more turns than it has venues, however many keys it has. The zero value is ready to use.
 type rotation struct {
 	turns         int
-	venues, lists map[string]int // their latest turns
+	venues, lists map[string]int // the number of the last turn, by first venue and by list of venues
 }
 
 // next returns the erasure whose turn it is. Of one list it takes the first. waiting must not be empty.

@@ -49,7 +49,7 @@ func newSubject(k key, e *directory.ErasureSpec) *subject {
 
 func isAddress(text []byte) bool { return bytes.IndexByte(text, '@') > 0 }
 
-// digest returns the keyed hash of a text, until the next call. Letter case counts, except in e-mail addresses.
+// digest returns the keyed hash of a text. The result is valid until the next call. E-mail addresses are case-insensitive.
 func (s *subject) digest(h hash.Hash, text []byte) []byte {
 	if isAddress(text) {
 		text = bytes.ToLower(text)

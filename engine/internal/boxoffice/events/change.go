@@ -80,7 +80,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	}); err != nil {
 		return nil, err
 	}
-	has := input.SortedKeys(spec.Channels)
+	existingChannels := input.SortedKeys(spec.Channels)
 	if err := change(&spec); err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
-	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, has, spec.Channels); err != nil {
+	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels); err != nil {
 		return nil, err
 	}
 	return next, m.checkChange(ctx, ref, next)
@@ -124,8 +124,8 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 	return checkTimeIsFree(ctx, m.Catalog, next, ref.ID)
 }
 
-// checkCurrency rejects a currency other than the one that holds or bookings of the event are in, because moves and resale set
-// the price of one seat against that of another.
+// checkCurrency rejects a currency other than that of the event's holds and bookings, because moves and resale subtract the price
+// of one seat from that of another.
 func checkCurrency(ctx context.Context, ref *catalog.Event, currency string) error {
 	if currency == "" || currency == ref.Prices.Currency {
 		return nil

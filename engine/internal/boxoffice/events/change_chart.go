@@ -74,11 +74,11 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	return cmd, append(warnings, m.chargeWarnings(next)...), err
 }
 
-// chartMove is an event on another chart.
+// chartMove is what an event would have after its move to another chart.
 type chartMove struct {
 	sum    [32]byte // zero for an upload
 	plan   *shard.Chart
-	index  *chart.Index // continues the numbers of the event's chart
+	index  *chart.Index // of the new chart, in which existing seats keep their numbers: see chart.Grown
 	next   *settings.Settings
 	merged []boxoffice.MergedCategory
 }
@@ -120,15 +120,15 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	return &chartMove{sum, plan, x, next, merged}, nil
 }
 
-// mergedCategories lists the renamed categories that have other numbers in the chart next, which continues the numbers of the chart was.
-func mergedCategories(was, next *chart.Index, renamed map[string]string) (merged []boxoffice.MergedCategory) {
+// mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.
+func mergedCategories(old, next *chart.Index, renamed map[string]string) (merged []boxoffice.MergedCategory) {
 	numbers := make(map[string]uint32)
 	for i, c := range next.Chart().Categories {
 		numbers[c.Name] = uint32(i + 1)
 	}
-	for i, c := range was.Chart().Categories {
-		if is, ok := renamed[c.Name]; ok && numbers[is] != uint32(i+1) {
-			merged = append(merged, boxoffice.MergedCategory{From: uint32(i + 1), Into: numbers[is]})
+	for i, c := range old.Chart().Categories {
+		if newName, ok := renamed[c.Name]; ok && numbers[newName] != uint32(i+1) {
+			merged = append(merged, boxoffice.MergedCategory{From: uint32(i + 1), Into: numbers[newName]})
 		}
 	}
 	return merged
@@ -145,20 +145,19 @@ func (m *Manager) destination(ctx context.Context, to Move) (sum [32]byte, x *ch
 	return sum, x, err
 }
 
-// sameLabel reports whether a seat has the same section, row and number in the chart next, which continues the numbers of the chart was.
-func sameLabel(was, next *chart.Index, seat uint32) bool {
-	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
+// sameLabel reports whether a seat has the same section, row and printed number in both charts.
+func sameLabel(old, next *chart.Index, seat uint32) bool {
+	return old.Seat(seat).Number == next.Seat(seat).Number && old.Row(seat) == next.Row(seat) && old.Section(seat) == next.Section(seat)
 }
 
-// renamedPlaces lists the seats and areas that have other ids, labels or categories in the chart next, which continues the
-// numbers of the chart was.
-func renamedPlaces(was, next *chart.Index) (codes []uint32) {
-	for seat := range uint32(was.Len()) {
-		if was.ID(seat) != next.ID(seat) || was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat) {
+// renamedPlaces lists the seats and areas whose ids, labels or categories differ between the two charts.
+func renamedPlaces(old, next *chart.Index) (codes []uint32) {
+	for seat := range uint32(old.Len()) {
+		if old.ID(seat) != next.ID(seat) || old.Category(seat) != next.Category(seat) || !sameLabel(old, next, seat) {
 			codes = append(codes, seat)
 		}
 	}
-	for i, a := range was.Areas() {
+	for i, a := range old.Areas() {
 		if b := next.Areas()[i]; a.AreaID != b.AreaID || a.Category != b.Category {
 			codes = append(codes, inventory.AreaCode(uint32(i), 1))
 		}

@@ -34,11 +34,11 @@ func (m *Manager) checkCharges(s *pricing.Settings) error {
 	return nil
 }
 
-// whyNotCharged returns the reason of each payment method that does not accept a price. One that cannot say accepts it.
+// whyNotCharged returns the reason of each payment method that rejects a price. Only a payment.PriceChecker can reject one.
 func (m *Manager) whyNotCharged(price payment.Money) (why []string) {
 	for _, method := range input.SortedKeys(m.Providers) {
 		if p, ok := m.Providers[method].(payment.PriceChecker); ok && price.Amount > 0 {
-			if refused, is := errors.AsType[*payment.PriceError](p.CheckPrice(price)); is {
+			if refused, isPriceErr := errors.AsType[*payment.PriceError](p.CheckPrice(price)); isPriceErr {
 				why = append(why, fmt.Sprintf("%s does not take %v", method, refused))
 			}
 		}

@@ -66,9 +66,9 @@ func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key)
 	return created, nil, err
 }
 
-// createdBefore handles a retry that was rejected, for example because the chart has changed since the first attempt. It
-// returns the settings of the event that the first attempt created, or the error why if there is none.
-func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, why error) (*settings.Settings, error) {
+// createdBefore handles a retry that was rejected, for example because the chart has changed since the first attempt. It returns
+// the settings of the event that the first attempt created, or the rejection if there is none.
+func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, rejection error) (*settings.Settings, error) {
 	id := set.EventID()
 	var p *directory.Placement
 	var sum [32]byte
@@ -79,7 +79,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		return nil, err
 	}
 	if p == nil || p.Create.Epoch != keyEpoch(key.Caller, id, key.Value) && (!key.MayRetryAnonymous || p.Create.Epoch != keyEpoch("", id, key.Value)) {
-		return nil, why
+		return nil, rejection
 	}
 	first, err := settings.Read(id, p.Create.Meta)
 	if err != nil {
@@ -90,7 +90,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		set.FirstChannels = first.FirstChannels
 	}
 	if meta, err := set.Encode(); err != nil || !bytes.Equal(meta, p.Create.Meta) {
-		return nil, why
+		return nil, rejection
 	}
 	return &first, nil
 }
@@ -127,7 +127,8 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers)), m.place(ctx, place, key)
 }
 
-// place commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
+// place commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
+// same epoch finds the first one's event.
 func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key txn.Key) error {
 	id := place.Create.ID
 	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
@@ -141,7 +142,7 @@ func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key tx
 		}
 	}
 	if errors.Is(err, shard.ErrEventExists) && key.MayRetryAnonymous && key.Value != "" {
-		// The caller may have created the event before its requests counted as retries of anonymous ones.
+		// The first attempt may have derived the epoch from the caller's name, which newPlacement left out this time.
 		place.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
 		err = commit()
 	}
@@ -217,8 +218,8 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 	return nil
 }
 
-// holdLimits returns the limits on holds that an event gets. Large claims are no new feature, so they do not wait for the end
-// of an upgrade: the first claim of a buyer after it stores the limits.
+// holdLimits returns the limits on holds to store with an event. During an upgrade it returns none, unless they limit a hold's
+// lifetime, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
 	if l := set.HoldLimits(); l.Life != 0 || m.Replicas.Supports(raftfsm.Version16) {
 		return l
@@ -360,10 +361,10 @@ func (m *Manager) clusterSupports(ctx context.Context, want uint32) (bool, error
 }
 
 // isPlaced reports whether the directory has the event.
-func (m *Manager) isPlaced(ctx context.Context, eventID string) (there bool, err error) {
+func (m *Manager) isPlaced(ctx context.Context, eventID string) (placed bool, err error) {
 	if err := m.Replicas.AwaitWrites(ctx, 0); err != nil {
 		return false, err
 	}
-	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { there = d.Placement(eventID) != nil })
-	return there, err
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { placed = d.Placement(eventID) != nil })
+	return placed, err
 }

@@ -15,8 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Delete deletes an event in two steps. Its group decides, since it has the bookings. Then the directory removes the event. If that
-// step is lost, a retry, a new event with the id, or the group's leader takes it: see Reconcile.
+// Delete deletes an event in two steps. First its group, which has the bookings, accepts or rejects the deletion. Then the
+// directory (group 0) removes the event. If the second step fails, it is completed by a retry, by the creation of an event with
+// the same id, or by Reconcile.
 func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
 		return err
@@ -35,13 +36,13 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if p == nil {
 		return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id)
 	}
-	var unfinished error // it counts only if the group lacks the event: one that cannot be completed can still be deleted
+	var finishErr error // returned only if the group lacks the event: a half-created event can still be deleted
 	if !p.Active {
-		unfinished = m.Finish(replicas.WithoutCaller(ctx), p)
+		finishErr = m.Finish(replicas.WithoutCaller(ctx), p)
 	}
 	cmd.Placement = p.Nonce()
 	if _, err := m.Replicas.Commit(ctx, int(p.Group), cmd); errors.Is(err, shard.ErrUnknownEvent) {
-		return cmp.Or(unfinished, err)
+		return cmp.Or(finishErr, err)
 	} else if err != nil {
 		return err
 	}
@@ -77,15 +78,15 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
 	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
 		if i := m.Catalog.Identity(ctx); i != nil && len(i.Venues) < len(cmd.By) && errors.Is(err, directory.ErrChartInUse) {
-			return directory.ErrChartInUse // without the event, which may be of a venue that does not allow the caller's page
+			return directory.ErrChartInUse // omit the event's id, which may be of a venue that the caller's web origin may not access
 		}
 		return err
 	}
 	return replicas.Applied(m.forget(ctx, "", 0))
 }
 
-// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The log knows only the venues that
-// share the caller's quotas, and a page's origin or a limit to some events can leave the caller fewer.
+// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The state machine checks only the
+// venues that share the caller's quotas, and a web origin or an event scope can limit the caller to fewer.
 func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 	var draft *directory.Draft
 	err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })

@@ -21,8 +21,8 @@ const PollInterval = 10 * time.Second
 // the end of every event that it ever had.
 const notifyWithin = 7 * 24 * time.Hour
 
-// Watch starts the job that publishes the end of a group's events. The job also cancels those multi-event bookings of cancelled
-// events whose home is another group.
+// Watch starts the job that publishes the end of a group's events. The job also cancels those multi-event bookings (bundles) of
+// cancelled events that another group, their home, coordinates.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
 	ctx, starts := term.Context(), make(map[uint32]cachedStart)
 	term.Poll(PollInterval, func() time.Duration {

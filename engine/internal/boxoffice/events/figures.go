@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the live figures of a sale. Under the group's lock it only looks up counters and searches by bisection.
-// Totals over all bookings come from the cached sums of package report.
+// This file reads the live metrics of a sale. Under the group's lock it only reads counters and does binary searches. Totals over
+// all bookings come from the cached sums of package report.
 
 const (
 	recentWindow = 5 * time.Minute
@@ -37,7 +37,7 @@ func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx conte
 			Recent: countCheckouts(v, now.Add(-recentWindow)), LastDay: countCheckouts(v, now.Add(-day)),
 		}, nil
 	})
-	// Without claims of its own, the latency would only show when another organiser sells.
+	// Latency is measured per group. For an event without recent claims, it would only reveal another organizer's sale.
 	if err != nil || !claimed {
 		return f, err
 	}
@@ -79,11 +79,11 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 	}
 	var c *onsale.Category
 	for i := range uint32(x.Len()) {
-		if name := x.Category(i); c == nil || c.Name != name { // neighbours mostly have the same
+		if name := x.Category(i); c == nil || c.Name != name { // saves a lookup: neighbouring seats mostly share a category
 			c = category(name)
 		}
 		c.Total++
-		switch inventory.Status(packed[i/4] >> (2 * (i % 4)) & 3) {
+		switch inventory.Status(packed[i/4] >> (2 * (i % 4)) & 3) { // two bits for each seat
 		case inventory.Available:
 			c.Free++
 		case inventory.Held:

@@ -22,10 +22,11 @@ const (
 type saleSeries struct {
 	movements iter.Seq[report.Movement]
 	currency  string
-	line      []queue.Sample
+	line      []queue.Sample // samples of the waiting room, oldest first
 }
 
-// span returns the first and the last second to show. An import does not begin a sale: it may be from years ago.
+// span returns the first and the last second to show. minutes limits it to the recent past; 0: the whole sale. Imported bookings
+// do not mark the sale's start, because they may be years old.
 func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool) {
 	first = math.MaxInt64
 	for m := range c.movements {
@@ -84,8 +85,8 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 			until = max(s.At, c.line[i+1].At-1)
 		}
 		for n := pointAfter(s.At); until >= first-step && n <= pointAfter(until); n++ {
-			most := cmp.Or(points[n].Line, &s.Line)
-			points[n].Line = &onsale.Line{Waiting: max(most.Waiting, s.Waiting), Inside: max(most.Inside, s.Inside), AdmittedMinute: max(most.AdmittedMinute, s.AdmittedMinute)}
+			peak := cmp.Or(points[n].Line, &s.Line)
+			points[n].Line = &onsale.Line{Waiting: max(peak.Waiting, s.Waiting), Inside: max(peak.Inside, s.Inside), AdmittedMinute: max(peak.AdmittedMinute, s.AdmittedMinute)}
 		}
 	}
 	return points, int(step)

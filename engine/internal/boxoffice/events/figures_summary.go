@@ -75,7 +75,7 @@ const (
 	maxForecastWithoutQueue = 30 * 60
 )
 
-// sellOut returns onsale.Summary.SellOutSeconds.
+// sellOut estimates the seconds until the places left are sold, at the last minute's rate. It returns 0 for no forecast.
 func sellOut(s *onsale.Summary, left int) int {
 	if s.BookingsLastMinute < minBookingsForForecast {
 		return 0

@@ -11,11 +11,11 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file logs stored values that a release accepted without checking them, so that operators can correct them.
-// Responses show such a value as the nearest valid one.
+// This file logs stored times after the year 9999, which older releases accepted, so that operators can correct them. Responses
+// show such a time as the nearest valid one.
 
-// LogInvalidValues logs a warning for each such value in a group that this node has begun to lead. The leader of group 1 also does the
-// keys, because the directory runs no jobs. Archived events are left out: they would have to be loaded.
+// LogInvalidValues logs a warning for each such time in a group that this node has begun to lead. The leader of group 1 also
+// checks the API keys in the directory. Archived events are skipped: they would have to be loaded.
 func LogInvalidValues(term *jobs.Runner, log *slog.Logger, set *replicas.Set, group int) {
 	term.Go(func() {
 		for _, id := range endlessSales(set.Reader(group)) {

@@ -36,8 +36,8 @@ type cancellation struct {
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
-// does. Sales continue meanwhile, so the result is of no single moment. Its refunds leave out the shares of events beyond the caller's
-// scope.
+// does. Sales continue meanwhile, so the result is not a consistent snapshot. Its refunds leave out the shares of events beyond
+// the caller's scope.
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	ctx = replicas.OneRead(ctx)
 	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int)}
@@ -64,13 +64,13 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 func (c *cancellation) addRecord(v txn.View, n uint32) {
 	b := v.Inventory().Booking(n)
 	if b.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
-		return
+		return // cancelled, or only the payment for a move
 	}
 	tickets := int(inventory.People(v.Inventory().BookingSeats(n)))
 	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
 	case !ok:
 		c.add(tickets, billing.RemainingOf(v, n))
-	case bundle.Home == 0:
+	case bundle.Home == 0: // this group is its home
 		c.bundles[bundleAt{v.Group, bundle.Number}] += tickets
 	default:
 		c.bundles[bundleAt{int(bundle.Home), bundle.At}] += tickets
@@ -94,12 +94,12 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 		if err != nil {
 			return err
 		}
-		own, err := partsInScope(ctx, first, &bundle)
+		inScope, err := partsInScope(ctx, first, &bundle)
 		if err != nil {
 			return err
 		}
 		if err := txn.Local(ctx, first, func(v txn.View) error {
-			c.add(tickets, billing.RemainingOfParts(v, &bundle, own))
+			c.add(tickets, billing.RemainingOfParts(v, &bundle, inScope))
 			return nil
 		}); err != nil {
 			return err
@@ -111,17 +111,17 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 
 // partsInScope says for each part of a bundle whether the caller may know its money.
 func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.BundleInfo) ([]bool, error) {
-	own, caller := make([]bool, len(bundle.Parts)), first.Catalog.Identity(ctx)
+	inScope, caller := make([]bool, len(bundle.Parts)), first.Catalog.Identity(ctx)
 	for i, p := range bundle.Parts {
-		if own[i] = !caller.Limited(); !own[i] {
+		if inScope[i] = !caller.Limited(); !inScope[i] {
 			ref, err := first.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), first.Group), p.Event)
 			if err != nil {
 				return nil, err
 			}
-			own[i] = caller.Reaches(ref.ID)
+			inScope[i] = caller.Reaches(ref.ID)
 		}
 	}
-	return own, nil
+	return inScope, nil
 }
 
 func (c *cancellation) add(tickets int, left billing.Remaining) {
@@ -178,7 +178,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		if res = (shard.Result{}); v.Version != ref.Version {
-			res.Err = boxoffice.ErrSettingsChanged // the plan continues the numbers of ref
+			res.Err = boxoffice.ErrSettingsChanged // the plan was built from ref's chart, which may be outdated
 			return nil
 		}
 		res.Err = v.Office.RefuseChart(v.No, plan, &res)

@@ -23,7 +23,7 @@ import (
 // This file keeps each event's footprint up to date in the directory: the seats, charts and bytes of settings that count
 // against its venue's quota. A change reserves quota first, and the group's leader reports the actual use afterwards.
 
-// Scope returns the venues of a request's caller as commands carry them: none while the cluster has older nodes.
+// Scope returns the venues of a request's caller, for use in a command. It returns none while older nodes could not decode them.
 func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
 	venues := m.Venues(ctx)
 	if len(venues) == 0 {

@@ -68,7 +68,7 @@ type bundleRefund struct {
 func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []bundleRefund {
 	s, ev := v.Seats(), v.Inventory()
 	if s.PaidFor(v.No, n) != 0 {
-		return bundles
+		return bundles // the payment for a move, which is counted with its booking
 	}
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
@@ -82,13 +82,13 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 			}
 		}
 	}
-	switch of, _ := s.Bundle(b.Bundle); {
-	case r.ofEvent && (!cancelled || !settled && of.Home == 0): // otherwise another group refunds it
+	switch bundle, _ := s.Bundle(b.Bundle); {
+	case r.ofEvent && (!cancelled || !settled && bundle.Home == 0): // Home 0: this group makes the refund
 		c.Total++
 	case r.owedBy == billing.ByProvider || b.Bundle == 0:
 		c.count(r)
-	case of.Home != 0:
-		return append(bundles, bundleRefund{r, int(of.Home), of.At})
+	case bundle.Home != 0:
+		return append(bundles, bundleRefund{r, int(bundle.Home), bundle.At})
 	default:
 		return append(bundles, bundleRefund{r, v.Group, b.Bundle})
 	}
@@ -106,7 +106,7 @@ func (c *Refunds) count(r refundStatus) {
 	}
 }
 
-// addBundle counts a bundle. It is owed unless its group tells otherwise.
+// addBundle counts a multi-event booking. Its refund counts as owed unless its home group shows that it was paid out.
 func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundleRefund) error {
 	var b shard.BundleInfo
 	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {

@@ -28,7 +28,7 @@ func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, 
 	if ref.Settings.WaitingRoom == nil {
 		return nil, fmt.Errorf("%w: %s", ErrNoWaitingRoom, ref.ID)
 	}
-	room, night, err := m.Queues.RoomOfEvent(ctx, ref.Group, ref.No)
+	room, night, err := m.Queues.RoomOfEvent(ctx, ref.Group, ref.No) // night: the event's index among those that share the room
 	if errors.Is(err, replicas.ErrNotHere) {
 		if err = m.openRoom(ctx, ref.Group, ref.No, ref.ID, ref.SeriesNo, &ref.Settings); err != nil {
 			return nil, err
@@ -94,7 +94,7 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
 		return err
 	}
-	nights := 0
+	sharingEvents := 0
 	for _, p := range series {
 		if p.ID == set.EventID() {
 			continue
@@ -112,8 +112,8 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 			}
 			return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
 		}
-		if nights++; nights >= waitroom.MaxNights {
-			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, nights)
+		if sharingEvents++; sharingEvents >= waitroom.MaxNights {
+			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, sharingEvents)
 		}
 	}
 	return nil

@@ -17,8 +17,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// An event's id has the date that it was created with, and keeps it when the event is postponed. So ids alone do not keep two
-// events from selling a venue's seats for the same time.
+// This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
+// ids do not ensure that, because a postponed event keeps the id with its original date.
 
 // saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. Without OffsaleAt it is
 // the end that the event would have had if it had been created with them.
@@ -91,15 +91,15 @@ func (m *Manager) roomHasOpened(ref *catalog.Event) (opened bool, err error) {
 
 func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
 
-// checkTimeIsFree returns ErrEventExists if an event other than own takes place at the venue, date and time of these settings.
-// Cancelled events do not count. It reads this node's replicas, so it misses a change of the same moment.
-func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, own string) error {
+// checkTimeIsFree returns ErrEventExists if an event other than ownID takes place at the venue, date and time of these settings.
+// Cancelled events do not count. It reads this node's replicas, so it can miss a concurrent change.
+func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, ownID string) error {
 	candidates, err := eventsPossiblyAt(c, s)
 	if err != nil {
 		return err
 	}
 	for _, id := range candidates {
-		if id == own {
+		if id == ownID {
 			continue
 		}
 		other, err := c.Event(ctx, id)

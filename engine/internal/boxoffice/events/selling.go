@@ -17,7 +17,7 @@ type Sales struct {
 	Opened  <-chan struct{} // closed once all nodes are open
 
 	mu     sync.Mutex
-	at     time.Time
+	at     time.Time // when groups was cached
 	groups map[int]bool
 	starts map[[16]byte]cachedStart // of events whose sale has no end, by their nonces
 }

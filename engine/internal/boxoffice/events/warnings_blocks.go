@@ -18,9 +18,9 @@ const (
 
 // block is the part of a block, or of a channel, that a change affects.
 type block struct {
-	inventory.LotLabel
-	seats  []uint32
-	places int
+	inventory.LotLabel // its channel, reason and end
+	seats              []uint32
+	places             int
 }
 
 // blocks groups seats and standing places by why they are off general sale, in the order in which they are added.

@@ -57,7 +57,8 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 	return slices.Concat(move.next.PriceWarnings(move.index.Shown().Chart()), all, ofCategories), err
 }
 
-// lostPlaces returns, by area, the places that inventory.Lots.Shrink would remove: the newest blocks lose theirs first.
+// lostPlaces returns, by area, the blocked and channel places that no longer fit on the next chart. A lot is one block's or
+// channel's places in one area. As in inventory.Lots.Shrink, the newest lots lose theirs first.
 func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	ev := v.Inventory()
 	lost, room := make([]blocks, ev.Areas()), make([]int, ev.Areas())
@@ -78,14 +79,14 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 // categoryLosses lists the prices of ticket types and channels that seats lose with their category, and the parties who would wait
 // for a category that is gone.
 func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
-	was, is := categoriesInUse(ref.Chart), categoriesInUse(next)
+	usedBefore, usedAfter := categoriesInUse(ref.Chart), categoriesInUse(next)
 	newNames := make(map[string]bool)
 	for _, name := range renamed {
 		newNames[name] = true
 	}
 	split := make(map[string]string) // a category → a new one that gets some of its seats or areas
 	note := func(from, to string) {
-		if !was[to] && !newNames[to] {
+		if !usedBefore[to] && !newNames[to] {
 			split[from] = to
 		}
 	}
@@ -104,7 +105,7 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 		warn := func(format string, args ...any) {
 			all = append(all, chart.Problem{Where: "categories." + c.Name, Problem: fmt.Sprintf(format, args...)})
 		}
-		gone := was[c.Name] && !is[c.Name] && renamed[c.Name] == ""
+		gone := usedBefore[c.Name] && !usedAfter[c.Name] && renamed[c.Name] == ""
 		switch prices, to := specialPrices(&ref.Settings, c.Name), split[c.Name]; {
 		case prices == "":
 		case gone:
@@ -129,15 +130,15 @@ func categoriesInUse(x *chart.Index) map[string]bool {
 
 // specialPrices names the ticket types and channels that have a price for a category.
 func specialPrices(s *settings.Settings, category string) string {
-	has := func(prices map[string]payment.Money) bool { _, ok := prices[category]; return ok }
+	hasPrice := func(prices map[string]payment.Money) bool { _, ok := prices[category]; return ok }
 	var names []string
 	for _, name := range input.SortedKeys(s.TicketTypes) {
-		if has(s.TicketTypes[name]) {
+		if hasPrice(s.TicketTypes[name]) {
 			names = append(names, fmt.Sprintf("the ticket type %q", cmp.Or(s.TicketTypeInfo[name].DisplayName, name)))
 		}
 	}
 	for _, name := range input.SortedKeys(s.ChannelPrices) {
-		if c := s.ChannelPrices[name]; has(c.Prices) || slices.ContainsFunc(slices.Collect(maps.Values(c.TicketTypes)), has) {
+		if c := s.ChannelPrices[name]; hasPrice(c.Prices) || slices.ContainsFunc(slices.Collect(maps.Values(c.TicketTypes)), hasPrice) {
 			names = append(names, fmt.Sprintf("the channel %q", name))
 		}
 	}

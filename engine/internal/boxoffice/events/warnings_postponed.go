@@ -15,10 +15,10 @@ import (
 // Ends do not move, because only staff know whether one depends on the show, like house seats, or on the calendar, like a presale.
 func postponementWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
 	var timed blocks
-	var vouchers, inside int
+	var vouchers, checkedIn int
 	var now, firstEnd int64
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		now, timed, inside = v.Now, timedBlocks(v), v.Office.Inside(v.No)
+		now, timed, checkedIn = v.Now, timedBlocks(v), v.Office.Inside(v.No)
 		vouchers, firstEnd = timedVouchers(v, next)
 		return nil
 	}); err != nil {
@@ -36,9 +36,9 @@ func postponementWarnings(ctx context.Context, ref *catalog.Event, next *setting
 		all = append(all, chart.Problem{Where: "vouchers", Problem: fmt.Sprintf(
 			"the validity of %s does not move with the event: the earliest end is %s", plural(vouchers, "voucher"), next.Relative(time.UnixMilli(firstEnd)))})
 	}
-	if inside > 0 && next.EventDate != ref.Settings.EventDate {
+	if checkedIn > 0 && next.EventDate != ref.Settings.EventDate {
 		all = append(all, chart.Problem{Where: "checkins", Problem: fmt.Sprintf(
-			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", plural(inside, "ticket"))})
+			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", plural(checkedIn, "ticket"))})
 	}
 	return all, nil
 }
@@ -66,7 +66,7 @@ func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64)
 			return
 		}
 		_, own := v.Settings.Vouchers[code]
-		if is, named := next.Vouchers[code]; (own || named) && settings.VoucherLimits(&is).Until != end {
+		if changed, inNext := next.Vouchers[code]; (own || inNext) && settings.VoucherLimits(&changed).Until != end {
 			return
 		}
 		if count++; count == 1 || end < first {

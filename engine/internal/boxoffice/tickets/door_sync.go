@@ -37,8 +37,8 @@ type Pass struct {
 type passPosition struct {
 	Epoch   [16]byte
 	First   bool   // the reader has nothing, and needs all valid bookings
-	Since   uint64 // else it has all changes up to this place in the feed
-	Until   uint64 // the event's last change when this pass began, or on a node that was further behind
+	Since   uint64 // unless First: the reader has all changes up to this sequence number of the feed
+	Until   uint64 // Since of the next pass: the event's last change when this one began, or less if a node lagged
 	Booking uint32 // the last one that this pass has checked; 0: it has not begun
 }
 
@@ -46,7 +46,7 @@ type passPosition struct {
 type passCursor struct {
 	Epoch   [16]byte
 	First   bool
-	Keyed   bool     // the feed had its key already
+	Keyed   bool     // the feed had its encryption key when the cursor was made
 	Places  [16]byte // Since and Until, encrypted: the feed also counts the changes of other organizers
 	Booking uint32
 }
@@ -88,8 +88,8 @@ func lastChange(v txn.View, n uint32) uint64 {
 	if b.Bundle == 0 {
 		return b.Seq
 	}
-	lead := orderRecordOf(v, n)
-	return max(b.Seq, v.Seats().Event(lead.Event).Booking(lead.Booking).Seq)
+	orderAt := orderRecordOf(v, n)
+	return max(b.Seq, v.Seats().Event(orderAt.Event).Booking(orderAt.Booking).Seq)
 }
 
 // Changed yields the changed bookings of one page, until the caller has enough.
@@ -110,7 +110,7 @@ func (p *Pass) wants(v txn.View, n uint32) bool {
 	if p.at.First {
 		changed = v.Inventory().Booking(n).State == inventory.BookingBooked
 	}
-	return changed && v.Seats().PaidFor(v.No, n) == 0
+	return changed && v.Seats().PaidFor(v.No, n) == 0 // the payment for a move has no tickets
 }
 
 // Cursor returns the position of the next page or, once the pass is done, of the next pass.

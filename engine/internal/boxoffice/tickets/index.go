@@ -20,12 +20,12 @@ type Lists struct {
 
 // index finds the bookings that may have a seat, or places in an area. It can name one that has lost them since.
 type index struct {
-	of eventKey
+	event eventKey
 
 	mu              sync.Mutex
-	bookings, holds uint32     // the newest that it has seen
+	bookings, holds uint32     // the highest booking and hold numbers that are indexed
 	bySeat          []uint32   // the last booking that has got the seat
-	byArea          [][]uint32 // ascending
+	byArea          [][]uint32 // the bookings in each area, ascending
 }
 
 // eventKey names an event with its chart: the epoch changes with the chart, and when a backup is restored.
@@ -39,8 +39,8 @@ type eventKey struct {
 func (l *Lists) index(v txn.View) *index {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	x := &index{of: eventKey{v.Group, v.No, v.Inventory().Epoch()}}
-	if i := slices.IndexFunc(l.recent, func(other *index) bool { return other.of == x.of }); i >= 0 {
+	x := &index{event: eventKey{v.Group, v.No, v.Inventory().Epoch()}}
+	if i := slices.IndexFunc(l.recent, func(other *index) bool { return other.event == x.event }); i >= 0 {
 		x = l.recent[i]
 		l.recent = slices.Delete(l.recent, i, i+1)
 	}

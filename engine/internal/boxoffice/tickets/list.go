@@ -26,7 +26,7 @@ type Listed struct {
 // position is a place in a door list.
 type position struct {
 	Booking uint32
-	// code is the seat's number. For the booking's nth ticket in an area, ended ones included, it is the code of n places.
+	// code is the seat's number. For the booking's nth ticket in an area, counting ended ones, it is inventory.AreaCode(area, n).
 	code uint32
 }
 
@@ -143,7 +143,7 @@ func placeOf(c *chart.Index, t position) uint32 {
 // span has the places of a chart with from ≤ place < to.
 type span struct{ from, to uint32 }
 
-// inSections returns the places and the areas of the sections, both ascending. No names stand for the whole chart.
+// inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.
 func inSections(c *chart.Index, names []string) (places []span, areas []uint32, err error) {
 	if names = splitSections(c, names); len(names) == 0 {
 		for i := range c.Areas() {

@@ -42,8 +42,8 @@ func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []P
 	return parts, err
 }
 
-// ByPart returns the parts of a booking that have one of some tickets, each with their ids. Without ids it returns the parts whose
-// events are not cancelled, or all if there are none.
+// ByPart groups ticket ids by the part of the booking that they belong to. Without ids it returns the parts whose events are not
+// cancelled, or all parts if every event is cancelled.
 func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []string) ([]Part, error) {
 	parts, err := partsOf(ctx, ref, booking)
 	if err != nil {

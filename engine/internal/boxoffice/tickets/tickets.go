@@ -41,7 +41,7 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKe
 
 // Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
 func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
-	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners end a text as a keyboard does
+	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners append Enter or Tab
 	defer func() {
 		if fault != "" && errors.Is(err, ErrInvalid) && !errors.Is(err, ErrLost) {
 			err = fmt.Errorf("%w, or it was misread: %s", err, fault)
@@ -60,7 +60,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	if ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid); err != nil {
 		return nil, t, err
 	}
-	current := raw.MadeWith(&ref.Ciphers)
+	current := raw.MadeWith(&ref.Ciphers) // false if the id is forged, or was issued for a sale that a restore has lost
 	if !current && !signed && !raw.MadeEarlier(&ref.Ciphers) {
 		return nil, t, ErrInvalid
 	}
@@ -79,7 +79,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	return ref, boxoffice.TicketRef{Event: ref.No, Booking: raw.Booking, Code: raw.Code}, nil
 }
 
-// Explain returns a rejection of a genuine ticket, as an ErrLost if its code comes from a move or a reissue that a restore has lost.
+// Explain returns rejection, wrapped as an ErrLost if the ticket comes from a move or a reissue that a restore has lost.
 func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
 	if errors.Is(rejection, boxoffice.ErrTicketEnded) && v.Inventory().WasRestored() && v.Office.Tickets(v.No, t.Booking).List.Lacks(t.Code) {
 		return lostError{rejection}

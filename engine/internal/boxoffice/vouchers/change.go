@@ -25,7 +25,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// perCommand is how many vouchers one command carries, so that the longest ones fit.
+// perCommand is how many vouchers one command carries. Even with the longest codes, it then stays within the size limit.
 const perCommand = 800
 
 var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers, Max)
@@ -47,7 +47,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 		return 0, nil, err
 	}
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
-	var invalid error // it may depend on the event's currency, so it does not stop a retry
+	var validationErr error // reported only if this is no retry, since the event's currency may have changed
 	for i, v := range list {
 		if err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, ""); err != nil {
 			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
@@ -57,20 +57,20 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 			made = append(made, v)
 		}
 		v.Code = pricing.Code(v.Code)
-		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && invalid == nil {
-			invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && validationErr == nil {
+			validationErr = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
 	}
-	// Before the first part is added, although only a later one may need the version.
+	// Wait before the first batch is added, even if only a later one needs the cluster version.
 	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since > raftfsm.FloorsVersion {
 		if err := ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers); err != nil {
 			return 0, nil, err
 		}
 	}
 	added, err = commit(ctx, ref, entries, key, sync.OnceValue(func() error {
-		if invalid != nil {
-			return invalid
+		if validationErr != nil {
+			return validationErr
 		}
 		return makeRoom(ctx, ref, entries, reserve)
 	}))
@@ -79,13 +79,13 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 
 // makeRoom rejects a list that is too long before any part of it is added.
 func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
-	has, fresh := 0, 0
+	existing, fresh := 0, 0
 	for part := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
-			has = v.Office.VoucherEntries(v.No)
+			existing = v.Office.VoucherEntries(v.No)
 			for i := range part {
-				_, own := v.Settings.Vouchers[part[i].Code]
-				if _, listed := v.Office.Voucher(v.No, part[i].Code); !listed && !own {
+				_, inSettings := v.Settings.Vouchers[part[i].Code]
+				if _, listed := v.Office.Voucher(v.No, part[i].Code); !listed && !inSettings {
 					fresh++
 				}
 			}
@@ -97,8 +97,8 @@ func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Vouch
 	switch {
 	case fresh == 0:
 		return nil
-	case has+fresh > Max:
-		return fmt.Errorf("%w, and it has %d", errTooMany, has)
+	case existing+fresh > Max:
+		return fmt.Errorf("%w, and it has %d", errTooMany, existing)
 	}
 	return reserve(ctx, ref, fresh)
 }
@@ -165,7 +165,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 	return count, nil
 }
 
-// fingerprint tells a retry from another list.
+// fingerprint hashes the entries, to detect an idempotency key that is reused for different ones.
 func fingerprint(entries []boxoffice.Voucher) string {
 	h := sha256.New()
 	for part := range slices.Chunk(entries, perCommand) {

@@ -18,12 +18,13 @@ import (
 
 // Edit is the part of a change of an event's settings that concerns vouchers.
 //
-// Holds get their prices from the settings, and an event has room for only so many past settings. So an edit adds new vouchers to
-// the stored settings, but leaves the old ones there, and overrides them in the list. The stored settings are brought up to date
-// when prices change anyway, or when they would become too large.
+// Vouchers are stored in the event's settings, and in a separate voucher list, which overrides the settings. Changing one in the
+// settings counts as a price change, and an event can keep only a limited number of past prices for its holds. So an edit adds new
+// vouchers to the settings, but changes and withdraws existing ones in the list. The settings are rewritten when prices change
+// anyway, or when they would become too large.
 type Edit struct {
 	ref    *catalog.Event
-	before map[string]pricing.Voucher // as the change gets them
+	before map[string]pricing.Voucher // the vouchers before the change, by code
 }
 
 // Begin begins an edit of the vouchers in an event's settings, and of those in its list that have the named codes. It returns
@@ -86,8 +87,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 
 // rewrites reports whether settings with these vouchers change or drop one that a party of the waiting list may have asked for.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
-	for code, was := range e.ref.Settings.Vouchers {
-		if is, has := stored[code]; !has || entryOf(code, is) != entryOf(code, was) {
+	for code, old := range e.ref.Settings.Vouchers {
+		if changed, exists := stored[code]; !exists || entryOf(code, changed) != entryOf(code, old) {
 			return e.ref.Replicas.Supports(raftfsm.Version16)
 		}
 	}
@@ -110,26 +111,26 @@ func (e *Edit) codes(after map[string]pricing.Voucher) []string {
 	return slices.Compact(all)
 }
 
-// plan returns the vouchers to store in the settings, and the changes of the list, which has the entries listed. With rewrite the
-// settings get the vouchers as they are to be, and the list is to drop its overrides.
+// plan returns the vouchers to store in the settings, and the changes of the voucher list, whose current entries are listed. With
+// rewrite, the settings get the final vouchers, and the caller has the list drop its overrides.
 func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffice.Voucher, rewrite bool) (stored map[string]pricing.Voucher, changes []boxoffice.Voucher) {
 	stored = map[string]pricing.Voucher{}
 	for _, code := range e.codes(after) {
 		own, inSettings := e.ref.Settings.Vouchers[code]
-		was, had := e.before[code]
-		is, has := after[code]
-		if inSettings && !rewrite || !inSettings && had { // the list gets the change
+		old, existed := e.before[code]
+		changed, exists := after[code]
+		if inSettings && !rewrite || !inSettings && existed { // the list gets the change
 			if inSettings {
 				stored[code] = own
 			}
-			if entry := entryOf(code, is); had != has || entry != entryOf(code, was) {
-				entry.InSettings, entry.Withdrawn = inSettings, !has
+			if entry := entryOf(code, changed); existed != exists || entry != entryOf(code, old) {
+				entry.InSettings, entry.Withdrawn = inSettings, !exists
 				changes = append(changes, entry)
 			}
 			continue
 		}
-		if has {
-			stored[code] = is
+		if exists {
+			stored[code] = changed
 		}
 		if entry, ok := listed[code]; ok && !entry.InSettings { // it would override the settings
 			changes = append(changes, boxoffice.Voucher{Code: code, Withdrawn: true})

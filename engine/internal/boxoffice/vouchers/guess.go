@@ -27,8 +27,8 @@ func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
 	return Warnings(list)
 }
 
-// Warnings returns a warning about the codes that are too short, and one about those that are numbered consecutively. Each names
-// the first such code. They are not errors, because the codes may be printed already. Another is about the first amount that is rounded.
+// Warnings warns about voucher codes that are easy to guess: once for short ones, and once for consecutively numbered ones. They
+// are not errors, because the codes may be printed already. It also warns about the first amount that will be rounded.
 func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	var short, consecutive []string
 	seen := make(map[numbered]bool)

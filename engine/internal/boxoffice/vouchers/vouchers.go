@@ -23,7 +23,7 @@ import (
 // Max is the maximum number of an event's vouchers, besides those in its settings.
 const Max = 200_000
 
-// SetTerms completes the terms of a claim, which have a voucher's code. It returns false if the event has no such voucher.
+// SetTerms fills in a claim's terms from the voucher whose code is t.Voucher. It returns false if the event has no such voucher.
 func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
 	own, found := ref.Settings.Vouchers[t.Voucher]
 	t.VoucherUses, t.Limits = uint32(own.Uses), settings.VoucherLimits(&own)
@@ -61,7 +61,8 @@ func Any(v txn.View) bool {
 			return true
 		}
 	}
-	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers) // the list has an entry for each of those, to withdraw it
+	// Each voucher of the settings has an entry in the list that withdraws it. Any further entry is a valid voucher.
+	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers)
 }
 
 func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A message that its receiver keeps rejecting does not block the later ones. It is dead-lettered in the group's log
-// until an operator has it sent again. retry.go decides when.
+// A message that its receiver keeps rejecting does not block the later ones. It is dead-lettered in the group's log until an
+// operator has it sent again. retry.go decides when. In names such as shard.SetAside, "aside" means dead-lettered.
 
 // deadLetterAllowance is how many rejected messages in a row are dead-lettered without delay after the receiver has accepted
 // another message. With a limit of one, a receiver that rejects most messages would delay the rest for long. Without a

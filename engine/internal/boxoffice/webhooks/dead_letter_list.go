@@ -26,13 +26,14 @@ type Failed struct {
 	position           failedPosition
 }
 
-// failedPosition is the position of a message in the list of all groups and receivers. It has only what the message's id tells.
+// failedPosition is a dead letter's sort key across all groups and receivers. Cursors contain it, so it reveals no more about the
+// feed than the message's id does.
 type failedPosition struct {
 	since int64
 	group int
 	hook  int
 	at    int64  // of the change; 0 if its id does not have it
-	tail  uint64 // of its id
+	tail  uint64 // the last 8 bytes of the message's id
 }
 
 func (f *Failed) setPosition() {
@@ -180,7 +181,7 @@ func (o *Outbox) stepCommands(group int, hooks [][16]byte, which Choice, step sh
 	for i := range all {
 		switch f := &all[i]; {
 		case which == nil:
-			commands = append(commands, shard.SetAside{Subscriber: hooks[f.Hook], Step: step})
+			commands = append(commands, shard.SetAside{Subscriber: hooks[f.Hook], Step: step}) // no Seq: all of them
 		case slices.Contains(which, f.id()):
 			commands = append(commands, shard.SetAside{Subscriber: hooks[f.Hook], Seq: f.Seq, Step: step})
 		}

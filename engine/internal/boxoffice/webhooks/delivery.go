@@ -33,7 +33,7 @@ type delivery struct {
 	view     view
 	at       uint64 // Seq of the last change that was delivered
 	stored   uint64 // the value of at in the log
-	since    int    // deliveries since stored
+	since    int    // how many messages were delivered since the position was last stored
 	storedAt time.Duration
 	buf      []inventory.FeedEntry
 	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
@@ -61,13 +61,13 @@ func (d *delivery) run(ctx context.Context) {
 	d.to.delivers[d.group].Store(true) // not earlier, because only now the receiver's position is known
 	defer d.to.delivers[d.group].Store(false)
 	ctx, stop := context.WithCancel(ctx)
-	var again sync.WaitGroup
-	again.Add(1)
+	var resending sync.WaitGroup
+	resending.Add(1)
 	d.outbox.Jobs.Go(func() {
-		defer again.Done()
+		defer resending.Done()
 		d.resendLoop(ctx)
 	})
-	defer again.Wait()
+	defer resending.Wait()
 	defer stop() // the receiver may be gone
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.changed()

@@ -75,9 +75,9 @@ type Entry struct {
 // booking increase in byte order until a restore. It has one of two forms:
 //
 //	group,            era (8 bytes),  Seq (8)                    before the feed had its key
-//	group | keyedID,  time (6),       MAC of era and Seq (10)    since
+//	group | keyedID, time (6), MAC of era and Seq (10)   once the feed has its key
 //
-// The second tells nothing about other changes, and no other installation has it.
+// The second form does not reveal how many changes other organizers have, and is unique across installations.
 type messageID [17]byte
 
 const (

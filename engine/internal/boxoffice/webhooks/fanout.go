@@ -23,7 +23,7 @@ type fanout struct {
 	hooks   *venueHooks
 	running map[*receiver]runningDelivery // only of venues that have events in the group
 	at      uint64                        // Seq of the last change that was handed on
-	retries uint64                        // shard.State.RetryCount at that time
+	retries uint64                        // shard.State.RetryCount when last read; it changes when dead letters are to be resent
 	buf     []inventory.FeedEntry
 }
 

@@ -19,12 +19,12 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	all := []prometheus.Collector{o.results}
 	for i, r := range o.receivers {
 		r.counts = o.counters(strconv.Itoa(i))
-		of := prometheus.Labels{"hook": strconv.Itoa(i)}
+		labels := prometheus.Labels{"hook": strconv.Itoa(i)}
 		all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Namespace: "usher", Name: "hook_lag", ConstLabels: of,
+			Namespace: "usher", Name: "hook_lag", ConstLabels: labels,
 			Help: "Changes that were not delivered to the webhook yet, in the groups that this process leads.",
 		}, func() float64 { return float64(r.lag(o.Replicas)) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Namespace: "usher", Name: "hook_set_aside", ConstLabels: of,
+			Namespace: "usher", Name: "hook_set_aside", ConstLabels: labels,
 			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
 		}, func() float64 { return float64(r.countDeadLetters(o.Replicas)) }))
 	}

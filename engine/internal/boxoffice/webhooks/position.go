@@ -20,7 +20,7 @@ type Position struct {
 	Encrypted bool
 }
 
-// unread is the position of a new reader in a group that has halted, whose era it cannot know. It is the beginning of any era.
+// unread is the position of a new reader in a halted group, whose era is unknown. It stands for the start of the feed.
 var unread = Position{Era: math.MaxUint64}
 
 // encrypt returns the position for a reader that must not learn its Seq.
@@ -41,8 +41,8 @@ func (p Position) transform(key *shard.FeedKey, with func(c cipher.Block, dst, s
 	return Position{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), !p.Encrypted}
 }
 
-// A cursor has the era and the Seq of each group. If any is encrypted, a mask of those comes first, and the list has
-// another name.
+// A cursor has the era and the Seq of each group, as uvarints. If any are encrypted, a bit mask of those groups comes first. These
+// names, passed to publicid.SealPosition, tell the two formats apart.
 const (
 	feedList          = "feed"
 	encryptedFeedList = "encrypted feed"

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// probe sends a later change than the one that blocks the others. If the receiver accepts it, the receiver is up, and that
-// change is not sent again at its turn.
+// probe finds out whether the receiver is down, or fails only on the blocking change, by sending a later change out of order. If
+// the receiver accepts that one, it is not sent again at its turn.
 func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
 	change := d.chooseProbe(blocking.Seq)
 	if change == nil {
@@ -23,7 +23,7 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	item, err := d.outbox.Message(ctx, &Entry{feed, *change}, d.to.whole)
 	if err != nil || item == nil {
 		pass.Drop()
-		d.probed[change.Seq] = false // or the round could never end
+		d.probed[change.Seq] = false // count it as tried, or chooseProbe would never start a new round
 		return
 	}
 	d.probed[change.Seq] = d.send(ctx, pass, item).accepted

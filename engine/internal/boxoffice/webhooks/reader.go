@@ -19,8 +19,8 @@ import (
 // ErrReset says that a position is from before a restore from a backup.
 var ErrReset = errors.New("usher: the cluster was restored from a backup: read the feed from the beginning")
 
-// Reader reads the feeds of all groups, as far as they are about the events in a scope. Its position is always that of such a
-// change, and a reader of some events gets it encrypted. Use it from one goroutine.
+// Reader reads the changes of the events in a scope from the feeds of all groups. If the scope is limited, its position is
+// encrypted, because sequence numbers would reveal other organizers' sales. Use it from one goroutine.
 type Reader struct {
 	replicas *replicas.Set
 	groups   []groupReader // at index i for group i+1
@@ -59,8 +59,8 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 		if g.at == unread {
 			g.at = Position{Era: g.feed.Era}
 		}
-		// Anybody can make a plain position, and by trying some would learn the Seq of changes. A real one beyond the key's
-		// beginning was given to a reader of all events, who gets some changes again.
+		// A limited reader could forge unencrypted positions to learn sequence numbers, so such a position is moved back to where
+		// encryption began. A genuine one was issued to a reader of all events, who then gets some changes again.
 		if key := &g.feed.key; scope.Limited() && !g.at.Encrypted && key.Covers(g.at.Seq) {
 			g.at.Seq = key.After
 		}

@@ -54,9 +54,9 @@ func (out *outgoing) try(ctx context.Context) {
 	if !ok {
 		return
 	}
-	had := d.to.accepted.Load()
-	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports
-	// that. A receiver that was down for long so gets each booking only once, in its present state.
+	acceptedBefore := d.to.accepted.Load()
+	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports that. After a long outage, the
+	// receiver therefore gets each booking only once, in its present state.
 	item, err := d.outbox.Message(ctx, &Entry{out.feed, *out.change}, d.to.whole)
 	switch {
 	case err != nil:
@@ -74,19 +74,19 @@ func (out *outgoing) try(ctx context.Context) {
 	case got.accepted:
 		out.result = resultAccepted
 	case !got.gone && ctx.Err() == nil:
-		out.fail(ctx, item, had, &got)
+		out.fail(ctx, item, acceptedBefore, &got)
 	}
 }
 
 // fail handles a change that the receiver did not accept: it dead-letters the change if that is due, and otherwise
 // backs off.
-func (out *outgoing) fail(ctx context.Context, item *Message, had uint64, res *sendResult) {
-	alone := out.failed > 0 && had > out.acceptedBefore
+func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uint64, res *sendResult) {
+	alone := out.failed > 0 && acceptedBefore > out.acceptedBefore
 	out.failsAlone = out.failsAlone || alone
 	if out.failed == 0 {
 		out.began = out.now()
 	}
-	out.failed, out.acceptedBefore = out.failed+1, had
+	out.failed, out.acceptedBefore = out.failed+1, acceptedBefore
 	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
 		out.d.probe(ctx, out.feed, out.change)
 	}

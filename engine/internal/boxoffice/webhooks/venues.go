@@ -41,12 +41,12 @@ func (o *Outbox) Integrations() (x directory.Integrations, err error) {
 // WatchVenues starts the job that makes the receivers follow the directory.
 func (o *Outbox) WatchVenues() {
 	o.Jobs.Go(func() {
-		var have []*directory.Webhook
+		var current []*directory.Webhook
 		for ctx, idle := o.Jobs.Context(), o.Jobs.NewWaiter(); ctx.Err() == nil; {
 			changed := o.Replicas.Changes.Group(0)
-			if x, err := o.Integrations(); err == nil && !slices.Equal(x.Webhooks, have) {
-				have = x.Webhooks
-				o.setVenueHooks(have)
+			if x, err := o.Integrations(); err == nil && !slices.Equal(x.Webhooks, current) {
+				current = x.Webhooks
+				o.setVenueHooks(current)
 			}
 			idle.Wait(ctx, changed, jobs.Never)
 		}
@@ -65,7 +65,7 @@ func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 	o.venues.Store(next)
 	close(old.replaced)
 	for group := 1; group < o.Replicas.Groups(); group++ {
-		o.Replicas.Changes.Raise(group) // a fanout waits for its group
+		o.Replicas.Changes.Raise(group) // wakes the group's fanout, which then picks up the new receivers
 	}
 	for id, r := range old.byID {
 		if next.byID[id] != r {

@@ -56,7 +56,7 @@ func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func(
 	}
 }
 
-// venuesOf returns the sorted venues that have all events of a limited scope.
+// venuesOf returns the venues of a limited scope, or those of its events, sorted.
 func venuesOf(scope *access.Identity) []string {
 	venues := slices.Clone(scope.Venues)
 	if len(venues) == 0 {

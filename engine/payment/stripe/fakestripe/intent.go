@@ -206,17 +206,17 @@ const (
 	chargeAndRefunds
 )
 
-func expands(form url.Values) (most expansion) {
+func expands(form url.Values) (deepest expansion) {
 	for name, values := range form {
 		if !strings.HasPrefix(name, "expand[") {
 			continue
 		}
 		switch values[0] {
 		case "latest_charge":
-			most = max(most, chargeItself)
+			deepest = max(deepest, chargeItself)
 		case "latest_charge.refunds":
-			most = chargeAndRefunds
+			deepest = chargeAndRefunds
 		}
 	}
-	return most
+	return deepest
 }

@@ -61,10 +61,10 @@ func (r *refund) object(pi *intent) map[string]any {
 	return o
 }
 
-// refundList returns the newest refunds, newest first, at most most.
-func (pi *intent) refundList(most int) map[string]any {
+// refundList returns up to limit refunds, newest first.
+func (pi *intent) refundList(limit int) map[string]any {
 	data := []any{}
-	for i := len(pi.refunds) - 1; i >= 0 && len(data) < most; i-- {
+	for i := len(pi.refunds) - 1; i >= 0 && len(data) < limit; i-- {
 		data = append(data, pi.refunds[i].object(pi))
 	}
 	return map[string]any{"object": "list", "url": "/v1/refunds", "has_more": len(data) < len(pi.refunds), "data": data}

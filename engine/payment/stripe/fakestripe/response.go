@@ -32,7 +32,7 @@ type response struct {
 	stored bool
 }
 
-// storedResponse is a stored response.
+// storedResponse is what an idempotency key replays.
 type storedResponse struct {
 	request  string // method, path and parameters
 	response response
@@ -55,9 +55,9 @@ func encode(v any) []byte {
 	return raw
 }
 
-func (a response) write(w http.ResponseWriter, again bool) {
+func (a response) write(w http.ResponseWriter, replayed bool) {
 	w.Header().Set("Content-Type", "application/json")
-	if again {
+	if replayed {
 		w.Header().Set("Idempotent-Replayed", "true")
 	}
 	w.WriteHeader(a.status)
@@ -86,8 +86,8 @@ func (s *Server) ForgetKeys() {
 	clear(s.keys)
 }
 
-// respondOnce does what a request asks for, once for each key. again: the response was stored before.
-func (s *Server) respondOnce(c Call, r *http.Request) (a response, again bool) {
+// respondOnce executes a request once for each idempotency key. replayed is true if it returns the stored response.
+func (s *Server) respondOnce(c Call, r *http.Request) (a response, replayed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	keyed := r.Method == http.MethodPost && c.Key != ""

@@ -145,7 +145,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.cfg.Before != nil && s.applyFault(w, r, c, s.cfg.Before(c)) {
 		return
 	}
-	a, again := s.respondOnce(c, r)
+	a, replayed := s.respondOnce(c, r)
 	if s.cfg.After != nil {
 		if c.Intent == "" {
 			c.Intent = a.intent
@@ -154,7 +154,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	a.write(w, again)
+	a.write(w, replayed)
 }
 
 // applyFault applies a fault. It returns true if the fault replaces the response.
