@@ -55,7 +55,7 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// serveAPIFront takes every route, since this listener sends no streams.
+// serveAPIFront offers every route the fast path (see listener.Front), since this listener sends no streams.
 func (s *Server) serveAPIFront(x *listener.Exchange) {
 	f := s.newFrontConn(x)
 	defer f.free()
@@ -65,7 +65,7 @@ func (s *Server) serveAPIFront(x *listener.Exchange) {
 	}
 }
 
-// serveAPIHTTP serves what the front has left.
+// serveAPIHTTP serves the requests that the fast path has left to net/http.
 func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	delete(r.Header, link.ClientHeader) // gateways use the main listener
 	c := newHTTPConn(w, r, s.authenticateOnAPIPort)

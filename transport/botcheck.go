@@ -68,8 +68,8 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 	return nil
 }
 
-// newPeople returns the bot protection checker. Its metric exists even if it is disabled.
-func newPeople(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
+// newBotChecker returns the bot protection checker. Its metric exists even if it is disabled.
+func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
 	p := cfg.People
 	asks := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(a botcheck.Action) bool {
 		return a == botcheck.Join && !p.Join || a == botcheck.Hold && !p.Hold

@@ -23,7 +23,7 @@ func (s *Server) isFile(r *dispatch.Request) bool {
 // Cache-Control that the route has chosen, "" for none. set replaces all lines of a header.
 func (s *Server) guardCaching(r *dispatch.Request, caching string, set func(name, value string)) {
 	switch {
-	case !isRead(r.Method), s.isFile(r) && r.Sent < http.StatusBadRequest:
+	case !isRead(r.Method), s.isFile(r) && r.Sent < http.StatusBadRequest: // these need no further headers
 	case caching == "" || strings.Contains(caching, "no-store"):
 		set("Cache-Control", neverStored)
 		fallthrough

@@ -22,14 +22,14 @@ import (
 // ReasonHeader is a header in which operators can say why they change something. It is recorded in the audit log.
 const ReasonHeader = dispatch.ReasonHeader // "Usher-Reason"
 
-// callers decides who makes a request. Nothing else in this package does.
+// callers authenticates requests. Nothing else in this package does. A caller without an Identity is trusted with everything.
 type callers struct {
 	backend *backend.Backend
-	access  *access.Access // nil if the engine has no keys
-	check   func(*http.Request) (engine.Caller, error)
+	access  *access.Access                             // nil if the engine has no keys
+	check   func(*http.Request) (engine.Caller, error) // Config.Callers; may be nil
 	origins *origins
-	trust   bool
-	closed  bool
+	trust   bool           // Config.TrustCallers
+	closed  bool           // Config.ClosedWithoutKeys
 	proxies []netip.Prefix // whose forwarded addresses count
 	keyless prometheus.Counter
 
@@ -98,7 +98,8 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	return caller, err
 }
 
-// with returns who sends this Authorization header from this origin. Either may be "". A gateway only presumes it.
+// with returns who sends this Authorization header from this origin. Either may be "". A gateway cannot verify it, and uses the
+// result only for its own limits.
 func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
 	if c.upstream != nil {
 		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization))}, nil
@@ -109,18 +110,18 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 		}
 		return engine.Caller{}, nil
 	}
-	unread := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
-	has, err := c.access.HasKeys()
+	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
+	hasKeys, err := c.access.HasKeys()
 	switch {
 	case err != nil:
 		return engine.Caller{}, err
-	case !has && c.trust && !c.closed:
+	case !hasKeys && c.trust && !c.closed:
 		return engine.Caller{}, nil
-	case !has && unread != nil:
-		return engine.Caller{}, unread
-	case !has && c.closed:
+	case !hasKeys && keysUnknownErr != nil:
+		return engine.Caller{}, keysUnknownErr
+	case !hasKeys && c.closed:
 		return engine.Caller{}, fmt.Errorf("%w: this server has no keys yet: create the first one on its own machine, with usher key create", access.ErrUnauthenticated)
-	case !has:
+	case !hasKeys:
 		return engine.Caller{}, nil
 	}
 	token := request.BearerToken(authorization)
@@ -153,8 +154,8 @@ func (c *callers) shut() bool {
 	if !c.closed || c.access == nil {
 		return false
 	}
-	has, err := c.access.HasKeys()
-	return err == nil && !has
+	hasKeys, err := c.access.HasKeys()
+	return err == nil && !hasKeys
 }
 
 // ownAuth reports whether an application authenticates the callers, here or upstream.

@@ -30,7 +30,8 @@ var hotReads = map[string]bool{
 	api.SeatsPath:                         true,
 }
 
-// serveFront serves writes, hot reads and handshakes as onMainPort and serveHTTP would. It leaves other requests to them.
+// serveFront is the main listener's fast path, which bypasses net/http; see listener.Front. It serves writes, hot reads and
+// handshakes as onMainPort and serveHTTP would. The empty cases send nothing, which leaves the request to net/http.
 func (s *Server) serveFront(x *listener.Exchange) {
 	f := s.newFrontConn(x)
 	defer f.free()

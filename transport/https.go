@@ -30,7 +30,7 @@ func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 		return l
 	}
 	c := s.tls.Clone()
-	// What is left of Config.TLS belongs to the certificates: an ACME authority checks a domain with a protocol of its own.
+	// Keep the other ALPN protocols of Config.TLS: an ACME authority validates a domain with one of its own.
 	for _, p := range s.tls.NextProtos {
 		if p != "h2" && p != "http/1.1" {
 			protocols = append(protocols, p)
@@ -73,7 +73,7 @@ func (s *Server) onMainPort(h http.Handler) http.Handler {
 }
 
 func (s *Server) requireHTTPS(host string, add func(name, value string)) {
-	if s.tls != nil && onUsualPort(host) {
+	if s.tls != nil && onDefaultPort(host) {
 		add("Strict-Transport-Security", strictTransport)
 	}
 }
@@ -82,8 +82,8 @@ func (s *Server) requireHTTPS(host string, add func(name, value string)) {
 // ports, so it is safe only where the host's usual port for HTTPS is ours.
 const strictTransport = "max-age=2592000"
 
-// onUsualPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.
-func onUsualPort(host string) bool {
+// onDefaultPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.
+func onDefaultPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
 }
 

@@ -61,7 +61,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	return err
 }
 
-// portServer is an [http.Server], with or without a front.
+// portServer is an [http.Server], or a [listener.Front] around one.
 type portServer interface {
 	Serve(net.Listener) error
 	Shutdown(context.Context) error

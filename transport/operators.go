@@ -102,11 +102,11 @@ func (c *callers) knowsKeys() error {
 	if c.access == nil {
 		return nil
 	}
-	unread := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
-	if has, err := c.access.HasKeys(); has || err != nil {
+	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
+	if hasKeys, err := c.access.HasKeys(); hasKeys || err != nil {
 		return err
 	}
-	return unread
+	return keysUnknownErr
 }
 
 // withKeyRoutes serves the routes for keys, sessions and the audit log beside h, since a new server's first key is made here. They have

@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file is where an application's own callers and errors enter. Behind it, a buyer has all its fields, and no error has the
-// application's text.
+// This file normalizes the results of an application's own authentication (Config.Callers, or a middleware). It fills in a
+// buyer's missing fields, and keeps the text of the application's errors from clients.
 
 // ownCheck wraps Config.Callers. It returns nil for nil.
 func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger) func(*http.Request) (engine.Caller, error) {

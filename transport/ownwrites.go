@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// noteWrite brings the live maps of a holder up to date who has changed seats over HTTP, or has lost them to somebody else.
+// noteWrite is called after each response. Under load, websockets get seat changes with a delay. If a holder's HTTP request has
+// changed seats (2xx) or lost them to somebody else (409), noteWrite lets that holder's websockets skip the delay.
 func (s *Server) noteWrite(r *dispatch.Request) {
 	if !s.live.Crowded() || r.Nested || !mayChangeSeats(r) || r.Sent >= http.StatusMultipleChoices && r.Sent != http.StatusConflict {
 		return

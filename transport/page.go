@@ -27,17 +27,17 @@ func (s *Server) servePage(page http.Handler) handler {
 	eager, _ := page.(eagerPage)
 	reading, _ := page.(readingPage)
 	return func(w http.ResponseWriter, r *http.Request) error {
-		serve, reads := page, ""
+		serve, readOrigin := page, ""
 		if reading != nil {
-			reads = s.readURL(r)
+			readOrigin = s.readURL(r)
 		}
-		if reads != "" {
-			serve = reading.ReadingFrom(reads)
+		if readOrigin != "" {
+			serve = reading.ReadingFrom(readOrigin)
 		}
 		if eager != nil && r.URL.Path == "/" {
 			if ev, ok := s.shownEvent(r); ok && !ev.Unpublished { // the page is the same for all callers
 				for _, address := range eager.First(ev.EventID, ev.ChartID, ev.ChartSHA256) {
-					from := reads
+					from := readOrigin
 					if from == "" || strings.HasPrefix(address, eventList) {
 						from = proxy.BasePath(r)
 					}
@@ -50,7 +50,7 @@ func (s *Server) servePage(page http.Handler) handler {
 	}
 }
 
-// eventList is the first call of the page. From its answer the page learns where to make the others.
+// eventList is the first call of the page. From its response the page learns where to make the others.
 const eventList = "/v1/events?"
 
 // readURL returns the origin at which the server's page finds the API-only listener, "" if there is none.
@@ -63,8 +63,8 @@ func (s *Server) readURL(r *http.Request) string {
 
 // announceReadURL tells the server's page where to read. Pages of other origins cannot see the header.
 func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
-	if reads := s.readURL(r); reads != "" {
-		w.Header().Set("Usher-Reads", reads)
+	if readOrigin := s.readURL(r); readOrigin != "" {
+		w.Header().Set("Usher-Reads", readOrigin)
 	}
 }
 
@@ -84,7 +84,7 @@ func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 		return ev, false
 	}
 	for i := range near.Items {
-		if !past(&near.Items[i], now) {
+		if !isPast(&near.Items[i], now) {
 			return near.Items[i], true
 		}
 	}
@@ -98,7 +98,7 @@ func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 	return all.Items[0], true
 }
 
-// past does the same as isPast in app.js.
-func past(e *engine.Event, now time.Time) bool {
+// isPast reports whether an event's sale has ended, or it began over a day ago. It must agree with isPast in web/static/app.js.
+func isPast(e *engine.Event, now time.Time) bool {
 	return e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) || e.StartsAt.Add(24*time.Hour).Before(now)
 }

@@ -7,11 +7,12 @@ import (
 	"sync/atomic"
 )
 
-// places are the addresses of this process's listeners, nil while they are not served.
+// places has the addresses of the main and the API-only listener, so that each can refer clients to the other. An address is nil
+// while its listener is not served.
 type places struct {
 	main, api atomic.Pointer[net.TCPAddr]
 	secure    bool                     // both speak HTTPS
-	last      atomic.Pointer[neighbor] // each call of the API-only listener needs one, and nearly always the same
+	last      atomic.Pointer[neighbor] // caches the result of mainFor, which each call on the API-only listener needs
 }
 
 // neighbor has the arguments and the result of places.beside.
@@ -47,6 +48,7 @@ func (p *places) readsFor(host string) string {
 	return p.beside(host, main, api)
 }
 
+// beside returns the origin of the listener other, for a client that has reached at as host; "" if host lacks the port of at.
 func (p *places) beside(host string, at, other *net.TCPAddr) string {
 	if at == nil || other == nil || !strings.HasSuffix(host, ":"+strconv.Itoa(at.Port)) {
 		return ""

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// Of each proxySample forwarded reads, proxyQuorum must point to an unlisted proxy. A few always do, such as those from offices.
+// An unlisted proxy is reported if proxyQuorum of proxySample forwarded reads have passed one. A few always do, as from offices.
 const proxySample, proxyQuorum = 50, 45
 
 // unlistedProxy detects a proxy in front of the trusted ones that is missing from Config.TrustedProxies. Clients can forge the
@@ -43,7 +43,7 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if addr != proxy.AllegedAddr(r) {
+	if addr != proxy.AllegedAddr(r) { // X-Forwarded-For names a further address before the supposed client
 		if u.relayed++; u.relayed == proxyQuorum {
 			u.found.Set(1)
 			u.warn.Do(func() {

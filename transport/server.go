@@ -129,7 +129,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if err != nil {
 		return err
 	}
-	checker, err := newPeople(cfg, b, s.log)
+	checker, err := newBotChecker(cfg, b, s.log)
 	if err != nil {
 		return err
 	}

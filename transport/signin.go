@@ -67,7 +67,7 @@ func (c *callers) inSession(ctx context.Context, h request.Header, id string) (e
 	return engine.Caller{Name: i.Scope(), Identity: i}, nil
 }
 
-// keylessMay is [sessions.Service.Keyless].
+// keylessMay returns what callers without a key may do, for [sessions.Service.Keyless].
 func (c *callers) keylessMay() (string, error) {
 	switch {
 	case c.check != nil:
@@ -75,13 +75,13 @@ func (c *callers) keylessMay() (string, error) {
 	case c.access == nil:
 		return sessions.Everything, nil
 	}
-	unread := c.knowsKeys()
-	switch has, err := c.access.HasKeys(); {
-	case unread != nil || err != nil:
-		return "", cmp.Or(unread, err)
-	case !has && c.closed:
+	keysUnknownErr := c.knowsKeys()
+	switch hasKeys, err := c.access.HasKeys(); {
+	case keysUnknownErr != nil || err != nil:
+		return "", cmp.Or(keysUnknownErr, err)
+	case !hasKeys && c.closed:
 		return sessions.Nothing, nil
-	case !has || c.trust:
+	case !hasKeys || c.trust:
 		return sessions.Everything, nil
 	}
 	return sessions.OnlyPublic, nil

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// socketCallers says who uses a websocket. A websocket can outlast its caller's token, so this is asked again and again.
+// socketCallers implements live.Callers. A websocket can outlast its caller's token, so the caller is authenticated repeatedly.
 type socketCallers struct {
 	*callers
 	limiter *limits.Limiter
@@ -86,7 +86,7 @@ func (c socketCallers) mayTrust() bool {
 // Now returns ctx if its caller is still authenticated. Otherwise it returns a context whose caller may do only what
 // everybody may, and the reason.
 func (c socketCallers) Now(ctx context.Context) (context.Context, error) {
-	err := c.stillIs(ctx, engine.CallerFrom(ctx).Identity)
+	err := c.checkIdentity(ctx, engine.CallerFrom(ctx).Identity)
 	if !errors.Is(err, access.ErrUnauthenticated) {
 		return ctx, nil // after other errors the engine has stopped, which the next call will find out
 	}
@@ -99,7 +99,7 @@ func (c socketCallers) still(ctx context.Context) error {
 	return err
 }
 
-func (c socketCallers) stillIs(ctx context.Context, i *access.Identity) error {
+func (c socketCallers) checkIdentity(ctx context.Context, i *access.Identity) error {
 	if i != nil && i.Page != "" {
 		if err := c.origins.stillAllow(i); err != nil {
 			return err
@@ -137,6 +137,6 @@ func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 // resumed counts a call without a key over a websocket or in a batch, if there are keys.
 func (c socketCallers) resumed(ctx context.Context) {
 	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
-		_, _ = c.with(ctx, "", "")
+		_, _ = c.with(ctx, "", "") // called only for its side effect of counting the call
 	}
 }

@@ -32,7 +32,7 @@ type API struct {
 	routes []Route
 
 	bodies *response.Cache
-	asked  response.Requests
+	asked  response.Requests // decoded GET requests; see cached
 	heat   heatReports
 	texts  response.SeatTexts
 
@@ -44,7 +44,7 @@ type Config struct {
 	Backend *backend.Backend
 	Log     *slog.Logger
 	Limiter *limits.Limiter
-	People  *botcheck.Checker
+	People  *botcheck.Checker // bot protection
 	// Stopping is closed when the server stops. That ends the waits for the feed.
 	Stopping <-chan struct{}
 	// Reauthenticate returns an error if the credentials of the caller in the context are no longer valid.

@@ -39,7 +39,8 @@ func revisionReply(b engine.Booking) Response {
 
 func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
 
-// bookReader returns readBook, with an entry in the audit log if the payment method takes the caller's word. trusts may be nil.
+// bookReader returns readBook, with an entry in the audit log if the payment method trusts the caller that the money was paid.
+// trusts may be nil.
 func bookReader(trusts func(method string) bool) func(*Request) engine.BookRequest {
 	if trusts == nil {
 		trusts = func(method string) bool { return method == "external" }
@@ -141,7 +142,7 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.SeatIDs, r.TicketIDs, r.Override = someOf(body, "seat_ids"), someOf(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
+	r.SeatIDs, r.TicketIDs, r.Override = nonEmptyTexts(body, "seat_ids"), nonEmptyTexts(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
 	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		a := request.Area(o)
 		if o.Has("ticket_types") {
@@ -160,8 +161,8 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	return r, body
 }
 
-// someOf reads a list that would mean the whole booking if it were empty.
-func someOf(body *request.Fields, name string) (ids []string) {
+// nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.
+func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
 	if body.Has(name) {
 		if ids = body.Texts(name); len(ids) == 0 {
 			body.Refuse(name, "must not be empty; omit it to name all tickets")

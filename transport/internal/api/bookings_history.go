@@ -46,27 +46,27 @@ func readHistoryID(c *Request) string {
 
 // auditedCall says what a route does to a booking.
 type auditedCall struct {
-	causes []history.Type // the items that it can lead to
-	// alone is its item if the engine has none, because no money has moved or a later change has replaced it. It is empty if such
-	// a call has changed nothing.
-	alone history.Type
+	itemTypes []history.Type // the history items that the call can produce
+	// fallbackType is the item to add if the engine's history has none, because no money has moved or a later change has replaced
+	// it. It is empty if such a call has changed nothing.
+	fallbackType history.Type
 }
 
 var cancellations = []history.Type{history.Cancelled, history.TicketsCancelled}
 
 // auditedCalls has the routes by their method and what follows the booking's id.
 var auditedCalls = map[string]auditedCall{
-	"PATCH ":         {alone: history.Changed},
-	"DELETE ":        {causes: cancellations},
+	"PATCH ":         {fallbackType: history.Changed},
+	"DELETE ":        {itemTypes: cancellations},
 	"POST /cancel":   {cancellations, history.TicketsCancelled},
 	"POST /move":     {[]history.Type{history.Moved}, history.Moved},
 	"POST /reissue":  {[]history.Type{history.Reissued}, history.Reissued},
-	"POST /payout":   {causes: []history.Type{history.PaidOut}},
-	"POST /refund":   {causes: []history.Type{history.KeptRefunded}},
-	"POST /tender":   {causes: []history.Type{history.TenderCorrected}},
-	"POST /resale":   {causes: []history.Type{history.Listed}},
-	"DELETE /resale": {causes: []history.Type{history.Withdrawn}},
-	"POST /disputes": {causes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},
+	"POST /payout":   {itemTypes: []history.Type{history.PaidOut}},
+	"POST /refund":   {itemTypes: []history.Type{history.KeptRefunded}},
+	"POST /tender":   {itemTypes: []history.Type{history.TenderCorrected}},
+	"POST /resale":   {itemTypes: []history.Type{history.Listed}},
+	"DELETE /resale": {itemTypes: []history.Type{history.Withdrawn}},
+	"POST /disputes": {itemTypes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},
 }
 
 // auditedAction is an audit entry of one of the calls.
@@ -107,7 +107,7 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 			return longestCall + actions[j].At.Sub(it.At) // only clocks that differ put an entry after its change
 		}
 		for j, a := range actions {
-			if d := it.At.Sub(a.At); slices.Contains(a.causes, it.Type) && d >= -clockSkew && d <= longestCall && (closest < 0 || distance(j) < distance(closest)) {
+			if d := it.At.Sub(a.At); slices.Contains(a.itemTypes, it.Type) && d >= -clockSkew && d <= longestCall && (closest < 0 || distance(j) < distance(closest)) {
 				closest = j
 			}
 		}
@@ -125,8 +125,8 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	end := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
 	for _, a := range actions {
 		// A cancelled booking can be cancelled again, to no effect.
-		if a.alone != "" && a.Status == http.StatusOK && (end < 0 || a.alone != history.TicketsCancelled || a.At.Before(items[end].At)) {
-			items = append(items, history.Item{Type: a.alone, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
+		if a.fallbackType != "" && a.Status == http.StatusOK && (end < 0 || a.fallbackType != history.TicketsCancelled || a.At.Before(items[end].At)) {
+			items = append(items, history.Item{Type: a.fallbackType, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
 		}
 	}
 	slices.SortStableFunc(items, func(a, b history.Item) int { return a.At.Compare(b.At) })

@@ -15,9 +15,9 @@ import (
 // request that equals an earlier one.
 func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route {
 	return dispatch.Public(pattern, access.See, func(c *Request) (Response, error) {
-		key, usual := response.KeyOf(pattern, &c.URL, c.Header)
+		key, hasKey := response.KeyOf(pattern, &c.URL, c.Header)
 		var asked *response.Asked
-		if usual {
+		if hasKey {
 			asked = a.asked.Find(key)
 		}
 		ctx, known := c.Context(), asked != nil // read's consistency level is for Wanted.Now alone
@@ -40,7 +40,7 @@ func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route
 		if err != nil {
 			return Response{}, err
 		}
-		if usual && !known && !asked.Want.Once {
+		if hasKey && !known && !asked.Want.Once {
 			a.asked.Keep(key, asked)
 		}
 		if stale > 0 {
@@ -55,8 +55,8 @@ func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route
 	})
 }
 
-// asJSON are the codings of JSON bodies.
-var asJSON = []string{response.Zstd, response.Gzip}
+// jsonCodings are the content encodings that are offered for JSON bodies.
+var jsonCodings = []string{response.Zstd, response.Gzip}
 
 // eventState returns the state of an event's seats at a consistency level.
 func (a *API) eventState(ctx context.Context, eventID string, level engine.Consistency) (response.State, error) {

@@ -57,7 +57,7 @@ type chartReport struct {
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
 	ReadAs   charts.ReadAs   `json:"read_as,omitzero"`
 	Chart    json.RawMessage `json:"chart,omitempty"` // if the caller has asked for it
-	Moves    []eventMove     `json:"moves,omitempty"` // likewise
+	Moves    []eventMove     `json:"moves,omitempty"` // only for a dry run that names events
 
 	created bool
 }
@@ -307,7 +307,7 @@ func (a *API) wantChart(c *Request) *response.Wanted {
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, " + response.Revalidated, // the id may get another chart, so caches must revalidate
-		Codings: asJSON,
+		Codings: jsonCodings,
 		Long:    true,
 		Now: func(ctx context.Context) (response.State, error) {
 			info, err := a.Backend.FindChart(ctx, id, sum)

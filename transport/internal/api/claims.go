@@ -90,10 +90,10 @@ func claimInScope(c *Request, r engine.HoldRequest) error {
 	return cmp.Or(err, scope.CheckTier(i, r.Tier))
 }
 
-// charged is what a claim costs its caller until it is decided.
+// charged has the callbacks that settle a claim's rate-limit tokens, for holds and for guessed codes, once it is decided.
 type charged struct {
 	hold  func(holdID string)
-	guess func(error) // nil if the claim has nothing to guess
+	guess func(error) // nil if no voucher or channel key is counted
 }
 
 // decided must be told the claim's result. holdID is "" if it was rejected.
@@ -179,7 +179,7 @@ func IsQuickClaim(method, target string, h request.Header, body string) bool {
 	return method == http.MethodPost && target == ClaimPath && h.Values(botcheck.Header) == nil && h.Values("If-Match") == nil && len(body) <= limits.SmallBody
 }
 
-// ErrNotAsync means that a call must take its route, as a claim that the audit log records.
+// ErrNotAsync means that a call cannot be batched, and must be served by its ordinary route. An audited claim is an example.
 var ErrNotAsync = errors.New("usher: the call cannot be decided asynchronously")
 
 // ReadClaim decodes an admitted claim and checks its scope, for HoldAsync. It may return ErrNotAsync.

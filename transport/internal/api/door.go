@@ -88,8 +88,8 @@ func utcCheckin(c engine.Checkin) engine.Checkin {
 }
 
 const (
-	usualCode   = 600 // pixels a side
-	largestCode = 4096
+	defaultCodeSize = 600 // pixels a side
+	maxCodeSize     = 4096
 )
 
 type codeRequest struct {
@@ -98,7 +98,7 @@ type codeRequest struct {
 }
 
 func readCodeRequest(c *Request) codeRequest {
-	size := cmp.Or(int(c.Query().Integer("size", 1, largestCode)), usualCode)
+	size := cmp.Or(int(c.Query().Integer("size", 1, maxCodeSize)), defaultCodeSize)
 	return codeRequest{c.Path("ticket"), c.Format(response.TypeSVG, response.TypePNG), size}
 }
 

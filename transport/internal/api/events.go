@@ -31,7 +31,6 @@ func (a *API) eventRoutes() []Route {
 	}
 }
 
-// readSpec reads the description of a new event.
 func readSpec(c *Request) engine.EventSpec {
 	spec := request.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
@@ -143,7 +142,6 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
 
-// changeChart moves an event to a chart, or previews that.
 func (a *API) changeChart(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
 	if !r.dryRun {
 		event, err := a.Backend.ChangeChart(ctx, r.request)

@@ -59,7 +59,7 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	return want
 }
 
-// cheapEvents is the longest page of events that needs no turn.
+// cheapEvents is the longest page of events that does not count as a costly read; see dispatch.Route.Costly.
 const cheapEvents = 100
 
 // pageState returns what a page of events shows. own means that the caller's scope has selected them.
@@ -68,7 +68,7 @@ func pageState(page *engine.EventPage, own bool) (at response.State) {
 	d := sha256.New()
 	for i := range page.Items {
 		e := &page.Items[i]
-		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settledName(e), e.Version, e.Stale)
+		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settingsTag(e), e.Version, e.Stale)
 		at.Private = at.Private || e.Audience != ""
 	}
 	if fmt.Fprint(d, page.Next); page.Incomplete {
@@ -78,14 +78,14 @@ func pageState(page *engine.EventPage, own bool) (at response.State) {
 	return at
 }
 
-// stateOf returns what an event's response shows.
+// stateOf returns the state by which an event's response is cached.
 func stateOf(e *engine.Event) response.State {
-	return response.State{Name: settledName(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
+	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
 
-// settledName returns a name for what an event's response shows besides its seats. Everything else follows from these
+// settingsTag returns the part of an event's ETag that covers all but its seats. Everything else follows from these
 // fields.
-func settledName(e *engine.Event) string {
+func settingsTag(e *engine.Event) string {
 	name := e.Epoch
 	if e.SettingsVersion > 1 {
 		name += "." + response.Itoa(uint64(e.SettingsVersion))
@@ -116,7 +116,7 @@ func eventsWanted(name string, level engine.Consistency) *response.Wanted {
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: caching,
-		Codings: asJSON,
+		Codings: jsonCodings,
 	}
 }
 

@@ -41,7 +41,7 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, max-age=1",
-		Codings: asJSON,
+		Codings: jsonCodings,
 		Now: func(ctx context.Context) (response.State, error) {
 			_, made, err := a.heat.get(ctx, a.Engine, eventID)
 			return response.State{Version: uint64(made.UnixNano())}, err

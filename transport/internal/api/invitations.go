@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// invitationRoutes returns the routes for the invitations to a waiting room.
 func (a *API) invitationRoutes() []Route {
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{

@@ -151,7 +151,7 @@ func admissionInScope(c *Request, r engine.VerifyRequest) error {
 	return scope.CheckEvents(c.Caller.Identity, r.EventID)
 }
 
-// verified is the answer about a valid admission. The answer about any other is a problem.
+// verified is the response for a valid admission. An invalid one gets a problem document.
 type verified struct {
 	Valid bool `json:"valid"`
 	engine.VerifiedAdmission

@@ -18,7 +18,7 @@ import (
 // take its route. The request is not used afterwards. Respond is called once for each request, from any goroutine.
 type Respond func(i int, res Response, err error)
 
-// IsQuickJoin reports whether a request is for JoinAll. The reasons are those of IsQuickClaim.
+// IsQuickJoin reports whether a request is for JoinAll. A long body may wait for memory, and only the route checks If-Match.
 func IsQuickJoin(c *Request) bool {
 	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= limits.SmallBody
 }

@@ -97,17 +97,16 @@ func auditReason(change engine.RoomChange) string {
 	if change.Message == nil {
 		return change.Reason
 	}
-	said := "Message: " + *change.Message
+	message := "Message: " + *change.Message
 	if strings.TrimSpace(*change.Message) == "" {
-		said = "Message withdrawn"
+		message = "Message withdrawn"
 	}
 	if change.Reason != "" {
-		return change.Reason + " · " + said
+		return change.Reason + " · " + message
 	}
-	return said
+	return message
 }
 
-// changeRoom changes the settings that the request names.
 func (a *API) changeRoom(ctx context.Context, r roomChange) (engine.Room, error) {
 	if r.RoomChange == (engine.RoomChange{}) {
 		return engine.Room{}, problem.BadField("body", "changes nothing")
@@ -180,7 +179,7 @@ func (a *API) wantProgress(read progressReader, eventID string) *response.Wanted
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, max-age=1",
-		Codings: asJSON,
+		Codings: jsonCodings,
 		Now: func(ctx context.Context) (response.State, error) {
 			_, at, err := latest(ctx)
 			return at, err

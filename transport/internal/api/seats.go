@@ -40,7 +40,7 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 		Vary: []string{"Accept", "Accept-Encoding"},
 
 		Caching: "public, max-age=1, stale-while-revalidate=5",
-		Codings: asJSON,
+		Codings: jsonCodings,
 		Long:    !req.packed,
 		Once:    req.minVersion > 0,
 		Now:     func(ctx context.Context) (response.State, error) { return a.seatsState(ctx, &req) },

@@ -18,6 +18,7 @@ import (
 
 const defaultTillLimit, maxLimit = 100, 1000
 
+// tills serves the reports and closings of tills. A till has the money that one seller has taken and paid out at the counter.
 type tills struct {
 	*till.Service
 	api *API

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 )
 
+// reportSheet responds with a till's report as CSV or XLSX. q.Readable selects the layout for people, with names and local times.
 func (t tills) reportSheet(ctx context.Context, q tillQuery, r *till.Report) (Response, error) {
 	zone, err := t.zoneOf(ctx, q, r.Span)
 	if err != nil {
@@ -50,8 +51,8 @@ func (t tills) zoneOf(ctx context.Context, q tillQuery, span till.Span) (*time.L
 		return time.UTC, nil
 	}
 	r, err := t.ReportUpTo(ctx, span, 1)
-	if ever := time.Unix(1, 0); err == nil && len(r.Entries) == 0 && r.From.After(ever) {
-		span.From = ever
+	if earliest := time.Unix(1, 0); err == nil && len(r.Entries) == 0 && r.From.After(earliest) {
+		span.From = earliest
 		r, err = t.ReportUpTo(ctx, span, 1)
 	}
 	if err != nil || len(r.Entries) == 0 {

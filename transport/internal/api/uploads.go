@@ -59,7 +59,8 @@ func readEither(c *Request, name, a, b string) string {
 	return value
 }
 
-// unclearFile returns the problem document for a file with questions, nil for any other error.
+// unclearFile returns the problem document for an ambiguous file, with the questions to resolve. It returns nil for any other
+// error.
 func unclearFile(err error, r codelist.Reading) *problem.Problem {
 	file, ok := errors.AsType[*spreadsheet.UnclearError](err)
 	if !ok {
@@ -82,7 +83,6 @@ type codeListUpload[T any] struct {
 	codelist.List[T]
 }
 
-// readCodeList reads such a request.
 func readCodeList[T any](c *Request, kind codelist.Kind[T]) codeListUpload[T] {
 	r := codeListUpload[T]{EventID: c.Path("event_id"), Key: c.IdempotencyKey()}
 	if data, o, ok := readUpload(c); ok {

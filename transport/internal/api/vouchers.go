@@ -25,7 +25,7 @@ func (a *API) voucherRoutes() []Route {
 
 func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 	r := listRequest[engine.VoucherQuery]{engine.VoucherQuery{EventID: c.Path("event_id"), Code: c.Query().Text("code")}, response.TypeJSON}
-	if c.Query().Has("format") { // the Accept header alone never counted here
+	if c.Query().Has("format") { // this route ignores the Accept header
 		r.media = c.Format(response.TypeJSON, response.TypeCSV)
 	}
 	r.query.After, r.query.Limit = readPaging(c, r.media)

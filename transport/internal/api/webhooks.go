@@ -35,11 +35,11 @@ func readWebhook(c *Request) webhook {
 // providerWebhook succeeds only once the webhook is in the log. If that fails, the response is a 503, which providers retry.
 func (a *API) providerWebhook(ctx context.Context, w webhook) (engine.NoticeResult, error) {
 	result, err := a.Engine.PaymentNotice(ctx, w.method, w.header, w.body)
-	var unknown *engine.InvalidError
+	var invalidMethod *engine.InvalidError
 	switch {
 	case err == nil:
 		return result, nil
-	case errors.As(err, &unknown):
+	case errors.As(err, &invalidMethod):
 		return result, &problem.Problem{Kind: problem.NotFound, Detail: fmt.Sprintf("no payment method %q sends webhooks", w.method), Cause: err}
 	case errors.Is(err, payment.ErrBadNotice):
 		a.Log.Warn("usher: a provider webhook was rejected", "method", w.method, "err", err) // its body must not be logged

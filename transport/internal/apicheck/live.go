@@ -14,7 +14,7 @@ import (
 // Live checks the text frames of websockets.
 type Live struct {
 	*description
-	ask, tell []string // pointers of the messages that clients and the server send
+	fromClient, fromServer []string // pointers of the messages that clients and the server send
 }
 
 // NewLive returns a Live for asyncapi.json.
@@ -26,9 +26,9 @@ func NewLive() (*Live, error) {
 	l := &Live{description: d}
 	for _, operation := range d.at("#/operations") {
 		operation := operation.(map[string]any)
-		to := &l.tell
+		to := &l.fromServer
 		if operation["action"] == "receive" { // as the server sees it
-			to = &l.ask
+			to = &l.fromClient
 		}
 		for _, message := range operation["messages"].([]any) {
 			pointer, m := d.resolve(message.(map[string]any)["$ref"].(string))
@@ -61,7 +61,7 @@ func (s *Socket) Sent(frame []byte) {
 
 // Got returns what of a frame of the server is not described. If the frame accepts a request, the request is checked, too.
 func (s *Socket) Got(frame []byte) error {
-	if err := s.live.one(s.live.tell, frame); err != nil {
+	if err := s.live.checkOneOf(s.live.fromServer, frame); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -76,7 +76,7 @@ func (s *Socket) Got(frame []byte) error {
 	if request == nil || json.Unmarshal(frame, &rejected) != nil || rejected.Error != nil || rejected.Status >= 400 {
 		return nil
 	}
-	if err := s.live.one(s.live.ask, request); err != nil {
+	if err := s.live.checkOneOf(s.live.fromClient, request); err != nil {
 		return fmt.Errorf("the request was accepted, but: %w", err)
 	}
 	return nil
@@ -90,9 +90,9 @@ func idOf(frame []byte) string {
 	return string(f.ID)
 }
 
-// one checks that a frame is one of the messages. If it is not, the error is that of the message whose required members
+// checkOneOf checks that a frame is one of the messages. If it is not, the error is that of the message whose required members
 // it has.
-func (l *Live) one(messages []string, frame []byte) error {
+func (l *Live) checkOneOf(messages []string, frame []byte) error {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(frame, &members); err != nil {
 		return err
@@ -115,7 +115,7 @@ func (l *Live) one(messages []string, frame []byte) error {
 // Unseen returns what is described and was in no frame.
 func (l *Live) Unseen() []string {
 	all := map[string]bool{}
-	for _, message := range append(slices.Clone(l.ask), l.tell...) {
+	for _, message := range append(slices.Clone(l.fromClient), l.fromServer...) {
 		all[message] = true
 		l.members(below(message, "payload"), all)
 	}

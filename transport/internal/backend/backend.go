@@ -37,7 +37,7 @@ type Backend struct {
 	FindChart func(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
 	Voting    func() error
 
-	several []*engine.Engine // if it is not known whose keys count
+	candidateCores []*engine.Engine // the engines behind a wrapper, if it is not known whose keys count
 }
 
 // The methods that Resolve looks for besides those of Optional.
@@ -73,7 +73,7 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 	if b.Access != nil {
 		b.Keys = b.Access()
 	} else {
-		b.several = cores
+		b.candidateCores = cores
 	}
 	if own, ok := e.(integrator); ok {
 		b.Integrations = own.Integrations()
@@ -133,7 +133,7 @@ var ErrAmbiguousKeys = errors.New("Config.Engine wraps engines that have API key
 
 // CheckKeys returns an error if there are API keys that Keys does not have. Callers must then be refused.
 func (b *Backend) CheckKeys() error {
-	for _, e := range b.several {
+	for _, e := range b.candidateCores {
 		if keys := e.Access(); keys != nil {
 			if has, err := keys.HasKeys(); has || err != nil {
 				return ErrAmbiguousKeys

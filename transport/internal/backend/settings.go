@@ -22,7 +22,7 @@ type Settings struct {
 	Private bool `json:"private,omitempty"`
 }
 
-// Newer reports whether the settings are to replace those of a revision. Epochs have no order.
+// Newer reports whether the settings are to replace those of a revision. Epochs have no order, so any other one is newer.
 func (s *Settings) Newer(than engine.EventRevision) bool {
 	r := s.Revision
 	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)

@@ -33,7 +33,7 @@ func (b *Backend) Engines() []*engine.Engine {
 	if b.Core != nil {
 		return []*engine.Engine{b.Core}
 	}
-	s := search{found: b.several}
+	s := search{found: b.candidateCores}
 	if len(s.found) == 0 {
 		s.probe(b.Engine) // with Config.Callers, a wrapper's fields may be changing
 	}
@@ -47,8 +47,8 @@ type search struct {
 
 // reference identifies a pointer, slice or map. The type is part of it, because a struct's first field has the struct's address.
 type reference struct {
-	of reflect.Type
-	to uintptr
+	typ     reflect.Type
+	address uintptr
 }
 
 func (s *search) add(e *engine.Engine) {
@@ -95,16 +95,16 @@ const maxNesting = 3
 func mayWrap(t reflect.Type, nesting int) bool {
 	switch t.Kind() {
 	case reflect.Struct:
-		return nesting == maxNesting || reflect.PointerTo(t).Implements(holder)
+		return nesting == maxNesting || reflect.PointerTo(t).Implements(engineLike)
 	case reflect.Interface, reflect.Pointer:
-		return t.Implements(holder)
+		return t.Implements(engineLike)
 	case reflect.Slice, reflect.Array, reflect.Map:
 		return nesting > 0 && mayWrap(t.Elem(), nesting-1)
 	}
 	return false
 }
 
-var holder = reflect.TypeFor[interface {
+var engineLike = reflect.TypeFor[interface {
 	Hold(context.Context, engine.HoldRequest) (engine.Hold, error)
 }]()
 

@@ -30,11 +30,11 @@ import (
 // then on.
 const Header = "Usher-Check"
 
-// maxAnswer is the maximum length of a solution, in characters. Turnstile's tokens have up to 2,048.
-const maxAnswer = 4096
+// maxSolution is the maximum length of a solution, in characters. Turnstile's tokens have up to 2,048.
+const maxSolution = 4096
 
-// goodFor is how long a solution is valid.
-const goodFor = 10 * time.Minute
+// solutionTTL is how long a solution is valid.
+const solutionTTL = 10 * time.Minute
 
 // Action is an operation that can require a challenge.
 type Action string
@@ -124,7 +124,7 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 		return err // the engine refuses an unknown event
 	}
 	with, _ := ctx.Value(exchangeKey{}).(*exchange)
-	why := errNone
+	why := errNoSolution
 	if with != nil && with.answer != "" {
 		if why = c.judge(ctx, secret, caller, with); why == nil {
 			c.outcomes.WithLabelValues(passed).Inc()
@@ -138,16 +138,16 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 }
 
 var (
-	errNone    = errors.New("the request must pass a bot check: solve the challenge, and retry with the solution in the header " + Header)
-	errForeign = errors.New("the solution in " + Header + " is not for this holder and event, or was modified: solve the new challenge")
-	errLate    = errors.New("the solution in " + Header + " has expired: solve the new challenge")
-	errWrong   = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
+	errNoSolution = errors.New("the request must pass a bot check: solve the challenge, and retry with the solution in the header " + Header)
+	errForeign    = errors.New("the solution in " + Header + " is not for this holder and event, or was modified: solve the new challenge")
+	errExpired    = errors.New("the solution in " + Header + " has expired: solve the new challenge")
+	errWrong      = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
 )
 
 // judge returns nil if the solution is valid, and otherwise the reason.
 func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, with *exchange) error {
 	switch {
-	case len(with.answer) > maxAnswer:
+	case len(with.answer) > maxSolution:
 		return errWrong
 	case isPass(with.answer):
 		return judgePass(secret, with.answer, time.Now())
@@ -160,7 +160,7 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 		return err
 	}
 	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
-	with.header.Set(Header, newPass(secret, time.Now().Add(goodFor)))
+	with.header.Set(Header, newPass(secret, time.Now().Add(solutionTTL)))
 	return nil
 }
 
@@ -178,7 +178,7 @@ func (c *Checker) ask(secret [32]byte, why error) error {
 	if c.verifier != nil && !c.verifier.silent() {
 		how = check{Kind: "verifier", Verifier: c.verifier.Name, SiteKey: c.verifier.SiteKey, Action: c.verifier.Action}
 	} else {
-		challenge, err := newWork(secret, time.Now().Add(goodFor))
+		challenge, err := newWork(secret, time.Now().Add(solutionTTL))
 		if err != nil {
 			return fmt.Errorf("usher: a check: %w", err)
 		}

@@ -27,17 +27,17 @@ type Verifier struct {
 	Action    string   // that tokens must have; "": any
 	Hostnames []string // of the pages that may show the widget; empty: any
 
-	silentUntil atomic.Int64           // unix ms
-	quietUntil  atomic.Int64           // unix ms: no further rejected token is logged before
-	proven      atomic.Pointer[string] // the secret with which the service last accepted a token
+	skipUntil atomic.Int64           // unix ms: the service counts as unavailable until then
+	nextLogAt atomic.Int64           // unix ms: no further rejected token is logged before
+	proven    atomic.Pointer[string] // the secret with which the service last accepted a token
 }
 
 const (
 	verifyTimeout = 3 * time.Second
-	// silentFor is how long a verifier is skipped after it failed to respond. Buyers get the proof of work meanwhile.
-	silentFor = 30 * time.Second
-	// quietFor is the least time between two log lines about rejected tokens.
-	quietFor = time.Minute
+	// outageBackoff is how long a verifier is skipped after it failed to respond. Buyers get the proof of work meanwhile.
+	outageBackoff = 30 * time.Second
+	// logInterval is the least time between two log lines about rejected tokens.
+	logInterval = time.Minute
 )
 
 var verifying = &http.Client{
@@ -45,35 +45,35 @@ var verifying = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // it would get the secret
 }
 
-func (v *Verifier) silent() bool { return time.Now().UnixMilli() < v.silentUntil.Load() }
+func (v *Verifier) silent() bool { return time.Now().UnixMilli() < v.skipUntil.Load() }
 
-var errSilent = errors.New("the verification service is unavailable: solve the new challenge instead")
+var errUnavailable = errors.New("the verification service is unavailable: solve the new challenge instead")
 
 // verify checks a token with the service. It returns nil if the token is valid, and otherwise the reason.
-func (v *Verifier) verify(ctx context.Context, answer string, address netip.Addr) error {
+func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr) error {
 	if v.silent() {
-		return errSilent
+		return errUnavailable
 	}
 	secret := v.Secret()
-	said, err := v.ask(ctx, secret, answer, address)
+	result, err := v.ask(ctx, secret, token, address)
 	if err == nil {
 		proven := v.proven.Load()
-		err = said.fault(proven != nil && *proven == secret)
+		err = result.fault(proven != nil && *proven == secret)
 	}
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
-		v.silentUntil.Store(time.Now().Add(silentFor).UnixMilli())
-		v.Log.Warn("the bot protection service is not responding, or is misconfigured; buyers get a proof-of-work challenge instead", "for", silentFor, "error", err)
-		return errSilent
-	case !*said.Success:
+		v.skipUntil.Store(time.Now().Add(outageBackoff).UnixMilli())
+		v.Log.Warn("the bot protection service is not responding, or is misconfigured; buyers get a proof-of-work challenge instead", "for", outageBackoff, "error", err)
+		return errUnavailable
+	case !*result.Success:
 		return errWrong
 	}
 	v.proven.Store(&secret)
-	if why := v.objection(said); why != "" {
+	if why := v.objection(result); why != "" {
 		// A wrong setting rejects every buyer, so operators must be able to see why.
-		if now, until := time.Now(), v.quietUntil.Load(); now.UnixMilli() >= until && v.quietUntil.CompareAndSwap(until, now.Add(quietFor).UnixMilli()) {
+		if now, until := time.Now(), v.nextLogAt.Load(); now.UnixMilli() >= until && v.nextLogAt.CompareAndSwap(until, now.Add(logInterval).UnixMilli()) {
 			v.Log.Warn("a token that the bot protection service accepted was rejected", "why", why)
 		}
 		return errWrong
@@ -81,8 +81,8 @@ func (v *Verifier) verify(ctx context.Context, answer string, address netip.Addr
 	return nil
 }
 
-func (v *Verifier) ask(ctx context.Context, secret, answer string, address netip.Addr) (*verdict, error) {
-	form := url.Values{"secret": {secret}, "response": {answer}}
+func (v *Verifier) ask(ctx context.Context, secret, token string, address netip.Addr) (*verdict, error) {
+	form := url.Values{"secret": {secret}, "response": {token}}
 	if v.isHCaptcha() && v.SiteKey != "" {
 		form.Set("sitekey", v.SiteKey) // its secret is valid for all sites of an account
 	}
@@ -103,12 +103,12 @@ func (v *Verifier) ask(ctx context.Context, secret, answer string, address netip
 	if err != nil {
 		return nil, err
 	}
-	var said verdict
-	if json.Unmarshal(text, &said) != nil || said.Success == nil {
+	var result verdict
+	if json.Unmarshal(text, &result) != nil || result.Success == nil {
 		return nil, fmt.Errorf("status %d without \"success\"", res.StatusCode)
 	}
 	if res.StatusCode == http.StatusTooManyRequests || res.StatusCode >= 500 {
-		return nil, fmt.Errorf("status %d with %.100q", res.StatusCode, said.Errors)
+		return nil, fmt.Errorf("status %d with %.100q", res.StatusCode, result.Errors)
 	}
-	return &said, nil
+	return &result, nil
 }

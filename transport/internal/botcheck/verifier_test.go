@@ -25,7 +25,7 @@ func echoService(t *testing.T) string {
 	return s.URL
 }
 
-// expect verifies a token. It checks that buyers get the proof of work only after errSilent, and returns the log.
+// expect verifies a token. It checks that buyers get the proof of work only after errUnavailable, and returns the log.
 func expect(t *testing.T, v *Verifier, token string, want error) string {
 	t.Helper()
 	var log bytes.Buffer
@@ -33,7 +33,7 @@ func expect(t *testing.T, v *Verifier, token string, want error) string {
 	if v.Secret == nil {
 		v.Secret = func() string { return "s3cret" }
 	}
-	if err := v.verify(t.Context(), token, netip.Addr{}); !errors.Is(err, want) || v.silent() != errors.Is(want, errSilent) {
+	if err := v.verify(t.Context(), token, netip.Addr{}); !errors.Is(err, want) || v.silent() != errors.Is(want, errUnavailable) {
 		t.Errorf("%s says %s: %v, want %v; falls back: %t", v.Name, token, err, want, v.silent())
 	}
 	return log.String()
@@ -84,12 +84,12 @@ func TestConfigurationErrorsFallBack(t *testing.T) {
 		"sitekey-secret-mismatch", "invalid-sitekey", "not-using-dummy-passcode", "invalid-remoteip", // hCaptcha
 		"invalid-keys", // reCAPTCHA
 	} {
-		if log := expect(t, &Verifier{URL: url}, refusal(code), errSilent); !strings.Contains(log, code) || strings.Contains(log, "s3cret") {
+		if log := expect(t, &Verifier{URL: url}, refusal(code), errUnavailable); !strings.Contains(log, code) || strings.Contains(log, "s3cret") {
 			t.Errorf("%s: the log has %q", code, log)
 		}
 	}
-	expect(t, &Verifier{URL: url}, refusal("overloaded"), errSilent)
-	expect(t, &Verifier{URL: url}, `{"success":true,"score":0.9,"error-codes":["Over free quota."]}`, errSilent)
+	expect(t, &Verifier{URL: url}, refusal("overloaded"), errUnavailable)
+	expect(t, &Verifier{URL: url}, `{"success":true,"score":0.9,"error-codes":["Over free quota."]}`, errUnavailable)
 	for _, code := range []string{"invalid-input-response", "timeout-or-duplicate", "already-seen-response", "expired-input-response", "browser-error"} {
 		expect(t, &Verifier{URL: url}, refusal(code), errWrong)
 	}
@@ -101,5 +101,5 @@ func TestForeignTokenDoesNotSwitchTheServiceOff(t *testing.T) {
 	expect(t, v, `{"success":true}`, nil)
 	expect(t, v, refusal("sitekey-secret-mismatch"), errWrong)
 	secret = "of another site"
-	expect(t, v, refusal("sitekey-secret-mismatch"), errSilent)
+	expect(t, v, refusal("sitekey-secret-mismatch"), errUnavailable)
 }

@@ -14,23 +14,24 @@ import (
 	altcha "github.com/altcha-org/altcha-lib-go/v2"
 )
 
-// The work is to find the number for which a slow hash has the wanted beginning. Finding it takes as many hashes as the number
-// says, and checking it takes none. docs/operations/rate-limits.md says how long that takes on a phone.
+// The proof of work (ALTCHA) is to find the counter whose slow hash has a given prefix. The browser tries each counter in turn,
+// whereas the server verifies the solution without a slow hash. docs/operations/rate-limits.md says how long that takes on a
+// phone.
 const (
 	algorithm = "PBKDF2/SHA-256"
 	rounds    = 1000 // of one slow hash
-	least     = 1500 // hashes
-	most      = 3000
+	minHashes = 1500 // hashes
+	maxHashes = 3000
 )
 
 var derive = altcha.DeriveKeyPBKDF2()
 
 // newWork returns a challenge of ALTCHA, as JSON.
 func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
-	number := least + rand.IntN(most-least)
+	number := minHashes + rand.IntN(maxHashes-minHashes)
 	challenge, err := altcha.CreateChallenge(altcha.CreateChallengeOptions{
 		Algorithm: algorithm, Cost: rounds, Counter: &number, DeriveKey: derive, ExpiresAt: &expires,
-		HMACSignatureSecret: textOf(secret, "challenge"), HMACKeySignatureSecret: textOf(secret, "answer"),
+		HMACSignatureSecret: derivedKey(secret, "challenge"), HMACKeySignatureSecret: derivedKey(secret, "answer"),
 	})
 	if err != nil {
 		return nil, err
@@ -38,11 +39,11 @@ func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
 	return json.Marshal(challenge)
 }
 
-// isWork reports whether a solution is for a proof-of-work challenge: JSON in base64.
-func isWork(answer string) bool { return strings.HasPrefix(answer, "eyJ") }
+// isWork reports whether a solution is for a proof-of-work challenge: a JSON object in base64, which begins with "eyJ".
+func isWork(solution string) bool { return strings.HasPrefix(solution, "eyJ") }
 
-func judgeWork(secret [32]byte, answer string) error {
-	text, err := base64.StdEncoding.DecodeString(answer)
+func judgeWork(secret [32]byte, solution string) error {
+	text, err := base64.StdEncoding.DecodeString(solution)
 	var p altcha.Payload
 	if err != nil || json.Unmarshal(text, &p) != nil {
 		return errWrong
@@ -52,13 +53,13 @@ func judgeWork(secret [32]byte, answer string) error {
 	}
 	r, err := altcha.VerifySolution(altcha.VerifySolutionOptions{
 		Challenge: p.Challenge, Solution: p.Solution, DeriveKey: derive,
-		HMACSignatureSecret: textOf(secret, "challenge"), HMACKeySignatureSecret: textOf(secret, "answer"),
+		HMACSignatureSecret: derivedKey(secret, "challenge"), HMACKeySignatureSecret: derivedKey(secret, "answer"),
 	})
 	switch {
 	case err != nil:
 		return errWrong
 	case r.Expired:
-		return errLate
+		return errExpired
 	case r.InvalidSignature != nil && *r.InvalidSignature:
 		return errForeign
 	case !r.Verified:
@@ -67,8 +68,8 @@ func judgeWork(secret [32]byte, answer string) error {
 	return nil
 }
 
-// textOf returns a key for one use of the secret.
-func textOf(secret [32]byte, use string) string {
+// derivedKey returns a key for one use of the secret.
+func derivedKey(secret [32]byte, use string) string {
 	return hex.EncodeToString(signature(secret, []byte(use)))
 }
 
@@ -81,7 +82,7 @@ func signature(secret [32]byte, text []byte) []byte {
 // A pass exempts its holder from further challenges until it expires.
 const passPrefix = "pass."
 
-func isPass(answer string) bool { return strings.HasPrefix(answer, passPrefix) }
+func isPass(solution string) bool { return strings.HasPrefix(solution, passPrefix) }
 
 func newPass(secret [32]byte, expires time.Time) string {
 	text := binary.BigEndian.AppendUint64(nil, uint64(expires.Unix()))
@@ -94,7 +95,7 @@ func judgePass(secret [32]byte, pass string, now time.Time) error {
 	case err != nil || len(text) != 8+sha256.Size || !hmac.Equal(text[8:], signature(secret, text[:8])):
 		return errForeign
 	case int64(binary.BigEndian.Uint64(text)) < now.Unix():
-		return errLate
+		return errExpired
 	}
 	return nil
 }

@@ -46,8 +46,8 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 type batch struct {
 	server    *Server
 	texts     []string // the calls
-	inherited []string
-	relayed   bool // it has come through a gateway
+	inherited []string // the holder header of the batch; see Inherited
+	relayed   bool     // it has come through a gateway
 	request   *dispatch.Request
 	memory    *limits.Grant // for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
@@ -61,41 +61,41 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	texts := b.texts
 	b.begun, b.answers = time.Now(), make([]Frame, len(texts))
 	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
-	places, others := make([]int, 0, len(texts)), []int(nil)
+	claimIndexes, otherIndexes := make([]int, 0, len(texts)), []int(nil)
 	ids, base := callIDs(b.request.RequestID(), len(texts)), b.request.BasePath()
 	for i, text := range texts {
 		var id string
 		id, ids, _ = strings.Cut(ids, " ")
 		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
 		if calls[i].Base = base; b.server.IsClaim(calls[i]) {
-			claims, places = append(claims, calls[i]), append(places, i)
+			claims, claimIndexes = append(claims, calls[i]), append(claimIndexes, i)
 		} else {
-			others = append(others, i)
+			otherIndexes = append(otherIndexes, i)
 		}
 	}
-	workers := min(len(others), batchAtOnce)
+	workers := min(len(otherIndexes), batchAtOnce)
 	if workers > 0 {
 		b.memory = b.request.Memory()
-		if err := b.memory.Grow(workers*CallCost + len(others)*limits.SmallFrame); err != nil {
+		if err := b.memory.Grow(workers*CallCost + len(otherIndexes)*limits.SmallFrame); err != nil {
 			return nil, err
 		}
 	}
-	var open sync.WaitGroup
-	open.Add(len(claims))
+	var pending sync.WaitGroup
+	pending.Add(len(claims))
 	b.server.Decide(ctx, claims, func(i int, frame Frame) {
-		b.answers[places[i]] = frame
-		open.Done()
+		b.answers[claimIndexes[i]] = frame
+		pending.Done()
 	})
 	var next atomic.Int64
 	for range workers {
-		open.Go(func() {
-			for n := next.Add(1); n <= int64(len(others)); n = next.Add(1) {
-				i := others[n-1]
+		pending.Go(func() {
+			for n := next.Add(1); n <= int64(len(otherIndexes)); n = next.Add(1) {
+				i := otherIndexes[n-1]
 				b.answers[i] = b.do(ctx, calls[i])
 			}
 		})
 	}
-	open.Wait()
+	pending.Wait()
 	return b.answers, nil
 }
 

@@ -30,7 +30,7 @@ type claims struct {
 	resource *dispatch.Resource
 	begun    time.Time
 	calls    []*Call
-	done     []atomic.Bool // after a panic the engine may still decide some
+	done     []atomic.Bool // by claim: it has its response. After a panic the engine may still decide some
 	answered func(i int, frame Frame)
 }
 
@@ -52,7 +52,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			}
 		}
 	}()
-	rs, places := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
+	rs, callIndexes := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
@@ -61,11 +61,11 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			err = s.Pipeline.Admit(&x.Request, api.ClaimPermission)
 		}
 		if err == nil {
-			rs[len(places)], err = api.ReadClaim(&x.Request)
+			rs[len(callIndexes)], err = api.ReadClaim(&x.Request)
 		}
 		switch err {
 		case nil:
-			places = append(places, i)
+			callIndexes = append(callIndexes, i)
 		case api.ErrNotAsync:
 			c.done[i].Store(true)
 			go func(span trace.Span) { answered(i, s.do(ctx, call, nil, span)) }(x.Span)
@@ -73,7 +73,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			c.refuse(i, err)
 		}
 	}
-	s.API.HoldAsync(&c.ctx, nil, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
+	s.API.HoldAsync(&c.ctx, nil, rs[:len(callIndexes)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(callIndexes[k], r, res) })
 }
 
 // decided responds to claim i.

@@ -19,7 +19,7 @@ func (f Frame) Len() int {
 	return len(f.Text) + len(f.Body) + len(FrameEnd)
 }
 
-// Counted returns the bytes that count for the budget, nil for a small response.
+// Counted returns the bytes that are charged to the caller's memory budget, nil for a small response.
 func (f Frame) Counted() []byte {
 	if f.Body == nil && len(f.Text) > limits.SmallFrame {
 		return f.Text

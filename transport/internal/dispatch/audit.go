@@ -103,7 +103,7 @@ func readReason(h request.Header) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if encoded, ok := extended(text); ok {
+	if encoded, ok := cutRFC8187(text); ok {
 		if text, err = url.PathUnescape(encoded); err != nil {
 			return "", problem.BadField(ReasonHeader, "begins as RFC 8187 text, but "+err.Error())
 		}

@@ -15,15 +15,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file, turn.go and result.go alone charge requests to the budget. A request with a small body and a small response takes
-// nothing from it.
+// This file, turn.go and result.go alone charge requests to the budget: the pools of memory, slots and CPU turns of which each
+// caller has a share (limits.Budget). A request with a small body and a small response takes nothing from it.
 
-// What a body is counted as, with the values that are parsed from it.
+// The estimated memory of a body, including the values that are parsed from it.
 const (
 	bodyFactor  = 16  // bytes for each byte of a body
 	patchFactor = 100 // the same for a merge patch, which is decoded into maps
 	maxBodyCost = 48 << 20
-	freeCost    = bodyFactor * limits.SmallBody // is not counted
+	freeCost    = bodyFactor * limits.SmallBody // costs up to this are not charged
 )
 
 // How long a request waits for its share.
@@ -69,7 +69,7 @@ func (r *Request) Memory() *limits.Grant {
 func (r *Request) costOf(n int) int {
 	factor := bodyFactor
 	switch {
-	case r.upload: // its slot stands for the parsing
+	case r.upload: // the upload slots bound the memory for parsing
 		factor = 1
 	case r.Method == http.MethodPatch:
 		factor = patchFactor

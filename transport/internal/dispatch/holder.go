@@ -87,7 +87,7 @@ func headerHolder(h request.Header) (string, error) {
 	case !request.Printable(text):
 		return "", problem.BadField(HolderHeader, "has characters that are not allowed in a header: send it as RFC 8187 text, such as UTF-8''"+url.PathEscape(strings.ToValidUTF8(text, "")))
 	}
-	if encoded, ok := extended(text); ok {
+	if encoded, ok := cutRFC8187(text); ok {
 		var err error
 		if text, err = url.PathUnescape(encoded); err != nil {
 			return "", problem.BadField(HolderHeader, "begins as RFC 8187 text, but "+err.Error())
@@ -96,9 +96,9 @@ func headerHolder(h request.Header) (string, error) {
 	return holderID(HolderHeader, text)
 }
 
-// extended returns the encoded value of RFC 8187 text in UTF-8, without the charset and the language before it. It
+// cutRFC8187 returns the encoded value of RFC 8187 text in UTF-8, without the charset and the language before it. It
 // returns false for other text.
-func extended(text string) (string, bool) {
+func cutRFC8187(text string) (string, bool) {
 	parts := strings.SplitN(text, "'", 3)
 	if len(parts) < 3 || !strings.EqualFold(parts[0], "UTF-8") {
 		return "", false

@@ -103,7 +103,7 @@ func (r *Request) details() (attrs []slog.Attr) {
 	doc := r.problem()
 	add("code", doc.Code)
 	add("outcome", doc.Outcome)
-	if r.Resource != nil && r.Sent != http.StatusNotFound { // what names nothing can be any text
+	if r.Resource != nil && r.Sent != http.StatusNotFound { // an id that was not found may be arbitrary text
 		for i, name := range r.Resource.Params {
 			if loggedParams[name] && observe.IsID(r.params[i]) {
 				add(name, r.params[i])

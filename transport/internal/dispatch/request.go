@@ -65,7 +65,7 @@ type Request struct {
 	Resource *Resource
 	Caller   engine.Caller
 	Backend  *backend.Backend // for scope checks
-	Limiter  *limits.Limiter  // likewise
+	Limiter  *limits.Limiter  // for scope checks, which credit booked holds
 	Response Response
 	Failure  error // that Response describes; nil after a success
 	Sent     int   // the status that was sent; 0 until then
@@ -84,10 +84,10 @@ type Request struct {
 	query  request.Query
 	parsed bool            // query is set
 	body   *request.Fields // nil until Body or BodyOf is called
-	key    string
-	err    error // the first invalid input outside of the query and the JSON body
-	cause  error // of an internal error, or of a response that was cut off
-	denied error // why the body was not read; see Deny
+	key    string          // the idempotency key; set when the body is read
+	err    error           // the first invalid input outside of the query and the JSON body
+	cause  error           // of an internal error, or of a response that was cut off
+	denied error           // why the body was not read; see Deny
 
 	audited   bool
 	reason    string

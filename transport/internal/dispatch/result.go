@@ -8,13 +8,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// result counts the memory of a costly read's result and of its JSON, before either is built.
+// result charges a costly read (see Route.Costly) for the memory of its result and its JSON, before either is built.
 type result struct {
 	budget  *limits.Budget // nil for a write, which counts nothing
-	bytes   int            // that were announced
-	counted int            // that memory has
+	bytes   int            // the size that the read has announced so far
+	counted int            // bytes that have been granted in memory
 	memory  *limits.Grant  // nil while the result is small
-	slot    *limits.Grant  // nil unless memory had no room
+	slot    *limits.Grant  // of Budget.Oversized; nil unless the memory budget had no room
 }
 
 // grow counts n more bytes. It never waits for memory, since half-built results would wait for each other. Those that do not fit

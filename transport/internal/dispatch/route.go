@@ -163,7 +163,7 @@ func (t Route) Costly() Route {
 	return t
 }
 
-// Unaudited marks an operators' route that changes nothing that they decide.
+// Unaudited leaves an operators' route out of the audit log, such as a POST that only checks something or writes its own entry.
 func (t Route) Unaudited() Route {
 	t.audited = false
 	return t

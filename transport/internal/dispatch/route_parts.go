@@ -23,7 +23,7 @@ func ReadID(name string) func(*Request) string {
 // ReadEventOnly is for a request that has only {event_id}, and no consistency level.
 func ReadEventOnly(c *Request) string { return c.Path("event_id") }
 
-// WithoutResult makes a call of an engine method that returns only an error.
+// WithoutResult adapts an engine method that returns only an error to the signature that Define needs. It returns nil for nil.
 func WithoutResult[In any](method func(context.Context, In) error) func(context.Context, In) (None, error) {
 	if method == nil {
 		return nil

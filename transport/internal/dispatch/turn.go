@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// How long a call may keep its turn, since it may be waiting for something, such as a disk. A long scan then takes another one.
+// A turn (see the type) expires after these times, because its call may be blocked, as on a disk. A long scan then takes another
+// one.
 const (
 	readTurn  = time.Second
 	writeTurn = 10 * time.Second // an upload can take seconds
@@ -65,7 +66,7 @@ func (t *turn) begin(ctx context.Context, resumes bool) error {
 	return t.take(ctx, false)
 }
 
-func (t *turn) take(ctx context.Context, again bool) error {
+func (t *turn) take(ctx context.Context, resuming bool) error {
 	if t.pool == nil || t.grant != nil && time.Until(t.expires) > 0 {
 		return nil
 	}
@@ -76,7 +77,7 @@ func (t *turn) take(ctx context.Context, again bool) error {
 	}
 	for t.release(); ; {
 		grant := t.pool.Open(t.party)
-		err := t.await(ctx, grant, again)
+		err := t.await(ctx, grant, resuming)
 		if err == nil && (t.backlog == nil || t.backlog() == nil) {
 			t.grant, t.expires, t.expiry = grant, time.Now().Add(length), time.AfterFunc(length, grant.Release)
 			return nil
@@ -90,14 +91,15 @@ func (t *turn) take(ctx context.Context, again bool) error {
 	}
 }
 
-// await fills a grant. A call that resumes goes before its party's new ones, so under overload it is these that are rejected.
-func (t *turn) await(ctx context.Context, g *limits.Grant, again bool) error {
+// await waits for one unit of the pool. A call that resumes goes before its party's new ones, so under overload it is these that
+// are rejected.
+func (t *turn) await(ctx context.Context, g *limits.Grant, resuming bool) error {
 	switch {
-	case t.write && again: // it may have been applied, and so must not fail for lack of a turn
+	case t.write && resuming: // it may have been applied, and so must not fail for lack of a turn
 		return g.WaitFirst(context.WithoutCancel(ctx), 1, math.MaxInt64)
 	case t.write:
 		return g.Wait(ctx, 1, uploadTimeout)
-	case again:
+	case resuming:
 		return g.WaitFirst(ctx, 1, turnTimeout)
 	}
 	return g.Wait(ctx, 1, turnTimeout)

@@ -39,9 +39,9 @@ func newBuckets() *buckets {
 	return b
 }
 
-// take takes a token from a bucket that holds size/each of them and gets a new one every each. If there is none, it returns how
-// long it takes until there is.
-func (b *buckets) take(id uint64, now int64, each, size time.Duration) (wait time.Duration) {
+// take takes a token from a bucket that gains one per interval, and holds at most burst/interval. If there is none, it returns
+// how long it takes until there is.
+func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wait time.Duration) {
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,8 +53,8 @@ func (b *buckets) take(id uint64, now int64, each, size time.Duration) (wait tim
 	if found.id == id {
 		full = max(found.full, now)
 	}
-	full += int64(each)
-	if wait = time.Duration(full-now) - size; wait > 0 {
+	full += int64(interval)
+	if wait = time.Duration(full-now) - burst; wait > 0 {
 		return wait
 	}
 	*found = bucket{id, full}
@@ -62,12 +62,12 @@ func (b *buckets) take(id uint64, now int64, each, size time.Duration) (wait tim
 }
 
 // giveBack puts a token back.
-func (b *buckets) giveBack(id uint64, each time.Duration) {
+func (b *buckets) giveBack(id uint64, interval time.Duration) {
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if found := s.find(id); found.id == id {
-		found.full -= int64(each)
+		found.full -= int64(interval)
 	}
 }
 

@@ -7,9 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// A party's share of the budget is not a fixed part of a pool. It is a fraction of what the pool has left, so it shrinks as more
-// parties become busy, and something always remains for the next one. Network switches divide their buffers in this way (Choudhury
-// and Hahne, "Dynamic queue length thresholds for shared-memory packet switches").
+// The budget is a server's pools of memory, CPUs and slots. The share of a Party (a caller, or a group of callers) is not a fixed
+// part of a pool. It is a fraction of what the pool has left, so it shrinks as more parties become busy, and something always
+// remains for the next one. Network switches divide their buffers in this way (Choudhury and Hahne, "Dynamic queue length
+// thresholds for shared-memory packet switches").
 
 // SmallBody is the size in bytes up to which the body of an HTTP request or response is not counted. A connection's buffers
 // are as large, so the limit on connections bounds such bodies, and claims need no lock.
@@ -42,8 +43,8 @@ type Budget struct {
 // downloadsPerExport sizes the pool of buyers and visitors. They are many, and their lists are short.
 const downloadsPerExport = 4
 
-// reservePart is the part of the websockets that is reserved. It is less than what a wide share leaves, so that shops can
-// still connect when visitors have all of theirs.
+// reservePart reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 that visitors must
+// leave free (see wideShare), so shops can still connect when visitors have all of theirs.
 const reservePart = 25
 
 // NewBudget returns a budget. The only errors are the Registerer's, which may be nil.

@@ -7,10 +7,10 @@ type Grant struct {
 	pool *Pool
 
 	// Guarded by pool.mu.
-	account *account // nil once it is released
-	n       int
-	bodies  []*byte
-	cut     func()
+	account *account      // nil once it is released
+	n       int           // units held, besides the bodies
+	bodies  []*byte       // the first byte of each body held; see heldBody
+	cut     func()        // aborts the response; see Pool.Unread
 	place   *list.Element // in pool.unread
 }
 

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// line has those who wait. Lines form the same tree as parties, and the members of each are served in rotation. So a shop
-// alternates with all of its buyers together, however many they are.
+// line is a queue of requests that wait for room in a pool. Lines form the same tree as parties, and the members of each are
+// served in rotation. So a shop alternates with all of its buyers together, however many they are.
 type line struct {
 	members list.List // of *waiter, or of the *line that are not empty
 	account *account

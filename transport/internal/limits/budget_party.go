@@ -98,15 +98,15 @@ func (p Party) weight() int {
 
 // String names the party in errors and in the log.
 func (p Party) String() string {
-	of := "the operators"
+	owner := "the operators"
 	if p.organizer != "" {
-		of = "the organizer " + p.organizer
+		owner = "the organizer " + p.organizer
 	}
 	switch {
 	case p.kind == staff:
-		return of
+		return owner
 	case p.kind == buyers:
-		return "the buyers of " + of
+		return "the buyers of " + owner
 	case p.kind == buyer:
 		return fmt.Sprintf("the buyer %q", p.holder)
 	case p.kind == tickets:

@@ -36,13 +36,14 @@ type Pool struct {
 type sharing int
 
 const (
-	// slots follows [Party.weight], but each buyer or network may have one if its group has room: a ninth of a few is none.
+	// slots follows [Party.weight], but each buyer or network may have one slot if its group has room. Its share of a small pool
+	// would otherwise round down to 0.
 	slots sharing = iota
 	// strict follows [Party.weight]. It is for bytes, of which one request can ask for any number.
 	strict
 	// soft gives every group half. A party that holds nothing is within its own share, even if that exceeds the size.
 	soft
-	// wide is for what one party rightly needs nearly all of. It may hold wideShare times what stays free.
+	// wide is for websockets, of which one party may need nearly all. It may hold wideShare times what stays free.
 	wide
 )
 

@@ -40,17 +40,17 @@ func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant 
 }
 
 // drop cuts off an unread response that counts for an account. It returns false if there is none.
-func (p *Pool) drop(of *account) bool {
+func (p *Pool) drop(owner *account) bool {
 	var grants []*Grant
 	for e := p.unread.Front(); e != nil; e = e.Next() {
-		if g := e.Value.(*Grant); g.branch(of) != nil {
+		if g := e.Value.(*Grant); g.branch(owner) != nil {
 			grants = append(grants, g)
 		}
 	}
 	if len(grants) == 0 {
 		return false
 	}
-	g := p.victim(of, grants)
+	g := p.victim(owner, grants)
 	p.rejected++
 	g.cut()
 	g.release()
@@ -59,24 +59,24 @@ func (p *Pool) drop(of *account) bool {
 
 // victim chooses among an account's grants, which are sorted by age. It descends to the party with the largest burden, and takes
 // its oldest response that frees memory, or else its oldest.
-func (p *Pool) victim(of *account, grants []*Grant) *Grant {
+func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
 	for _, g := range grants {
-		g.branch(of).burden = 0
+		g.branch(owner).burden = 0
 	}
-	largest := grants[0].branch(of)
+	largest := grants[0].branch(owner)
 	for _, g := range grants {
-		a := g.branch(of)
-		burden, _ := g.burden(of)
+		a := g.branch(owner)
+		burden, _ := g.burden(owner)
 		if a.burden += burden; a.burden > largest.burden {
 			largest = a
 		}
 	}
-	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(of) != largest })
-	if largest != of {
+	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(owner) != largest })
+	if largest != owner {
 		return p.victim(largest, grants)
 	}
 	for _, g := range grants {
-		if _, frees := g.burden(of); frees {
+		if _, frees := g.burden(owner); frees {
 			return g
 		}
 	}
@@ -84,9 +84,9 @@ func (p *Pool) victim(of *account, grants []*Grant) *Grant {
 }
 
 // branch returns the child through which a grant counts for an account, or the account if the grant is its own, or nil.
-func (g *Grant) branch(of *account) *account {
+func (g *Grant) branch(owner *account) *account {
 	a := g.account
-	for a != nil && a != of && a.parent != of {
+	for a != nil && a != owner && a.parent != owner {
 		a = a.parent
 	}
 	return a
@@ -94,10 +94,10 @@ func (g *Grant) branch(of *account) *account {
 
 // burden returns a grant's part of what an account holds, with each body divided among its readers. frees reports whether
 // the account would hold less without the grant.
-func (g *Grant) burden(of *account) (n int, frees bool) {
+func (g *Grant) burden(owner *account) (n int, frees bool) {
 	n, frees = g.n, g.n > 0
 	for _, first := range g.bodies {
-		use := g.pool.bodies[heldBody{of, first}]
+		use := g.pool.bodies[heldBody{owner, first}]
 		n, frees = n+use.size/use.grants, frees || use.grants == 1
 	}
 	return n, frees

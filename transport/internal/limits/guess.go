@@ -5,8 +5,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// Guess counts a request with n secrets that a buyer could guess, before they are checked, so that guesses sent together
-// cannot pass the limit. The caller must tell decided whether they may have been wrong: only then do they count.
+// Guess counts a request with n voucher codes or channel keys, before they are checked, so that guesses sent together
+// cannot pass the limit. The caller must call decided with whether they may have been wrong: only then do they count.
 //
 // Nothing is counted for the event or for the code, because one guesser would then lock out all buyers.
 func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err error) {

@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// held remembers what holds have cost. When it is full, it forgets the older half, which can then no longer be credited.
+// held remembers the rate-limit tokens that each hold has taken, to refund them when it is booked. It has two generations. When
+// the newer one is full, the older one is dropped, and its holds get no refund.
 type held struct {
 	mu       sync.Mutex
 	now, old map[uint64]spent // by hold

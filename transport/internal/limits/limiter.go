@@ -92,20 +92,21 @@ type spent [2]struct {
 func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
 	now := l.now()
 	for i, limit := range [...]Limit{own, byAddress} {
-		figure := l.figures[limit]
-		id := l.who(c, i == 1)
-		if figure == 0 || id == 0 || i == 1 && byAddress == 0 {
+		allowed := l.figures[limit]
+		id := l.callerHash(c, i == 1)
+		if allowed == 0 || id == 0 || i == 1 && byAddress == 0 {
 			continue
 		}
-		if i == 1 && hidden(c.Address) {
-			figure *= crowd
+		if i == 1 && behindProxy(c.Address) {
+			allowed *= crowd
 		}
+		// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
 		s[i].bucket = id ^ uint64(limit+1)*0x9e3779b97f4a7c15
-		s[i].each = rules[limit].per / time.Duration(figure)
+		s[i].each = rules[limit].per / time.Duration(allowed)
 		if wait := l.buckets().take(s[i].bucket, now, s[i].each, rules[limit].together); wait > 0 {
 			s[i].bucket = 0
 			l.giveBack(s)
-			return spent{}, l.refuse(c, limit, figure, wait)
+			return spent{}, l.refuse(c, limit, allowed, wait)
 		}
 	}
 	return s, nil
@@ -119,8 +120,8 @@ func (l *Limiter) giveBack(s spent) {
 	}
 }
 
-// who returns a number for the caller, or for its address. It is 0 for the holder of a caller without a key.
-func (l *Limiter) who(c engine.Caller, byAddress bool) uint64 {
+// callerHash identifies the caller, or its address. It is 0 only for a visitor itself, who is limited by address alone.
+func (l *Limiter) callerHash(c engine.Caller, byAddress bool) uint64 {
 	switch i := c.Identity; {
 	case byAddress:
 		return l.address(c.Address) | 1
@@ -133,7 +134,8 @@ func (l *Limiter) who(c engine.Caller, byAddress bool) uint64 {
 	}
 }
 
-// key returns a number for the caller's key, which a replacement keeps. Organizers choose the same names for their keys.
+// key hashes the name of the caller's key, so that a replacement key shares its limits. Different organizers may use the same
+// name.
 func (l *Limiter) key(i *access.Identity) uint64 {
 	if i.Organizer == "" {
 		return maphash.String(l.seed, i.Name)
@@ -151,15 +153,15 @@ func (l *Limiter) address(a netip.Addr) uint64 {
 	return maphash.Bytes(l.seed, bytes[:])
 }
 
-// hidden reports whether many callers may have the same address, because a proxy does not tell theirs.
-func hidden(a netip.Addr) bool { return !proxy.Network(a).IsValid() }
+// behindProxy reports whether many callers may have the same address, because a proxy does not tell theirs.
+func behindProxy(a netip.Addr) bool { return !proxy.Network(a).IsValid() }
 
 // refuse returns the response to a caller who must wait.
-func (l *Limiter) refuse(c engine.Caller, limit Limit, figure int, wait time.Duration) error {
+func (l *Limiter) refuse(c engine.Caller, limit Limit, allowed int, wait time.Duration) error {
 	l.refused[limit].Inc()
 	if now, last := l.now(), l.logged[limit].Load(); now-last >= int64(logEvery) && l.logged[limit].CompareAndSwap(last, now) {
 		l.log.Warn("a caller exceeded a rate limit; this is logged at most once a minute for each limit", "limit", limit.String(),
 			"key", c.Identity.Name, "holder", c.Identity.Holder, "address", c.Address)
 	}
-	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].what, figure), RetryAfter: wait}
+	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].what, allowed), RetryAfter: wait}
 }

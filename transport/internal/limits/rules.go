@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Limit is one of the limits.
+// Limit identifies a rate limit.
 type Limit int
 
-// The limits. Each counts for itself what it is named after.
+// The limits. Each name says for whom it counts (a holder, an address or a key), and what.
 const (
 	HolderCalls Limit = iota
 	AddressCalls
@@ -21,7 +21,7 @@ const (
 	AddressSockets
 	HolderGuesses
 	AddressGuesses
-	count
+	count // the number of limits
 )
 
 // Rates has the value of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
@@ -31,9 +31,9 @@ type Rates [count]int
 var rules = [count]struct {
 	name     string        // in errors, metrics and flags
 	usual    int           // the default; 0 means no limit
-	what     string        // the callers may do, in errors
-	per      time.Duration // in which they may do it that often; 0 for what is open at the same time
-	together time.Duration // for how long they may save up what they do not do
+	what     string        // the error's text, with %d for the value
+	per      time.Duration // the period of the rate; 0 for a limit on concurrent use
+	together time.Duration // the burst: for how long unused allowance accumulates
 }{
 	HolderCalls:    {"holder-calls", 20, "a holder may make %d calls a second", time.Second, 10 * time.Second},
 	AddressCalls:   {"address-calls", 1000, "an address may make %d calls a second", time.Second, 10 * time.Second},
@@ -48,7 +48,7 @@ var rules = [count]struct {
 	AddressGuesses: {"address-guesses", 20_000, "the holders at an address may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
 }
 
-// crowd is how many times more than one address those callers may do together whose addresses are hidden by a proxy.
+// crowd multiplies an address limit for the callers whose addresses a proxy hides, because they all share one bucket.
 const crowd = 20
 
 func (l Limit) String() string { return rules[l].name }

@@ -11,7 +11,7 @@ import (
 // socketWait is after how long a caller with too many websockets may try again: nobody knows when one will end.
 const socketWait = 10 * time.Second
 
-// sockets counts the open websockets of each holder and each address. There are never more entries than open websockets, twice.
+// sockets counts the open websockets of each holder and each address. It has at most two entries per websocket.
 type sockets struct {
 	mu   sync.Mutex
 	open map[uint64]int
@@ -26,13 +26,13 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	l.sockets.mu.Lock()
 	defer l.sockets.mu.Unlock()
 	for i, limit := range [...]Limit{HolderSockets, AddressSockets} {
-		figure := l.figures[limit]
-		id := l.who(c, i == 1)
-		if figure == 0 || id == 0 || i == 1 && hidden(c.Address) { // then the limit of all websockets is enough
+		allowed := l.figures[limit]
+		id := l.callerHash(c, i == 1)
+		if allowed == 0 || id == 0 || i == 1 && behindProxy(c.Address) { // then the limit of all websockets is enough
 			continue
 		}
-		if l.sockets.open[id] >= figure {
-			return nil, l.refuse(c, limit, figure, socketWait)
+		if l.sockets.open[id] >= allowed {
+			return nil, l.refuse(c, limit, allowed, socketWait)
 		}
 		ids[i] = id
 	}

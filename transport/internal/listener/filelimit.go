@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// FileLimit bounds the files, sockets included, that are open when a caller is let in. It counts them only now and then, so
-// that connections need not tell when they are closed: a wrapper around each would slow down all that is sent.
+// FileLimit stops accepting connections while the process has too many open files and sockets. It counts them only now and then,
+// so that connections need not tell when they are closed: a wrapper around each would slow down all that is sent.
 type FileLimit struct {
-	Most  int
+	Most  int        // the maximum number of open files
 	Count func() int // CountFiles, except in tests
 	Full  func()     // makes room
 

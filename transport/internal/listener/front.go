@@ -8,7 +8,8 @@ import (
 	"sync/atomic"
 )
 
-// Front is an [http.Server] with a front.
+// Front is an [http.Server] with a fast path, "the front", which parses and serves simple HTTP/1.1 requests before net/http sees
+// them. All other requests on the same connections go to net/http. The package comment explains why that is safe.
 type Front struct {
 	// Malformed responds to a request that net/http cannot parse, in place of net/http's plain text with that status. It may be nil.
 	Malformed func(x *Exchange, status int)

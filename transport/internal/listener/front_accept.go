@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// queue is the listener from which net/http gets the connections.
+// queue is the listener that a Front gives to net/http. It completes TLS handshakes, and wraps HTTP/1.1 connections in frontConn.
 type queue struct {
 	net.Listener
 	server  *Front
@@ -42,7 +42,8 @@ func (q *queue) Accept() (net.Conn, error) {
 	}
 }
 
-// next accepts a connection. It returns nil if the listener has failed, or if the connection is put after its handshake.
+// next accepts a connection. It returns nil if the listener has failed, or if the connection needs a TLS handshake, after which
+// it is sent to conns.
 func (q *queue) next() net.Conn {
 	accepted, err := q.Listener.Accept()
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 )
 
 // frontConn is the connection that net/http reads from. When net/http waits for a request, Read serves requests until one comes
-// that is not for the front. net/http gets exactly the bytes of that one, so nothing is left in its buffer when it waits again.
+// that is not for the front (the fast path; see Front). net/http gets exactly the bytes of that one, so nothing is left in its
+// buffer when it waits again.
 //
 // The front thus runs on the goroutine of net/http and reads into its buffer, and costs a connection neither of its own.
 type frontConn struct {
@@ -36,7 +37,7 @@ type frontConn struct {
 	responding atomic.Bool // net/http has begun to write the current response
 }
 
-// unframed is conn.left once the connection is net/http's alone.
+// unframed is frontConn.left once the connection is net/http's alone.
 const unframed = -1
 
 // idleSlack is how much too early an idle connection may be closed, so that a busy one seldom moves its timer.
@@ -51,14 +52,14 @@ const (
 	closed
 )
 
-// secureConn is a conn over a *tls.Conn. net/http sets Request.TLS from its method.
+// secureConn is a frontConn over a *tls.Conn. net/http sets Request.TLS from its method.
 type secureConn struct{ *frontConn }
 
 func (c secureConn) ConnectionState() tls.ConnectionState {
 	return c.Conn.(*tls.Conn).ConnectionState()
 }
 
-// fronted is a *conn or a secureConn.
+// fronted is a *frontConn or a secureConn.
 type fronted interface{ front() *frontConn }
 
 func (c *frontConn) front() *frontConn { return c }
@@ -213,19 +214,19 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 	if len(c.unread) == 0 {
 		c.unread = buffer[:0:len(buffer)] // a larger one is not kept while the connection is idle
 	}
-	least := 1
+	minBytes := 1
 	if c.reused {
-		least = headBegun
+		minBytes = headBegun
 	}
-	if err := c.fill(least); err != nil {
+	if err := c.fill(minBytes); err != nil {
 		return head{}, err
 	}
-	if c.afterPost { // as net/http
+	if c.afterPost { // like net/http, skip line breaks after a POST's body
 		c.unread = c.unread[headBegun-len(bytes.TrimLeft(c.unread[:headBegun], "\r\n")):]
 	}
-	most := c.server.http.MaxHeaderBytes
+	maxBytes := c.server.http.MaxHeaderBytes
 	for reads := 1; ; reads++ {
-		h := scan(c.unread[:min(len(c.unread), most)])
+		h := scan(c.unread[:min(len(c.unread), maxBytes)])
 		if h.size > 0 {
 			c.headBy = time.Time{}
 			return h, nil
@@ -235,7 +236,7 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 			c.limitRead(c.headBy)
 		}
 		// net/http's own read repeats an error.
-		if h.size == unusual || len(c.unread) >= most || reads == maxReads || c.fill(len(c.unread)+1) != nil {
+		if h.size == unusual || len(c.unread) >= maxBytes || reads == maxReads || c.fill(len(c.unread)+1) != nil {
 			if c.passedPost { // net/http skips this much, and must not skip line breaks that the front has left
 				c.unread = append([]byte("\r\n\r\n"), c.unread...)
 			}

@@ -21,8 +21,8 @@ import (
 // MaxFrontBody is the longest body of a request that the front serves, in bytes. A connection has a buffer of that size anyway.
 const MaxFrontBody = 4 << 10
 
-// Exchange is a request with at most a short body, and its response. It is valid only during the call that it is passed to, but its
-// strings may be kept.
+// Exchange is a request on the fast path (see Front), with at most a short body, and its response. It is valid only during the
+// call that it is passed to, but its strings may be kept.
 type Exchange struct {
 	Method string
 	Target string // the path and the query, as they were sent

@@ -18,7 +18,7 @@ type head struct {
 	upgrade        bool   // the request is a websocket's handshake
 }
 
-// What scan returns in place of a size.
+// What scan returns in place of a size. An unusual request is left to net/http.
 const (
 	incomplete = 0
 	unusual    = -1
@@ -63,14 +63,14 @@ type framing struct{ length, connection, upgrade []byte }
 func (f *framing) note(name, value []byte) bool {
 	var field *[]byte
 	switch {
-	case is(name, "Content-Length"):
+	case equalFold(name, "Content-Length"):
 		field = &f.length
-	case is(name, "Connection"):
+	case equalFold(name, "Connection"):
 		field = &f.connection
-	case is(name, "Upgrade"):
+	case equalFold(name, "Upgrade"):
 		field = &f.upgrade
 	default:
-		return !is(name, "Transfer-Encoding") && !is(name, "Expect")
+		return !equalFold(name, "Transfer-Encoding") && !equalFold(name, "Expect")
 	}
 	repeated := *field != nil
 	*field = bytes.Trim(value, " ")
@@ -80,8 +80,8 @@ func (f *framing) note(name, value []byte) bool {
 // apply completes h. It returns false if the values are unusual.
 func (f *framing) apply(h *head) bool {
 	if h.upgrade = f.upgrade != nil; h.upgrade {
-		return string(h.method) == "GET" && f.length == nil && is(f.upgrade, "websocket") &&
-			(is(f.connection, "Upgrade") || is(f.connection, "keep-alive, Upgrade"))
+		return string(h.method) == "GET" && f.length == nil && equalFold(f.upgrade, "websocket") &&
+			(equalFold(f.connection, "Upgrade") || equalFold(f.connection, "keep-alive, Upgrade"))
 	}
 	if f.length != nil {
 		n, err := strconv.ParseUint(string(f.length), 10, 62)
@@ -89,8 +89,8 @@ func (f *framing) apply(h *head) bool {
 			return false
 		}
 	}
-	h.last = is(f.connection, "close")
-	return f.connection == nil || h.last || is(f.connection, "keep-alive")
+	h.last = equalFold(f.connection, "close")
+	return f.connection == nil || h.last || equalFold(f.connection, "keep-alive")
 }
 
 // cutLine returns the first line without its CRLF, and its size with it.
@@ -105,8 +105,8 @@ func cutLine(text []byte) (line, rest []byte, size int) {
 	}
 }
 
-// is compares without case. With equal lengths, only ASCII can match.
-func is(text []byte, word string) bool {
+// equalFold compares without case. With equal lengths, only ASCII can match.
+func equalFold(text []byte, word string) bool {
 	return len(text) == len(word) && bytes.EqualFold(text, []byte(word))
 }
 

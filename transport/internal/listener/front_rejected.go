@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// ownHeader follows the status line of net/http's response to a request that it cannot parse. A handler's response has a Date.
-const ownHeader = "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n"
+// parseErrorHeader follows the status line of net/http's response to a request that it cannot parse. A handler's response has a Date.
+const parseErrorHeader = "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n"
 
 // Write lets Front.Malformed replace such a response, for which net/http has no hook.
 func (c *frontConn) Write(b []byte) (int, error) {
@@ -15,7 +15,7 @@ func (c *frontConn) Write(b []byte) (int, error) {
 		return c.Conn.Write(b)
 	}
 	line, rest, _ := cutLine(b)
-	if !bytes.HasPrefix(rest, []byte(ownHeader)) {
+	if !bytes.HasPrefix(rest, []byte(parseErrorHeader)) {
 		return c.Conn.Write(b)
 	}
 	status, _ := strconv.Atoi(string(bytes.Fields(line)[1]))

@@ -61,7 +61,7 @@ func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, 0), bufio.NewWriterSize(c, handshakeBytes)), nil
 }
 
-// SetWriteDeadline spares a websocket: net/http calls it even after it has failed to read a request.
+// SetWriteDeadline does nothing once a websocket has the socket: net/http calls it even after it has failed to read a request.
 func (c *frontConn) SetWriteDeadline(t time.Time) error {
 	if c.phase.Load() == upgraded {
 		return nil

@@ -21,7 +21,7 @@ const (
 	// minIdle is how long a connection must have been idle before it is closed to make room. A client that has just
 	// connected, or has just got a response, is probably sending a request.
 	minIdle = 500 * time.Millisecond
-	// shedPart is the part of all connections that is closed at once, so that sorting them is rare.
+	// shedPart makes Shed close 1/16 of all connections at once, so that sorting them is rare.
 	shedPart = 16
 	// fewConns is how many connections a client may always keep busy, even if there are hardly any others.
 	fewConns = 16
@@ -32,11 +32,11 @@ type Tracker struct {
 	Most    int            // connections; above that, idle ones are closed
 	Proxies []netip.Prefix // whose connections carry the requests of many clients
 
-	all sync.Map   // of net.Conn to *Conn
+	all sync.Map   // of net.Conn to *TrackedConn
 	mu  sync.Mutex // held while the connections are examined
 }
 
-// TrackedConn is a tracked connection. A nil Conn is one that is not tracked.
+// TrackedConn is a Tracker's entry for one connection. nil stands for a connection that is not tracked.
 type TrackedConn struct {
 	below net.Conn // without TLS, whose Close may block
 	// phase is raised with each change between idle and busy. It is odd while the connection is busy.

@@ -6,7 +6,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// newcomers are the pending subscriptions of one tick, grouped by what they need.
+// newcomers are the subscriptions to an event's seats that have not been brought up to date yet, grouped by what they need.
+// Afterwards they are followers, which get only deltas.
 type newcomers struct {
 	fresh      []*sub            // need a snapshot
 	recovering map[uint64][]*sub // by version: need the changes since then
@@ -42,20 +43,20 @@ func (h *hub) advance() error {
 		return nil
 	}
 	n := h.sortNewcomers(cursor)
-	asks := append([]uint64{h.version}, n.versions...)
+	sinceVersions := append([]uint64{h.version}, n.versions...)
 	var snapshot *engine.SeatMap
 	if len(n.fresh) > 0 || len(n.versions) > 0 && h.areas == nil {
 		if snapshot, err = h.server.backend.SeatMap(h.ctx, h.eventID, 0); err != nil {
 			return err
 		}
-		asks = append(asks, snapshot.Version)
+		sinceVersions = append(sinceVersions, snapshot.Version)
 	}
-	changes, err := h.server.backend.Changes(h.ctx, h.eventID, asks...)
+	changes, err := h.server.backend.Changes(h.ctx, h.eventID, sinceVersions...)
 	if err != nil {
 		return err
 	}
 	if changes.Epoch != h.epoch || (snapshot != nil && snapshot.Epoch != h.epoch) {
-		return errMoved
+		return errEpochMoved
 	}
 	h.updateAreas(snapshot, changes)
 	h.sendUpdates(n, snapshot, changes)
@@ -64,7 +65,7 @@ func (h *hub) advance() error {
 
 // updateAreas brings areas to changes.Version.
 func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
-	newer := changes.Deltas[0].Areas
+	newer := changes.Deltas[0].Areas // the first delta is since the hub's version, the last since the snapshot's
 	if snapshot != nil {
 		h.areas, newer = AllAreas(snapshot), changes.Deltas[len(changes.Deltas)-1].Areas
 	}
@@ -194,10 +195,10 @@ func (h *hub) addFollower(s *sub) {
 // contain the subscription's id.
 type broadcast struct {
 	label    string
-	fresh    bool
+	fresh    bool // a snapshot; see frame.fresh
 	shared   bool // the text form does not contain the id
 	deferred bool // see frame
-	nothing  bool
+	nothing  bool // a delta without changes
 	text     func(id uint64) []byte
 	binary   func(id uint64) []byte
 	areas    func() []byte // makes the text frame that follows the binary one; nil if there is none

@@ -15,9 +15,9 @@ type backlog struct {
 }
 
 // add adds the hub's next delta, and forgets the changes up to the version that all followers have.
-func (b *backlog) add(d engine.Delta, allHave uint64) {
-	b.seats.add(d.Seats, func(c engine.SeatChange) uint32 { return c.Seat }, d.To, allHave)
-	b.areas.add(d.Areas, func(a engine.AreaFree) uint32 { return a.Index }, d.To, allHave)
+func (b *backlog) add(d engine.Delta, oldestVersion uint64) {
+	b.seats.add(d.Seats, func(c engine.SeatChange) uint32 { return c.Seat }, d.To, oldestVersion)
+	b.areas.add(d.Areas, func(a engine.AreaFree) uint32 { return a.Index }, d.To, oldestVersion)
 }
 
 // delta returns the net change from a follower's version to the hub's.
@@ -33,8 +33,8 @@ type lastChange[T any] struct {
 	version uint64
 }
 
-func (l *lastChanges[T]) add(changes []T, index func(T) uint32, version, allHave uint64) {
-	old := slices.DeleteFunc(*l, func(c lastChange[T]) bool { return c.version <= allHave })
+func (l *lastChanges[T]) add(changes []T, index func(T) uint32, version, oldestVersion uint64) {
+	old := slices.DeleteFunc(*l, func(c lastChange[T]) bool { return c.version <= oldestVersion })
 	merged := make(lastChanges[T], 0, len(old)+len(changes))
 	for _, c := range slices.SortedFunc(slices.Values(changes), func(a, b T) int { return cmp.Compare(index(a), index(b)) }) {
 		for ; len(old) > 0 && index(old[0].change) <= index(c); old = old[1:] {

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// Callers says who uses websockets. Its methods are safe for concurrent use.
+// Callers authenticates and authorizes the clients of websockets. Its methods are safe for concurrent use.
 type Callers interface {
 	// Opened returns a function that authenticates a key or a buyer's token over the websocket that r opens. Its errors
 	// are for the client.
@@ -30,8 +30,8 @@ type Callers interface {
 	Count(c engine.Caller) (ended func(), err error)
 }
 
-// errOther is why a client no longer follows what it followed as another caller.
-var errOther = fmt.Errorf("%w: the websocket has another caller now", access.ErrUnauthenticated)
+// errCallerChanged ends the private subscriptions of a client that has authenticated as somebody else.
+var errCallerChanged = fmt.Errorf("%w: the websocket has another caller now", access.ErrUnauthenticated)
 
 func (req *clientFrame) readToken(body *request.Fields) {
 	token := strings.TrimSpace(body.Text("token"))
@@ -44,9 +44,9 @@ func (req *clientFrame) readToken(body *request.Fields) {
 	_ = body.Done() // the frame's Done returns this error too
 }
 
-// asNow returns the context for what the client asks for now. If its token has ended, it may do only what everybody may. Only
-// the reader calls it, without following.
-func (c *conn) asNow() context.Context {
+// currentCallerCtx returns the context for the client's next request. If its token is no longer valid, the caller in it has only
+// public access. Only the reader calls it, and must not hold c.following.
+func (c *conn) currentCallerCtx() context.Context {
 	ctx, ended := c.server.callers.Now(c.ctx)
 	if ended != nil {
 		c.ctx = ctx
@@ -57,10 +57,10 @@ func (c *conn) asNow() context.Context {
 	return c.ctx
 }
 
-// authenticate makes the client the caller whom its token names. After an error it stays the one that it was. The caller holds
-// following.
+// authenticate switches the connection to the identity of the request's token. After an error, the identity is unchanged.
+// c.following must be held.
 func (c *conn) authenticate(req clientFrame) error {
-	caller, err := c.recognise(c.asking(c.life), req.token)
+	caller, err := c.recognise(c.withAskTimeout(c.life), req.token)
 	if err != nil {
 		return err
 	}
@@ -78,13 +78,13 @@ func (c *conn) authenticate(req clientFrame) error {
 	return nil
 }
 
-// become makes the client another caller. The caller of this method holds following.
+// become replaces the connection's caller, and ends the subscriptions that the new one may not have. c.following must be held.
 func (c *conn) become(caller engine.Caller) {
 	before := engine.CallerFrom(c.ctx)
 	c.ctx = engine.WithCaller(c.life, caller)
 	c.indexHolder()
-	if !keepsReach(before.Identity, caller.Identity) || caller.Holder != "" && caller.Holder != before.Holder {
-		c.endPrivate(errOther)
+	if !keepsScope(before.Identity, caller.Identity) || caller.Holder != "" && caller.Holder != before.Holder {
+		c.endPrivate(errCallerChanged)
 	}
 	for _, s := range c.subs {
 		if s.tunnel != nil {
@@ -94,8 +94,8 @@ func (c *conn) become(caller engine.Caller) {
 	c.watchToken()
 }
 
-// keepsReach reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
-func keepsReach(before, now *access.Identity) bool {
+// keepsScope reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
+func keepsScope(before, now *access.Identity) bool {
 	if now == nil || now.Role != access.Buyer && now.May(access.Buy) && !now.Limited() {
 		return true
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// The limits of a websocket's calls.
+// The limits of a websocket's calls. A call is an API request that is sent in a frame; see package calls.
 const (
 	callsAtOnce    = 1024    // calls in flight, including responses that are not sent yet
 	callBytes      = 4 << 20 // of these calls, or of these responses
@@ -34,9 +34,9 @@ type connCalls struct {
 	free   atomic.Int64    // bytes of calls in flight outside of the budget; only the reader adds to it
 
 	// Guarded by conn.mu.
-	underWay map[uint64]int // the bytes of each call, by id
+	inFlight map[uint64]int // the bytes of each call, by id
 	bytes    int            // of these calls
-	stuck    bool           // the reader has waited in vain
+	stuck    bool           // a wait for room has timed out, and no call has ended since
 	waits    bool           // the reader waits for room
 	answers  []queued       // not sent
 	drained  chan struct{}  // closed when size falls below callBytes; nil if no read waits for that
@@ -55,7 +55,7 @@ type queued struct {
 // callsOf returns the connection's calls. Only the reader calls it.
 func (c *conn) callsOf() *connCalls {
 	if c.calls == nil {
-		q := &connCalls{room: make(chan struct{}, 1), underWay: map[uint64]int{}}
+		q := &connCalls{room: make(chan struct{}, 1), inFlight: map[uint64]int{}}
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.calls = q
@@ -63,7 +63,8 @@ func (c *conn) callsOf() *connCalls {
 	return c.calls
 }
 
-// takeCall takes a call. Claims gather until the reader has nothing more to read; any other call has a goroutine of its own.
+// takeCall starts the call in a frame. Claims gather until the reader has nothing more to read; any other call has a goroutine of
+// its own.
 func (c *conn) takeCall(body *request.Fields, size int) {
 	q, call := c.callsOf(), calls.ReadCall(body, c.opened)
 	call.Base = c.base
@@ -76,7 +77,7 @@ func (c *conn) takeCall(body *request.Fields, size int) {
 		return
 	}
 	if len(q.claims) == 0 {
-		q.caller = c.asNow()
+		q.caller = c.currentCallerCtx()
 	}
 	if ctx := q.caller; !isClaim {
 		c.startCall(ctx, call, size)
@@ -134,7 +135,6 @@ func (c *conn) decideClaims() {
 	c.server.calls.Decide(ctx, claims, func(i int, answer calls.Frame) { c.answered(ctx, claims[i].ID.N, answer) })
 }
 
-// refuseCall responds to a call with an error.
 func (c *conn) refuseCall(call *calls.Call, err error) {
 	answer := c.counted(c.ctx, c.server.calls.Refuse(call, err))
 	c.mu.Lock()
@@ -142,7 +142,7 @@ func (c *conn) refuseCall(call *calls.Call, err error) {
 	c.queueAnswer(answer)
 }
 
-// begin counts a call in once there is room for it. After an error the call is refused.
+// begin registers a call as in flight, once there is room. After an error the call is refused.
 func (c *conn) begin(id *calls.ID, size int) error {
 	for waited := false; ; {
 		begun, err := c.tryBegin(id, size, waited)
@@ -155,13 +155,13 @@ func (c *conn) begin(id *calls.ID, size int) error {
 	}
 }
 
-// tryBegin is begin without waiting. It returns false if there is no room yet. If the id cannot be used, it takes it
-// away from the call, since the response could be taken for that to another call.
+// tryBegin is begin without waiting. It returns false if there is no room yet. It clears an id that is already in use, because
+// the client would mistake the rejection for the response to the other call.
 func (c *conn) tryBegin(id *calls.ID, size int, waited bool) (begun bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	q := c.calls
-	_, used := q.underWay[id.N]
+	_, used := q.inFlight[id.N]
 	switch {
 	case c.ending != nil:
 		return false, engine.ErrClosed // nobody gets this
@@ -174,13 +174,13 @@ func (c *conn) tryBegin(id *calls.ID, size int, waited bool) (begun bool, err er
 		return false, problem.BadField("id", "is already used by a call in flight")
 	case q.closing != nil:
 		return false, engine.ErrClosed
-	case len(q.underWay) < callsAtOnce && (q.bytes == 0 || q.bytes+size <= callBytes):
-		q.underWay[id.N] = size
+	case len(q.inFlight) < callsAtOnce && (q.bytes == 0 || q.bytes+size <= callBytes):
+		q.inFlight[id.N] = size
 		q.bytes += size
 		return true, nil
 	case waited || q.stuck:
 		q.stuck = true
-		return false, &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d calls are already in flight on this websocket", len(q.underWay))}
+		return false, &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d calls are already in flight on this websocket", len(q.inFlight))}
 	}
 	q.waits = true
 	return false, nil
@@ -219,19 +219,19 @@ func (c *conn) counted(ctx context.Context, frame calls.Frame) queued {
 	return queued{frame, c.server.limits.Budget.Responses.Unread(partyOf(ctx), cut, counted)}
 }
 
-// answered counts a call out, and queues its response. ctx has its caller. Any goroutine may call it.
+// answered ends a call in flight, and queues its response. ctx has its caller. Any goroutine may call it.
 func (c *conn) answered(ctx context.Context, id uint64, frame calls.Frame) {
 	answer := c.counted(ctx, frame)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	q := c.calls
-	q.bytes -= q.underWay[id]
-	delete(q.underWay, id)
+	q.bytes -= q.inFlight[id]
+	delete(q.inFlight, id)
 	q.stuck = false
 	c.hurryMaps()
 	q.signalRoom()
 	c.queueAnswer(answer)
-	q.closed = q.closing != nil && len(q.underWay) == 0
+	q.closed = q.closing != nil && len(q.inFlight) == 0
 }
 
 // queueAnswer queues a response. The caller holds mu.
@@ -287,7 +287,7 @@ func release(answers []queued) {
 	}
 }
 
-// answersSent counts responses out. If the connection was to end after them, it does.
+// answersSent deducts n sent responses of size bytes from the backlog, and completes a pending closeAfterCalls.
 func (c *conn) answersSent(n, size int) {
 	if n == 0 {
 		return
@@ -313,7 +313,7 @@ func (c *conn) closeAfterCalls(code int, reason string) {
 		c.end(code, reason)
 		return
 	}
-	c.calls.closing, c.calls.closed = &closeFrame{code, reason}, len(c.calls.underWay) == 0
+	c.calls.closing, c.calls.closed = &closeFrame{code, reason}, len(c.calls.inFlight) == 0
 	c.endIfAnswered()
 }
 

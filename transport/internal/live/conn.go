@@ -46,18 +46,18 @@ type conn struct {
 	indexedAs string          // its holder in Server.watchers
 
 	// Used only by the reader.
-	uncount   func()                        // says that the websocket has ended, or has another caller
-	ctx       context.Context               // life with the caller
-	viewers   map[string]backend.HeatViewer // by event; only events that the client looks at
-	malformed int
-	pace      *rate.Limiter
-	readBy    time.Time        // when the client has been silent for too long
-	limited   io.LimitedReader // of readFrame, which so need not allocate one
-	memory    *limits.Grant    // for a long frame, while it is read and handled
-	inFrame   bool             // the rest of a frame is being read
-	hurried   bool             // that has a deadline of its own
-	begun     bool             // a frame has come
-	linger    time.Duration    // how long to wait for the next frame before the socket is parked
+	uncount        func()                        // removes the websocket from its caller's count; see Callers.Count
+	ctx            context.Context               // life with the caller
+	viewers        map[string]backend.HeatViewer // by event; only events that the client looks at
+	malformed      int                           // malformed frames so far
+	pace           *rate.Limiter
+	readBy         time.Time        // the read deadline
+	limited        io.LimitedReader // reused by readFrame, to save an allocation
+	memory         *limits.Grant    // for a long frame, while it is read and handled
+	inFrame        bool             // the rest of a frame is being read
+	onBodyDeadline bool             // the read deadline is request.BodyTimeout, for the rest of that frame
+	begun          bool             // the first frame has arrived
+	linger         time.Duration    // how long to wait for the next frame before the socket is parked
 
 	mu            sync.Mutex
 	writer        writerState

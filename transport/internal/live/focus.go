@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// readFocus reads what a client looks at in an event: seats, a section, or nothing.
+// readFocus reads a focus: the seats or section that a client looks at, if any. It counts for the event's heat (demand).
 func (req *clientFrame) readFocus(body *request.Fields) {
 	req.eventID = body.Text("event_id")
 	req.sight = &engine.Sight{Section: body.OptionalText("section")}
@@ -35,7 +35,7 @@ func (c *conn) focus(req clientFrame) error {
 	if s := c.subs[req.key()]; s != nil && s.tunnel != nil {
 		return s.tunnel.Send(req.text)
 	}
-	ctx := c.asking(c.ctx)
+	ctx := c.withAskTimeout(c.ctx)
 	viewer, err := c.viewer(ctx, req.eventID)
 	if err != nil {
 		return err

@@ -31,7 +31,8 @@ func (b *frameBudget) share(total int, eventID string, due int, now time.Time) f
 	return b.limit
 }
 
-// fairLimit returns the highest rate at which demands may be capped, so that their sum is within a total rate. They must ascend.
+// fairLimit returns the highest rate at which demands may be capped, so that their sum is within a total rate. demands has frame
+// counts per window, in ascending order.
 func fairLimit(total float64, demands []int, window time.Duration) float64 {
 	left := total
 	for i, frames := range demands {

@@ -13,8 +13,10 @@ import (
 // heatEvery is the minimum interval between two frames about an event's heat, and between two about a client's focus.
 const heatEvery = time.Second
 
-// heatFeed sends an event's heat to the followers that asked for it. A hub owns it. Invariant between ticks: a
-// subscription that is upToDate, and has not missed a frame since, has been sent everything that frames has returned.
+// heatFeed sends an event's heat (how contested its seats are) to the followers that asked for it. A client's focus is the seats
+// or section that it views, and a "look" is the heat of that focus. A round is the periodic update of all followers. A hub owns
+// it. Invariant between ticks: a subscription that is upToDate, and has not missed a frame since, has been sent everything that
+// frames has returned.
 type heatFeed struct {
 	subs    map[*sub]struct{}
 	waiting map[*sub]struct{} // those of subs that have joined, or have a new focus, and were not served yet
@@ -87,7 +89,8 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 	return f.serveWaiting(h)
 }
 
-// sendToAll is the round for all followers, once in Timing.Heat. In a crowd, its changes and looks wait for each follower's turn.
+// sendToAll is the round for all followers, once in Timing.Heat. While the Server is Crowded, its frames wait for each follower's
+// turn; see turns.go.
 func (f *heatFeed) sendToAll(h *hub) error {
 	everybody := slices.Collect(maps.Keys(f.subs))
 	sights, viewers, err := f.readLooks(everybody)
@@ -222,7 +225,6 @@ func (f *heatFeed) restart() {
 	}
 }
 
-// stop ends reading the event's heat.
 func (f *heatFeed) stop() {
 	if f.ticker != nil {
 		f.ticker.Stop()

@@ -36,8 +36,9 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
 }
 
-// holderFeed tells the followers of an event's holders what these have. A hub owns it. It polls on a timer, because the event's
-// watcher is not signalled for all changes: a booking may be changed in another of its events.
+// holderFeed tells each subscriber to a holder which holds, bookings and waiting list entries the holder has in an event. A hub
+// owns it. It polls on a timer, because the event's watcher is not signalled for all changes: a booking may be changed in another
+// of its events.
 type holderFeed struct {
 	watcher *engine.HolderWatcher // nil without subscriptions
 	subs    map[string][]*sub     // by holder
@@ -86,11 +87,11 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	start := time.Now()
 	changed, err := f.watcher.Poll(h.ctx)
 	pause := max(ticksPerHolderPoll*h.server.limits.Tick, min(holderPollShare*time.Since(start), maxHolderPause))
-	for _, has := range changed {
-		for _, s := range f.subs[has.HolderID] {
-			said := holderFrame(s.id, h.eventID, &has)
-			said.sub = s
-			s.conn.send(said)
+	for _, holdings := range changed {
+		for _, s := range f.subs[holdings.HolderID] {
+			update := holderFrame(s.id, h.eventID, &holdings)
+			update.sub = s
+			s.conn.send(update)
 		}
 	}
 	if err == nil {
@@ -99,14 +100,14 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	return err
 }
 
-// holderFrame has revisions by id. The client reads what has changed, with the calls that check its permissions.
-func holderFrame(id uint64, eventID string, has *engine.Holdings) frame {
+// holderFrame lists only ids and revisions. The client reads what has changed, with the calls that check its permissions.
+func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 	text := response.AppendString(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
-	text = response.AppendString(text, `,"holder_id":`, has.HolderID)
-	text = appendRevisions(text, `,"holds":{`, has.Holds)
-	text = appendRevisions(text, `,"bookings":{`, has.Bookings)
-	text = appendRevisions(text, `,"entries":{`, has.Entries)
-	if has.Truncated {
+	text = response.AppendString(text, `,"holder_id":`, holdings.HolderID)
+	text = appendRevisions(text, `,"holds":{`, holdings.Holds)
+	text = appendRevisions(text, `,"bookings":{`, holdings.Bookings)
+	text = appendRevisions(text, `,"entries":{`, holdings.Entries)
+	if holdings.Truncated {
 		text = append(text, `,"truncated":true`...)
 	}
 	return textFrame("holder", append(text, "}}"...))

@@ -48,9 +48,9 @@ func (w *holdSweep) remove(s *sub) {
 	}
 }
 
-// sweep reads up to holdsPerTick of the holds that are marked. If more are left it calls again, which wakes the hub.
+// sweep reads up to holdsPerTick of the holds that are marked. If more are left it calls wakeHub.
 // After an error the next call starts with the hold that failed.
-func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, again func()) error {
+func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, wakeHub func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
 			w.next = 0
@@ -62,7 +62,7 @@ func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, again func())
 		w.dirty--
 	}
 	if w.dirty > 0 {
-		again()
+		wakeHub()
 	}
 	return nil
 }

@@ -30,11 +30,12 @@ const reasonClosing = "the engine is closing"
 // reasonDeleted is the close reason when an event that the client follows was deleted.
 const reasonDeleted = "the event was deleted"
 
-// errMoved means that the event was restored while the hub read it. The hub then reads it again.
-var errMoved = errors.New("live: the event has another epoch now")
+// errEpochMoved means that the event was restored while the hub read it. The hub then reads it again.
+var errEpochMoved = errors.New("live: the event has another epoch now")
 
-// hub sends an event's changes to all its followers. One goroutine reads each change once. Invariant between ticks:
-// every follower has been sent the event up to exactly its own version of epoch, and the backlog has all changes from there to version.
+// hub sends an event's changes to all its followers (subscriptions that are up to date). One goroutine reads each change once.
+// Invariant between ticks: every follower has been sent the event up to exactly its own version of epoch, and the backlog has all
+// changes from there to version.
 type hub struct {
 	server  *Server
 	eventID string
@@ -135,7 +136,7 @@ func (h *hub) run() {
 		case errors.Is(err, engine.ErrUnknownEvent): // clients reconnect, and are told so when they subscribe
 			h.closeAll(reasonDeleted)
 			return
-		case errors.Is(err, errMoved), errors.Is(err, engine.ErrEpochChanged):
+		case errors.Is(err, errEpochMoved), errors.Is(err, engine.ErrEpochChanged):
 			h.ring()
 		case err != nil && h.ctx.Err() == nil:
 			h.server.log.Warn("an event's changes could not be read", "event_id", h.eventID, "error", err)
@@ -188,7 +189,6 @@ func (h *hub) tick() error {
 	return h.heat.sendUpdates(h)
 }
 
-// handleOps carries out all posted ops, in order.
 func (h *hub) handleOps() {
 	for _, o := range h.take() {
 		h.handleOp(o)
@@ -198,7 +198,7 @@ func (h *hub) handleOps() {
 func (h *hub) handleOp(o op) {
 	h.heat.handleOp(o)
 	switch {
-	case o.verb == look:
+	case o.verb == look: // concerns only the heat
 	case o.verb == prioritize:
 		h.setPriority(o.sub, o.priority)
 	case o.verb == hurry:

@@ -37,7 +37,6 @@ func (b *inbox[T]) ring() {
 	}
 }
 
-// take empties the inbox and returns its requests.
 func (b *inbox[T]) take() []T {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -247,7 +247,6 @@ func (l *Server) lookUpTicket(ctx context.Context, ticket string) (p engine.Plac
 	return p, n, err
 }
 
-// releaseSocket counts a websocket out.
 func (l *Server) releaseSocket(c *conn) {
 	c.slot.Release()
 	l.mu.Lock()
@@ -308,7 +307,7 @@ func (l *Server) Close() {
 	l.tokens.running.Wait()
 }
 
-// attach returns an event's hub, starts it if necessary, and counts the caller in. detach counts the caller out. cursor
+// attach returns an event's hub, starts it if necessary, and takes a reference to it, which detach releases. cursor
 // is a version that the event has reached. Only a conn's reader may call attach: running counts the reader, so the
 // hub's goroutine can safely be added to running.
 func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
@@ -322,7 +321,7 @@ func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
 	return l.join(eventID, newHub(l, eventID, cursor, w)), nil
 }
 
-// join counts the caller into the event's hub. If there is no hub, it starts candidate; otherwise it drops candidate.
+// join takes a reference to the event's hub. If there is no hub, it starts candidate; otherwise it drops candidate.
 // It returns nil if both are missing.
 func (l *Server) join(eventID string, candidate *hub) *hub {
 	l.mu.Lock()
@@ -347,7 +346,7 @@ func (l *Server) join(eventID string, candidate *hub) *hub {
 	return h
 }
 
-// detach counts a subscription out. The last one ends the hub.
+// detach releases a reference to a hub. The last one ends the hub.
 func (l *Server) detach(h *hub) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

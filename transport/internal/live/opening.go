@@ -2,6 +2,9 @@ package live
 
 import "github.com/usherhq/usher/transport/internal/request"
 
+// A page sends several requests as soon as its websocket opens. To save system calls, it may batch them in one frame, and the
+// responses are held back until the reader has no further request to handle. That period is the connection's "opening".
+
 const (
 	// maxBatch bounds the requests in one frame.
 	maxBatch = 64
@@ -25,7 +28,7 @@ func (c *conn) handleBatch(body *request.Fields) {
 		return
 	}
 	for i, text := range requests {
-		if i > 0 && !c.awaitTurn() || c.ended() { // the frame itself counts for one
+		if i > 0 && !c.awaitRateLimit() || c.ended() { // the frame itself counts for one
 			return
 		}
 		one := request.ReadObject(text)
@@ -43,8 +46,8 @@ func (c *conn) rejectMalformed(id *uint64, err error) {
 	}
 }
 
-// awaitTurn applies the rate limit of requests. It returns false if the connection has ended.
-func (c *conn) awaitTurn() bool {
+// awaitRateLimit applies the rate limit of requests. It returns false if the connection has ended.
+func (c *conn) awaitRateLimit() bool {
 	if c.pace.Allow() {
 		return true
 	}

@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// A buyer's own changes do not wait for a turn, and neither does the map after a rejected claim. A client's maps become prompt when it
-// gets the response to a call, when its holder writes over HTTP, and when a hold or holder that it follows changes.
+// Under load, subscribers to a seat map take turns at getting deltas (turns.go). Buyers must still see their own changes and lost
+// seats at once, so a subscription can be "prompt": for a short time it skips that wait. This begins when its client gets the
+// response to a call, when its holder writes over HTTP, and when a hold or holder that it follows changes.
 
 const (
 	// promptDeltas is how many of the hub's next versions a prompt follower gets at once. On a gateway, a write may only be in the

@@ -2,13 +2,13 @@ package live
 
 import "github.com/usherhq/usher/transport/internal/request"
 
-// priority says how much a client needs a current seat map.
+// priority says how urgently a client needs seat changes. Under load, low priority gets them less often; see turns.go.
 type priority uint8
 
 const (
-	normal priority = iota // it may be choosing seats
-	low                    // it waits, pays, or is hidden
-	priorities
+	normal     priority = iota // it may be choosing seats
+	low                        // it waits, pays, or is hidden
+	priorities                 // the number of priorities
 )
 
 func (req *clientFrame) readPriority(body *request.Fields) {
@@ -33,7 +33,7 @@ func (c *conn) setPriority(req clientFrame) {
 	c.send(jsonFrame("ok", okMessage{req.id, true}))
 }
 
-// setPriority moves a subscription to the end of a lane, for which it must be up to date.
+// setPriority moves a subscription to the end of the queue for p. Queues are ordered by version, so it first sends the backlog.
 func (h *hub) setPriority(s *sub, p priority) {
 	follows := h.turns.remove(s)
 	if s.priority = p; follows {

@@ -15,13 +15,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// How long the reader waits for a frame before it parks the socket. A busy client so keeps its goroutine.
+// This file is the reader of a websocket: it reads the client's frames, and passes them to conn.handle. To save memory, an idle
+// websocket has no goroutine. The reader "parks" its socket, which means that it registers the socket with the Server's epoll
+// poller and returns. When input arrives, the poller calls conn.read on another goroutine.
+
+// How long the reader waits for a frame before it parks the socket. A client that sends more often is never parked.
 const (
 	linger      = 10 * time.Millisecond
 	firstLinger = 250 * time.Millisecond // the first frame comes a round trip after the handshake
 )
 
-// startReader starts the reader, which Server.running must count.
+// startReader starts the reader. The caller must have added it to Server.running.
 func (c *conn) startReader() {
 	c.ws.SetReadLimit(maxClientFrame)
 	c.ws.SetPongHandler(func(string) error {
@@ -37,8 +41,8 @@ func (c *conn) startReader() {
 	go c.read()
 }
 
-// read is a goroutine of the reader. It ends when it has parked the socket, and another one continues when there is
-// input. The last one ends all subscriptions and calls.
+// read handles frames until the socket is parked or the websocket ends. If it ends, read also ends all subscriptions and calls,
+// and wakes the writer, which closes the socket.
 func (c *conn) read() {
 	growStack(0)
 	parked := false
@@ -55,8 +59,8 @@ func (c *conn) read() {
 	c.wakeWriter()
 }
 
-// growStack gives the goroutine 8 KiB of stack while that is nearly empty. Otherwise a request would have it copied twice, frame by
-// frame.
+// growStack gives the goroutine 8 KiB of stack while the stack is nearly empty, and so cheap to copy. Otherwise the runtime would
+// grow and copy it twice in the middle of a request.
 //
 //go:noinline
 func growStack(i int) byte {
@@ -78,17 +82,17 @@ func (c *conn) awaitFrame() (parked bool, err error) {
 		}
 		switch {
 		case pong:
-			c.linger = 0
+			c.linger = 0 // a client that only answers a ping is idle, so park at once
 			c.extendRead()
-		case !lingers || !errors.Is(err, os.ErrDeadlineExceeded):
+		case !lingers || !errors.Is(err, os.ErrDeadlineExceeded): // a frame has begun, or the read has failed
 			return false, err
-		case !c.socket.HasInput():
+		case !c.socket.HasInput(): // nothing has arrived within c.linger
 			c.beforeWait() // the deadline may have passed before the read began
 			c.linger = linger
 			if poller.Park(c.socket, c.readBy, c.read) {
 				return true, nil
 			}
-			mayPark = false
+			mayPark = false // parking has failed, so block in the next read
 		}
 	}
 }
@@ -107,21 +111,21 @@ func (c *conn) readFrames() (parked bool) {
 		if c.linger = linger; !c.begun {
 			c.beginOpening()
 		}
-		paced := false
+		rateLimited := false
 		switch {
 		case c.ended(): // read on until the client acknowledges the close frame
 		case kind != websocket.TextMessage:
 			c.close(CloseMisuse, "requests must be text frames")
 		default:
-			paced = !c.takeFrame(frame.Bytes())
+			rateLimited = !c.takeFrame(frame.Bytes()) // API calls have their own limits
 		}
 		c.releaseFrame()
-		if frame.Cap() <= keptFrame {
-			frames.Put(frame)
+		if frame.Cap() <= maxPooledFrame {
+			frameBuffers.Put(frame)
 		}
-		if !paced {
+		if !rateLimited {
 			c.endOpening()
-		} else if !c.awaitTurn() {
+		} else if !c.awaitRateLimit() {
 			return false
 		}
 	}
@@ -145,24 +149,23 @@ func (c *conn) takeFrame(data []byte) (isCall bool) {
 	return isCall
 }
 
-// frames has buffers for clients' frames. keptFrame is the size up to which they are kept.
-var frames = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+// frameBuffers pools the buffers for clients' frames, up to a size of maxPooledFrame bytes.
+var frameBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-const keptFrame = 64 << 10
+const maxPooledFrame = 64 << 10
 
-// readMessage reads a frame.
 func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 	kind, r, err := c.ws.NextReader()
 	if err != nil {
 		return kind, nil, err
 	}
-	frame = frames.Get().(*bytes.Buffer)
+	frame = frameBuffers.Get().(*bytes.Buffer)
 	frame.Reset()
 	c.inFrame = true
 	err = c.readFrame(frame, r)
 	c.inFrame = false
-	if c.hurried {
-		c.hurried = false
+	if c.onBodyDeadline {
+		c.onBodyDeadline = false
 		c.extendRead()
 	}
 	return kind, frame, err
@@ -172,8 +175,8 @@ func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 // parsing copies it twice.
 const frameFactor = 4
 
-// readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. Without
-// memory the connection ends, because the id of a frame that was not read is not known.
+// readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. If the budget
+// is exhausted, it closes the websocket: an error response would need the id in the unread frame.
 func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 	for step := limits.SmallBody; ; step = frame.Len() {
 		c.limited = io.LimitedReader{R: r, N: int64(step)}
@@ -196,18 +199,18 @@ func (c *conn) releaseFrame() {
 	c.memory = nil
 }
 
-// beforeWait is called when all frames that have come are read. The rest of a frame that has begun must come as quickly
-// as the body of an HTTP request.
+// beforeWait is called before a read blocks. It submits the claims and sends the responses that were held back for batching. If a
+// frame is half read, its rest must arrive within the timeout of an HTTP body.
 func (c *conn) beforeWait() {
 	c.decideClaims()
 	c.endOpening()
-	if c.inFrame && !c.hurried {
-		c.hurried = true
+	if c.inFrame && !c.onBodyDeadline {
+		c.onBodyDeadline = true
 		_ = c.ws.SetReadDeadline(time.Now().Add(request.BodyTimeout))
 	}
 }
 
-// extendRead lets the client be silent for a while.
+// extendRead moves the read deadline to Timing.Pong from now.
 func (c *conn) extendRead() {
 	c.readBy = time.Now().Add(c.server.Timing.Pong)
 	_ = c.ws.SetReadDeadline(c.readBy)

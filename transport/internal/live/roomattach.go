@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// mirroredLine is a line on a gateway, which has only the tickets that somebody follows.
+// mirroredLine is a waiting room (backend.Line) on a gateway, which has only the tickets that somebody follows.
 type mirroredLine interface {
 	// Release undoes the call of Line that returned n.
 	Release(n uint32)
@@ -48,7 +48,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx := c.asking(c.ctx)
+	ctx := c.withAskTimeout(c.ctx)
 	if err := c.server.callers.May(c.ctx, access.Buy); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 	c.unsubscribe(req.key())
-	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, first: sharedOf(p)}
+	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, first: commonFactsOf(p)}
 	f.noteSent(p)
 	s := &sub{conn: c, id: req.id, ticket: f}
 	c.subs[req.key()] = s
@@ -78,8 +78,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	return nil
 }
 
-// attachRoom returns a waiting room's hub, starts it if necessary, and counts the caller in. detachRoom counts the
-// caller out. Only a conn's reader may call attachRoom; see attach.
+// attachRoom returns a waiting room's hub, starts it if necessary, and takes a reference to it, which detachRoom releases. Only a
+// conn's reader may call attachRoom; see attach.
 func (l *Server) attachRoom(line backend.Line) *roomHub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -98,7 +98,7 @@ func (l *Server) attachRoom(line backend.Line) *roomHub {
 	return h
 }
 
-// detachRoom counts a follower out. The last one ends the hub.
+// detachRoom releases a follower's reference to its hub. The last one ends the hub.
 func (l *Server) detachRoom(f *ticketFollow) {
 	h := f.hub
 	releaseTicket(h.line, f.n)

@@ -7,61 +7,65 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// roomFacts is what is the same for everyone who queues for an event.
+// roomFacts is a room hub's record of the "facts" of an event: the fields of a queue ticket's place that are equal for everyone
+// who queues for it. The hub reads them from one ticket, and broadcasts changes to the other followers (subscriptions to
+// tickets). Before the draw, tickets are in the lobby and have no position, so all of them can share one frame.
 type roomFacts struct {
-	shared
-	revision    uint64 // 1, and one more for each change of shared, except of its message
-	lobbyBehind bool   // someone in the lobby may not have been sent shared
-	inLobby     int
+	commonFacts
+	revision    uint64    // starts at 1, and counts the changes of commonFacts other than its message
+	lobbyBehind bool      // someone in the lobby may not have the current facts
+	inLobby     int       // the size of the lobby as last sent; -1 before the first frame
 	lobbySentAt time.Time // when the lobby was last sent a frame
 }
 
-func newRoomFacts(s shared) *roomFacts { return &roomFacts{shared: s, revision: 1, inLobby: -1} }
-
-// shared has the facts that are sent to everybody at once when they change.
-type shared struct {
-	phase       string
-	paused      bool
-	reason      string
-	nothingLeft bool
-	saleOver    bool
-	message     string
+func newRoomFacts(s commonFacts) *roomFacts {
+	return &roomFacts{commonFacts: s, revision: 1, inLobby: -1}
 }
 
-func sharedOf(p engine.Place) shared {
-	return shared{p.Phase, p.Paused, p.PausedReason, p.NothingLeft, p.SaleOver, p.Message}
+// commonFacts has the facts that are sent to everybody at once when they change.
+type commonFacts struct {
+	phase       string
+	paused      bool
+	reason      string // why the waiting room is paused
+	nothingLeft bool
+	saleOver    bool
+	message     string // the operator's announcement
+}
+
+func commonFactsOf(p engine.Place) commonFacts {
+	return commonFacts{p.Phase, p.Paused, p.PausedReason, p.NothingLeft, p.SaleOver, p.Message}
 }
 
 // compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
 // room may have changed since that frame was made, or before the hub's first poll.
 func (h *roomHub) compareFacts(f *ticketFollow) {
-	known := h.facts[f.eventID]
+	facts := h.facts[f.eventID]
 	switch {
 	case f.state == engine.QueueAdmitted: // these facts matter only to those who still queue
-	case known == nil:
-		known = newRoomFacts(f.first)
-		h.facts[f.eventID], f.factsRevision = known, known.revision
-	case known.shared == f.first:
-		f.factsRevision = known.revision
+	case facts == nil:
+		facts = newRoomFacts(f.first)
+		h.facts[f.eventID], f.factsRevision = facts, facts.revision
+	case facts.commonFacts == f.first:
+		f.factsRevision = facts.revision
 	case f.state == engine.QueueLobby:
-		known.lobbyBehind = true
+		facts.lobbyBehind = true
 	}
 }
 
 // factsRevision returns roomFacts.revision of the follower's event, 0 if its facts have not been read yet.
 func (h *roomHub) factsRevision(f *ticketFollow) uint64 {
-	if known := h.facts[f.eventID]; known != nil {
-		return known.revision
+	if facts := h.facts[f.eventID]; facts != nil {
+		return facts.revision
 	}
 	return 0
 }
 
 // readFacts reads the place of one follower of each event, which shows the facts for all. It sends changed facts to
-// those in the lobby; sweep sends them to those who wait.
+// those in the lobby; roomHub.sweep sends them to those who have a position in the line.
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
 		if m, ok := h.line.(mirroredLine); ok && m.Ahead(s.ticket.n) {
-			continue // the frames of the others would not have these facts yet
+			continue // on a gateway this place may be newer than the others, whose frames would lack these facts
 		}
 		p, err := h.line.Place(h.ctx, s.ticket.n)
 		if errors.Is(err, engine.ErrUnknownTicket) {
@@ -84,8 +88,8 @@ func (h *roomHub) oneOfEachEvent() map[string]*sub {
 	found := make(map[string]*sub, len(h.facts))
 	for _, s := range h.subs {
 		f := s.ticket
-		known := found[f.eventID]
-		if f.state == engine.QueueLobby && (known == nil || known.ticket.state != engine.QueueLobby) || f.state == engine.QueueWaiting && known == nil {
+		facts := found[f.eventID]
+		if f.state == engine.QueueLobby && (facts == nil || facts.ticket.state != engine.QueueLobby) || f.state == engine.QueueWaiting && facts == nil {
 			found[f.eventID] = s
 		}
 	}
@@ -97,36 +101,37 @@ func (h *roomHub) oneOfEachEvent() map[string]*sub {
 	return found
 }
 
-// noteFacts keeps the facts that a place shows about the event's queue.
+// noteFacts records the facts in p, and broadcasts those that have changed.
 func (h *roomHub) noteFacts(eventID string, p engine.Place) {
-	now := sharedOf(p)
-	known := h.facts[eventID]
-	if known == nil { // a follower's place has moved to this event
-		known = newRoomFacts(now)
-		h.facts[eventID] = known
+	current := commonFactsOf(p)
+	facts := h.facts[eventID]
+	if facts == nil { // a follower's place has moved to this event
+		facts = newRoomFacts(current)
+		h.facts[eventID] = facts
 	}
-	if known.message != now.message {
-		known.message, known.lobbyBehind = now.message, true
+	if facts.message != current.message {
+		facts.message, facts.lobbyBehind = current.message, true
 		h.sendToAll(eventID, engine.QueueWaiting, announcementFrame(eventID, p))
 	}
-	if known.shared != now {
-		known.shared, known.lobbyBehind = now, true
-		known.revision++
-		h.dirty = len(h.subs)
+	if facts.commonFacts != current {
+		facts.commonFacts, facts.lobbyBehind = current, true
+		facts.revision++
+		h.dirty = len(h.subs) // the sweep checks every follower again
 	}
 	if p.State == engine.QueueLobby {
-		h.sendToLobby(eventID, known, p)
+		h.sendToLobby(eventID, facts, p)
 	}
 }
 
 // sendToLobby sends everyone in an event's lobby one frame. It does so at once if the facts have changed. If only the
-// number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame, or longer in a crowd.
-func (h *roomHub) sendToLobby(eventID string, known *roomFacts, p engine.Place) {
-	crowd := p.InLobby != known.inLobby && time.Since(known.lobbySentAt) >= max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
-	if !crowd && !known.lobbyBehind {
+// number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame, or longer with many
+// followers.
+func (h *roomHub) sendToLobby(eventID string, facts *roomFacts, p engine.Place) {
+	countIsDue := p.InLobby != facts.inLobby && time.Since(facts.lobbySentAt) >= max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
+	if !countIsDue && !facts.lobbyBehind {
 		return
 	}
-	known.inLobby, known.lobbySentAt, known.lobbyBehind = p.InLobby, time.Now(), false
+	facts.inLobby, facts.lobbySentAt, facts.lobbyBehind = p.InLobby, time.Now(), false
 	h.sendToAll(eventID, engine.QueueLobby, lobbyFrame(p))
 }
 

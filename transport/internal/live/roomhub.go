@@ -41,9 +41,9 @@ type roomHub struct {
 	tick     uint64
 	version  uint64
 	facts    map[string]*roomFacts // by event; kept while someone follows the event
-	statuses []ticketStatus        // reused by lookAtNext
+	statuses []ticketStatus        // reused by checkNext
 
-	admissionsLeft bool // a follower may be admitted without a signal to come
+	admissionsLeft bool // the next sweep must search for admitted followers, even without a signal
 }
 
 // roomOp adds a follower to the hub or removes one.
@@ -107,7 +107,6 @@ func (h *roomHub) closeAll(reason string) {
 	}
 }
 
-// handleOps carries out all posted ops, in order.
 func (h *roomHub) handleOps() {
 	for _, o := range h.take() {
 		if o.leave {

@@ -40,7 +40,7 @@ func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
 // follower returns a subscription of c that has been sent the place of ticket number n.
 func (r testRoom) follower(c *conn, n int) *sub {
 	p := must(r.line.Place(r.ctx, uint32(n)))
-	f := &ticketFollow{hub: r.roomHub, ticket: p.Ticket, n: uint32(n), index: -1, first: sharedOf(p)}
+	f := &ticketFollow{hub: r.roomHub, ticket: p.Ticket, n: uint32(n), index: -1, first: commonFactsOf(p)}
 	f.noteSent(p)
 	return &sub{conn: c, id: uint64(n), ticket: f}
 }

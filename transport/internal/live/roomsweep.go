@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// looksPerTick bounds the tickets that are checked in a tick, looksAtOnce those that are checked while the waiting
+	// checksPerTick bounds the tickets that are checked in a tick, checksAtOnce those that are checked while the waiting
 	// room is locked, and placesPerTick the whole places that are read, each for one client.
-	looksPerTick  = 20_000
-	looksAtOnce   = 1_000
+	checksPerTick = 20_000
+	checksAtOnce  = 1_000
 	placesPerTick = 4_096
 	// manyFollowers is the number above which the hub checks all of them only in every other tick.
 	manyFollowers = 2_000
@@ -37,17 +37,17 @@ func (h *roomHub) advance() error {
 	if err := h.line.View(func(v backend.LineView) { version = v.Version() }); err != nil {
 		return err
 	}
-	moved := version != h.version
+	changed := version != h.version
 	if len(h.subs) > manyFollowers && h.tick%2 != 0 {
-		return h.sweep(moved)
+		return h.sweep(changed)
 	}
 	h.version = version
-	if moved || h.deferred {
+	if changed || h.deferred {
 		h.dirty, h.deferred = len(h.subs), false
 	}
 	// Some facts change without a new version, for example that nothing is left to sell. So they are also read once a
 	// second.
-	if moved || h.tick%ticksSecond == 0 {
+	if changed || h.tick%ticksSecond == 0 {
 		if err := h.readFacts(); err != nil {
 			return err
 		}
@@ -55,7 +55,8 @@ func (h *roomHub) advance() error {
 	return h.sweep(false)
 }
 
-// sweep checks as many of the dirty followers as one tick allows. admitting says that others may have been admitted.
+// sweep updates as many dirty followers (those not checked since the waiting room last changed) as one tick allows. admitting
+// says that followers who are not marked as dirty may have been admitted.
 func (h *roomHub) sweep(admitting bool) error {
 	budget := placesPerTick
 	// The sweep may need several ticks to reach the newly admitted. A mirror signals them, so its hub need not search.
@@ -65,7 +66,7 @@ func (h *roomHub) sweep(admitting bool) error {
 			return err
 		}
 	}
-	for looked := 0; h.dirty > 0 && looked < looksPerTick && budget > 0; {
+	for checked := 0; h.dirty > 0 && checked < checksPerTick && budget > 0; {
 		select {
 		case <-h.admissions:
 			if _, err := h.sendAdmissions(); err != nil {
@@ -73,11 +74,11 @@ func (h *roomHub) sweep(admitting bool) error {
 			}
 		default:
 		}
-		n, err := h.lookAtNext(min(h.dirty, looksAtOnce, budget, looksPerTick-looked))
+		n, err := h.checkNext(min(h.dirty, checksAtOnce, budget, checksPerTick-checked))
 		if err != nil {
 			return err
 		}
-		looked += n
+		checked += n
 		for _, l := range h.statuses {
 			read, err := h.update(l)
 			if err != nil {
@@ -98,19 +99,19 @@ type admissionLister interface {
 
 // sendAdmissions tells the newly admitted, ahead of the sweep.
 func (h *roomHub) sendAdmissions() (sent int, err error) {
-	unused := map[uint32]bool{}
+	unusedAdmissions := map[uint32]bool{}
 	err = h.line.View(func(v backend.LineView) {
 		if lister, ok := v.(admissionLister); ok {
 			lister.Admitted(func(n uint32, _ int64, started bool) {
 				if !started {
-					unused[n] = true
+					unusedAdmissions[n] = true
 				}
 			})
 		}
 	})
 	// Backwards, because update may replace a follower with the last one.
-	for i := len(h.subs) - 1; i >= 0 && len(unused) > 0 && sent < placesPerTick && err == nil; i-- {
-		if s := h.subs[i]; unused[s.ticket.n] && s.ticket.state != engine.QueueAdmitted {
+	for i := len(h.subs) - 1; i >= 0 && len(unusedAdmissions) > 0 && sent < placesPerTick && err == nil; i-- {
+		if s := h.subs[i]; unusedAdmissions[s.ticket.n] && s.ticket.state != engine.QueueAdmitted {
 			_, err = h.update(ticketStatus{sub: s, state: engine.QueueAdmitted})
 			sent++
 		}
@@ -119,8 +120,8 @@ func (h *roomHub) sendAdmissions() (sent int, err error) {
 	return sent, err
 }
 
-// lookAtNext reads how the tickets of the next n followers stand, all at one moment.
-func (h *roomHub) lookAtNext(n int) (int, error) {
+// checkNext reads how the tickets of the next n followers stand, all at one moment.
+func (h *roomHub) checkNext(n int) (int, error) {
 	h.statuses = h.statuses[:0]
 	err := h.line.View(func(v backend.LineView) {
 		for range n {

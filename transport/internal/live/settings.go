@@ -37,7 +37,7 @@ func (l *Server) mirroredRevision(ctx context.Context, eventID string) (*engine.
 // Invariant between ticks: every subscription in subs has been sent revision.
 type settingsFeed struct {
 	subs     map[*sub]struct{}
-	pending  map[*sub]struct{} // not answered yet, or with sub.revision
+	pending  map[*sub]struct{} // new subscriptions; those with sub.revision set already have their response
 	revision engine.EventRevision
 	due      bool // they may have changed
 }
@@ -62,13 +62,13 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	if len(f.pending) == 0 && (!f.due || len(f.subs) == 0) {
 		return nil
 	}
-	now, err := h.server.backend.Settings(h.ctx, h.eventID, f.revision)
+	current, err := h.server.backend.Settings(h.ctx, h.eventID, f.revision)
 	if err != nil {
 		return err
 	}
-	if f.due = false; now.Newer(f.revision) {
-		f.revision = now.Revision
-		broadcastSettings(f.subs, h.eventID, &now)
+	if f.due = false; current.Newer(f.revision) {
+		f.revision = current.Revision
+		broadcastSettings(f.subs, h.eventID, &current)
 	}
 	if len(f.pending) == 0 {
 		return nil
@@ -76,49 +76,49 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	behind := map[*sub]struct{}{}
 	for s := range f.pending {
 		if s.revision == nil {
-			said := revisionFrame(&s.id, h.eventID, f.revision, len(f.pending))
-			said.sub = s
-			s.conn.send(said)
-		} else if now.Newer(*s.revision) {
+			reply := revisionFrame(&s.id, h.eventID, f.revision, len(f.pending))
+			reply.sub = s
+			s.conn.send(reply)
+		} else if current.Newer(*s.revision) {
 			behind[s] = struct{}{}
 		}
 		f.subs[s], s.revision = struct{}{}, nil
 	}
-	broadcastSettings(behind, h.eventID, &now)
+	broadcastSettings(behind, h.eventID, &current)
 	f.pending = map[*sub]struct{}{}
 	return nil
 }
 
 // broadcastSettings sends the event to all who would read the same, in one shared frame, and only its revision to the others.
-func broadcastSettings(subs map[*sub]struct{}, eventID string, now *backend.Settings) {
+func broadcastSettings(subs map[*sub]struct{}, eventID string, current *backend.Settings) {
 	if len(subs) == 0 {
 		return
 	}
-	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, now.Revision), `,"event":`, json.RawMessage(now.Event)), "}}"...))
+	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, current.Revision), `,"event":`, json.RawMessage(current.Event)), "}}"...))
 	var readers []*sub
 	for s := range subs {
-		if i := scope.Of(s.caller); now.Event == nil || now.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
+		if i := scope.Of(s.caller); current.Event == nil || current.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
 			readers = append(readers, s)
 		} else {
 			whole.sub = s
 			s.conn.send(whole)
 		}
 	}
-	short := revisionFrame(nil, eventID, now.Revision, len(readers))
+	short := revisionFrame(nil, eventID, current.Revision, len(readers))
 	for _, s := range readers {
 		short.sub = s
 		s.conn.send(short)
 	}
 }
 
-// revisionFrame has only the revision, for so many clients who may have to read the event.
+// revisionFrame makes a frame without the event. readers is how many clients may fetch it, and determines spread_seconds.
 func revisionFrame(id *uint64, eventID string, r engine.EventRevision, readers int) frame {
 	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
 	text := appendRevision(make([]byte, 0, 256), id, eventID, r)
 	return textFrame("settings", append(response.AppendInt(text, `,"spread_seconds":`, spread), "}}"...))
 }
 
-// appendRevision leaves two objects open.
+// appendRevision begins a settings frame. The caller must close its two JSON objects.
 func appendRevision(to []byte, id *uint64, eventID string, r engine.EventRevision) []byte {
 	to = response.AppendString(beginFrame(to, id), `"settings":{"event_id":`, eventID)
 	to = response.AppendUint(response.AppendString(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)

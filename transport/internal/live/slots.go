@@ -27,7 +27,7 @@ const TicketPrefix = "usher.ticket."
 const (
 	nearFront = 1000 // the last position that may use the reserve
 	// Newcomers are told to wait for a random time between these, so that they do not all return at once.
-	leastWait, mostWait = 5 * time.Second, 15 * time.Second
+	minRetryAfter, maxRetryAfter = 5 * time.Second, 15 * time.Second
 
 	// On a gateway, looking up a ticket is a call to the upstream. These bound what a flood of handshakes costs there.
 	maxTicket        = 512 // bytes
@@ -72,7 +72,7 @@ func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, erro
 	}
 	slot, err := s.pool.Take(party, 1)
 	if p, ok := errors.AsType[*problem.Problem](err); ok {
-		p.RetryAfter = leastWait + rand.N(mostWait-leastWait)
+		p.RetryAfter = minRetryAfter + rand.N(maxRetryAfter-minRetryAfter)
 	}
 	return slot, err
 }
@@ -112,7 +112,7 @@ func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.G
 	if err != nil && problem.Of(err).Retryable { // an outage must not lock the client out afterwards
 		return nil
 	}
-	if err == nil && isDue(p) {
+	if err == nil && mayUseReserve(p) {
 		slot = s.pool.TryTake(limits.TicketParty(p.EventID, n), 1)
 	}
 	if slot == nil && failures != nil {
@@ -121,7 +121,7 @@ func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.G
 	return slot
 }
 
-func isDue(p engine.Place) bool {
+func mayUseReserve(p engine.Place) bool {
 	return p.State == engine.QueueAdmitted || p.State == engine.QueueWaiting && p.Position != nil && *p.Position <= nearFront
 }
 

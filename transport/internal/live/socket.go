@@ -15,7 +15,8 @@ import (
 )
 
 // The socket*.go files have the connection below a websocket. One system call reads all frames that have arrived, and one sends all
-// frames of a batch. An idle socket has no buffers. On Linux it needs no goroutine either, because one poller waits for all of them.
+// frames of a batch. An idle socket has no buffers. On Linux it needs no goroutine either, because it is "parked": one poller
+// waits for all of them.
 
 // socket is the net.Conn of the websocket library, which reads frames and writes control frames. Messages must be
 // written with a [writeBatch].

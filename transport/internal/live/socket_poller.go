@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// poller waits for the input of idle sockets with one goroutine. A goroutine for each would more than double their
-// memory. The zero value is ready, and its methods are safe for concurrent use.
+// poller waits for the input of idle sockets ("parked" ones) with one goroutine and epoll. A goroutine for each would more than
+// double their memory. The zero value is ready, and its methods are safe for concurrent use.
 type poller struct {
 	running dispatch.Workers
 

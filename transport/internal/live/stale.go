@@ -22,7 +22,7 @@ type (
 	}
 )
 
-// staleEvery is how often a hub checks whether its event is stale.
+// staleEvery is how often a hub checks whether its event is stale: this server has lost its leader or upstream.
 const staleEvery = 2 * time.Second
 
 // staleFeed tells the followers of an event when the event becomes stale, and when it is fresh again. A hub owns it.
@@ -48,14 +48,14 @@ func (f *staleFeed) look(h *hub) error {
 		return err
 	}
 	f.due = false
-	was := !f.since.IsZero()
-	switch is := stale > 0; {
-	case is:
+	wasStale := !f.since.IsZero()
+	switch isStale := stale > 0; {
+	case isStale:
 		f.since = time.Now().Add(-stale)
-		if !was {
+		if !wasStale {
 			f.sendAll(h, f.frame(h.eventID))
 		}
-	case was:
+	case wasStale:
 		f.since = time.Time{}
 		f.sendAll(h, jsonFrame("fresh", freshMessage{FreshBody{h.eventID}}))
 	}
@@ -66,10 +66,10 @@ func (f *staleFeed) frame(eventID string) frame {
 	return jsonFrame("stale", staleMessage{StaleBody{eventID, response.WholeSeconds(time.Since(f.since))}})
 }
 
-func (f *staleFeed) sendAll(h *hub, said frame) {
+func (f *staleFeed) sendAll(h *hub, notification frame) {
 	for _, s := range h.turns.all() {
-		said.sub = s
-		s.conn.send(said)
+		notification.sub = s
+		s.conn.send(notification)
 	}
 }
 
@@ -78,7 +78,7 @@ func (f *staleFeed) sendIfStale(s *sub) {
 	if f.since.IsZero() {
 		return
 	}
-	said := f.frame(s.hub.eventID)
-	said.sub = s
-	s.conn.send(said)
+	notification := f.frame(s.hub.eventID)
+	notification.sub = s
+	s.conn.send(notification)
 }

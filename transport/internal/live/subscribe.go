@@ -164,7 +164,7 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		return
 	}
 	req.text = text
-	c.asNow()
+	c.currentCallerCtx()
 	c.following.Lock()
 	defer c.following.Unlock()
 	switch {
@@ -200,7 +200,7 @@ func (c *conn) subscribe(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx := c.asking(c.ctx)
+	ctx := c.withAskTimeout(c.ctx)
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic, since: req.since, heat: c.heatOf(req)}
 	var err error
 	if s.topic == topicHolder {

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// How often a waiting client is sent its new position, in ticks of the hub: more often near the front. Clients far back
-// are spread over the ticks by ticket number, so that their frames are not all sent at once.
+// How often a waiting client is sent its new position, in ticks of the room hub (four a second): more often near the front.
+// Clients far back are spread over the ticks by ticket number, so that their frames are not all sent at once.
 const (
 	ticksAtOnce  = 1
 	ticksSecond  = 4
@@ -48,11 +48,11 @@ type ticketFollow struct {
 	sessionStarted bool
 	expires        time.Time
 	token          string
-	crossedSoFar   int    // how many milestones the client has reached
-	tick           uint64 // the hub's tick of the last frame
-	version        uint64 // the waiting room's version at the last frame
-	factsRevision  uint64 // roomFacts.revision of the facts that the client has; 0 if it has others
-	first          shared // the facts in its first frame
+	crossedSoFar   int         // how many milestones the client has reached
+	tick           uint64      // the hub's tick of the last frame
+	version        uint64      // the waiting room's version at the last frame
+	factsRevision  uint64      // roomFacts.revision of the facts that the client has; 0 if it has others
+	first          commonFacts // the facts in its first frame
 }
 
 // verdict is what the hub must do after it has checked a ticket.
@@ -73,13 +73,13 @@ func (f *ticketFollow) compare(state engine.QueueState, position int, facts, ver
 	case state == engine.QueueLobby:
 		return nothingNew
 	case state == engine.QueueAdmitted:
-		return f.verdictWhenDue(version == f.version, f.passed(tick, ticksSecond), maybeStarted)
-	case facts != f.factsRevision || f.crossed(position) > f.crossedSoFar:
+		return f.verdictWhenDue(version == f.version, f.periodEnded(tick, ticksSecond), maybeStarted)
+	case facts != f.factsRevision || f.milestonesAt(position) > f.crossedSoFar:
 		return sendNow
 	case position != f.position:
-		return f.verdictWhenDue(false, f.passed(tick, ticksBetween(position)), sendNow)
+		return f.verdictWhenDue(false, f.periodEnded(tick, ticksBetween(position)), sendNow)
 	}
-	return f.verdictWhenDue(version == f.version, f.passed(tick, ticksFifteen), sendNow)
+	return f.verdictWhenDue(version == f.version, f.periodEnded(tick, ticksFifteen), sendNow)
 }
 
 func (f *ticketFollow) verdictWhenDue(nothing, due bool, v verdict) verdict {
@@ -92,15 +92,15 @@ func (f *ticketFollow) verdictWhenDue(nothing, due bool, v verdict) verdict {
 	return v
 }
 
-// passed reports whether a period has ended since the client's last frame. The periods of different tickets end in
+// periodEnded reports whether a period has ended since the client's last frame. The periods of different tickets end in
 // different ticks.
-func (f *ticketFollow) passed(tick, period uint64) bool {
+func (f *ticketFollow) periodEnded(tick, period uint64) bool {
 	offset := uint64(f.n) % period
 	return (tick+offset)/period != (f.tick+offset)/period
 }
 
-// crossed returns how many milestones a position has reached.
-func (f *ticketFollow) crossed(position int) int {
+// milestonesAt returns how many milestones a position has reached.
+func (f *ticketFollow) milestonesAt(position int) int {
 	n := 0
 	for n < len(milestones) && position >= 1 && position <= milestones[n].position {
 		n++
@@ -115,7 +115,7 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 	if p.Position != nil {
 		position = *p.Position
 	}
-	if near := f.crossed(position); near > f.crossedSoFar {
+	if near := f.milestonesAt(position); near > f.crossedSoFar {
 		// The first frame only gives the position, and reaches no milestone.
 		if f.state == engine.QueueWaiting {
 			milestone = milestones[near-1].name

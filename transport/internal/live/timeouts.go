@@ -15,12 +15,12 @@ type timeout struct {
 	began  time.Time
 }
 
-// timeouts has the newest timeout.
+// timeouts has the newest timeout context, which requests share for timeoutShared.
 type timeouts struct{ atomic.Pointer[timeout] }
 
-// asking returns the context for a request that the reader handles itself. It has the values of ctx, and ends after askTimeout or with the
-// Server. A websocket's life does not cancel it, since it is the reader that notices the end.
-func (c *conn) asking(ctx context.Context) context.Context {
+// withAskTimeout returns the context for a request that the reader handles itself. It has the values of ctx, and ends after
+// askTimeout or with the Server. A websocket's life does not cancel it, since it is the reader that notices the end.
+func (c *conn) withAskTimeout(ctx context.Context) context.Context {
 	t := c.server.timeouts.Load()
 	if t == nil || time.Since(t.began) > timeoutShared {
 		t = &timeout{began: time.Now()}
@@ -30,6 +30,7 @@ func (c *conn) asking(ctx context.Context) context.Context {
 	return withValues{t.Context, ctx}
 }
 
+// withValues has the deadline and cancellation of one context, and also the values of another.
 type withValues struct {
 	context.Context
 	values context.Context

@@ -41,8 +41,8 @@ type tokenKind struct {
 	expires     int64  // Unix time, in units of groupSeconds
 }
 
-// tokenGroup has the tokens of one kind. If the first to expire is valid, all are. So a check costs by groups, and not
-// by websockets.
+// tokenGroup has the tokens of one kind. If the first to expire is valid, all are. So the cost of a check grows with the number
+// of groups, not of websockets.
 type tokenGroup struct {
 	kind  tokenKind
 	held  map[*conn]*heldToken
@@ -73,7 +73,7 @@ func (g *tokenGroup) note(h *heldToken) {
 
 func warningIsDue(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }
 
-// heldToken is the token of a connection, or its right to do without one.
+// heldToken tracks the credentials of one connection: a token, or the full access of a trusted caller without one.
 type heldToken struct {
 	ctx     context.Context // has the caller
 	group   *tokenGroup
@@ -139,8 +139,8 @@ func (w *tokenWatch) remove(c *conn) {
 	}
 }
 
-// has reports whether h is still the connection's token.
-func (w *tokenWatch) has(c *conn, h *heldToken) bool {
+// isCurrent reports whether h is still the connection's token.
+func (w *tokenWatch) isCurrent(c *conn, h *heldToken) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.held[c] == h
@@ -196,7 +196,7 @@ func (c *conn) endToken(h *heldToken) {
 		return
 	}
 	defer c.following.Unlock()
-	if !c.server.tokens.has(c, h) {
+	if !c.server.tokens.isCurrent(c, h) {
 		return // the reader has found it out, or has got another token
 	}
 	if _, why := c.server.callers.Now(h.ctx); why != nil {

@@ -53,7 +53,7 @@ type tunnel struct {
 
 	mu      sync.Mutex
 	early   []frame // wait until an earlier subscription to the same thing has ended
-	flowing bool    // it has
+	flowing bool    // early has been sent, and further frames are sent at once
 }
 
 // reasonUpstream is the close reason when a tunnel ends. The client subscribes again, as when its node stops.
@@ -93,7 +93,8 @@ func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 }
 
 // subscribeUpstream is subscribe through a tunnel. It does not wait for the response about a holder, which comes only with
-// the upstream's next poll, if the event is known to exist. Rejections so keep the order of their requests.
+// the upstream's next poll, if the event is known to exist. Otherwise it waits, so that rejections keep the order of their
+// requests.
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
 	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic}
 	t := &tunnel{sub: s, key: req.key(), silent: req.handedOver}
@@ -216,7 +217,7 @@ func (l *Server) Attach(caller engine.Caller, binary bool, send func(TunnelFrame
 	l.running.Add(1) // as for a reader; see attach
 	r := &Remote{send: send, stop: stop}
 	r.conn = newSinkConn(engine.WithCaller(l.ctx, caller), l, binary, r)
-	r.conn.recognise = func(context.Context, string) (engine.Caller, error) { return engine.Caller{}, errOther }
+	r.conn.recognise = func(context.Context, string) (engine.Caller, error) { return engine.Caller{}, errCallerChanged }
 	return r, nil
 }
 

@@ -9,7 +9,7 @@ import (
 // A write to a socket costs about the same whatever its size. So when an event has more followers than its share of Limits.Frames
 // can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's last.
 
-// lowSlowdown is how many turns a follower has for each of one with low priority, while neither has a turn in every tick.
+// lowSlowdown is how many times less often a follower with low priority gets a turn, while both priorities are throttled.
 const lowSlowdown = 5
 
 // turns has the followers of an event's seats. A hub owns it.
@@ -98,9 +98,9 @@ func (t *turns) due() (n int) {
 
 // pay divides a rate between the lanes, and reduces their debts by the time that has passed.
 func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
-	n, m := float64(t.lanes[normal].queue.Len()), float64(t.lanes[low].queue.Len())
-	ofNormal := n * min(rate/(n+m/lowSlowdown), 1/tick.Seconds())
-	for i, share := range [priorities]float64{normal: ofNormal, low: rate - ofNormal} {
+	n, m := float64(t.lanes[normal].queue.Len()), float64(t.lanes[low].queue.Len()) // followers with normal and with low priority
+	normalRate := n * min(rate/(n+m/lowSlowdown), 1/tick.Seconds())
+	for i, share := range [priorities]float64{normal: normalRate, low: rate - normalRate} {
 		l := &t.lanes[i]
 		size := float64(l.queue.Len())
 		l.debt = max(0, min(l.debt, size)-share*now.Sub(t.paidAt).Seconds())

@@ -30,7 +30,8 @@ func (h *hub) dropOutsiders() error {
 	return nil
 }
 
-// drop ends a subscription to an event with an error, unless the client has ended or replaced it. sent is how far it has come.
+// drop ends a subscription to an event with an error, unless the client has ended or replaced it. On a gateway it first tries to
+// continue upstream from sent, the version that the client has.
 func (c *conn) drop(s *sub, sent engine.Cursor, why error) {
 	c.following.Lock()
 	defer c.following.Unlock()

@@ -14,7 +14,7 @@ func appendHeatClasses(b []byte, eventID string, c engine.HeatClasses, sections,
 	b = base64.StdEncoding.AppendEncode(b, c.Seats)
 	b = append(b, `","sections":[`...)
 	for i := range sections {
-		b = append(b, '0'+c.Sections[i/2]>>(4*(i%2))&0xf, ',')
+		b = append(b, '0'+c.Sections[i/2]>>(4*(i%2))&0xf, ',') // two 4-bit classes per byte, low bits first; a class is one digit
 	}
 	b = response.CloseList(b)
 	return append(response.AppendInt(b, `,"viewers":`, viewers), `}}`...)

@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
-// writerState says who writes for a connection.
+// writerState is the state of a connection's writer, which sends the queued frames. The writer has no permanent goroutine: it
+// runs on one of the Server's shared ones (writers.go) or, for urgent frames, on a new one.
 type writerState uint8
 
 const (
@@ -22,11 +23,11 @@ const (
 	writerQueued                    // the connection waits for one of the Server's writers
 )
 
-// startWriter starts the writer, which Server.running must count.
+// startWriter starts the writer. The caller must have added it to Server.running.
 func (c *conn) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.ping = time.AfterFunc(c.server.Timing.Ping-rand.N(c.server.Timing.Ping/2), c.sendPing) // a crowd connects at once
+	c.ping = time.AfterFunc(c.server.Timing.Ping-rand.N(c.server.Timing.Ping/2), c.sendPing) // jitter spreads the pings
 	if c.writer = writerIdle; c.flushAgain {
 		c.wakeWriter()
 	}
@@ -194,7 +195,8 @@ func (c *conn) next() (m *message, more bool) {
 	return m, len(c.queue) > 0
 }
 
-// framesSent counts frames out. If they were the last, it asks for a snapshot for each subscription that lost frames.
+// framesSent deducts sent bytes from the queue's size. If it is empty, it asks for a snapshot for each subscription that lost
+// frames.
 func (c *conn) framesSent(size int) {
 	var stale []*sub
 	c.mu.Lock()

@@ -2,8 +2,8 @@ package live
 
 import "sync"
 
-// turnsPerWriter is how many connections a goroutine serves before it ends. Goroutines that were started while others
-// were blocked so go away, even if the queue is never empty.
+// turnsPerWriter is how many connections a goroutine serves before it ends. This ends the extra goroutines that were started
+// while others were blocked, even if the queue is never empty.
 const turnsPerWriter = 512
 
 // writers serves the connections that have something to send, in order. One goroutine writes to many sockets in a row,

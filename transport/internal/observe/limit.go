@@ -16,8 +16,8 @@ const (
 	linesInWindow = 20
 )
 
-// limit bounds the lines for one reason. The first line begins a window, and its end logs how many were left out. In an overload
-// all requests fail, so leaving one out takes no lock.
+// limit rate-limits the request log for one reason, such as slowness. The first line begins a window, and its end logs how many
+// were left out. In an overload all requests fail, so leaving one out takes no lock.
 type limit struct {
 	why              reason
 	log              *slog.Logger

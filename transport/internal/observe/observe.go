@@ -41,7 +41,7 @@ const (
 	unavailable
 	slow
 	rejected
-	reasons
+	reasons // the number of reasons
 )
 
 var lines = [reasons]struct {

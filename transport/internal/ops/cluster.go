@@ -14,7 +14,6 @@ import (
 // clusterWait is how long a request may wait for a node's groups to move. It ends earlier if the caller hangs up.
 const clusterWait = 4 * time.Minute
 
-// clusterRoutes adds the routes for nodes and leaders.
 func (o *Ops) clusterRoutes(mux *http.ServeMux) {
 	b := o.backend
 	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return b.Engine.ClusterStatus(ctx) }))
@@ -64,7 +63,7 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 
 // transfer moves the leadership of groups. The query has group=N or from=NODE, and may have to=NODE.
 func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
-	q, group := r.URL.Query(), -1
+	q, group := r.URL.Query(), -1 // -1: no group is named
 	if text := q.Get("group"); text != "" {
 		if group, err = strconv.Atoi(text); err != nil || group < 0 {
 			return action{}, &engine.InvalidError{Field: "group", Problem: "must be the number of a group"}

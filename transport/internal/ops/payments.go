@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// paymentRoutes adds the routes for open, ended and mismatched payments.
 func (o *Ops) paymentRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /payments/open", list(o.backend.Engine.OpenPayments))
 	mux.HandleFunc("GET /payments/ended", list(o.backend.Engine.EndedPayments))

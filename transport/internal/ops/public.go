@@ -58,7 +58,7 @@ func notForBuyers[In any](r *dispatch.Request, _ In) error {
 }
 
 // guardBackup demands a credential, because a backup has the keys that sign tickets and tokens. Where callers are trusted, anybody can
-// create one, so none is enough.
+// create one, so the route is refused to everybody.
 func guardBackup(trustsCallers bool) func(*dispatch.Request, dispatch.None) error {
 	return func(r *dispatch.Request, _ dispatch.None) error {
 		switch {

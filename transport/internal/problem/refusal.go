@@ -12,49 +12,49 @@ import (
 // withExtra adds the details of typed errors, such as the seats that are taken.
 func withExtra(p *Problem) *Problem {
 	var taken *engine.SeatsUnavailableError
-	var unknown *engine.UnknownSeatError
+	var unknownSeat *engine.UnknownSeatError
 	var changed *engine.VersionConflictError
 	var limit *engine.LimitError
-	var life *engine.NotExtendableError
-	var risen *engine.PricesChangedError
+	var notExtendable *engine.NotExtendableError
+	var pricesChanged *engine.PricesChangedError
 	var size *engine.ClaimSizeError
 	var part *engine.PartOfWholeError
 	var orphans *engine.OrphanError
-	var over *engine.SaleOverError
+	var saleOver *engine.SaleOverError
 	var cancelled *engine.EventCancelledError
 	var amount *payment.AmountError
 	var due *engine.PaymentRequiredError
 	var waiting *engine.WaitingError
 	var declined *engine.PaymentDeclinedError
-	var small *engine.VoucherTooSmallError
+	var voucherTooSmall *engine.VoucherTooSmallError
 	var missing *engine.TicketsMissingError
-	var in *engine.CheckedInError
+	var checkedIn *engine.CheckedInError
 	var exceeded *quota.Error
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
 		p.Title, p.Extra = "The ticket was lost in a restore", map[string]any{"lost": true}
 	case errors.Is(err, engine.ErrOtherCluster):
 		p.Title = "This node has yielded to another cluster"
-	case errors.As(err, &in):
-		p.Extra = map[string]any{"checkin_id": in.Checkin.CheckinID, "event_id": in.Checkin.EventID, "checked_in_at": in.Checkin.CheckedInAt.UTC(), "door": in.Checkin.Door}
+	case errors.As(err, &checkedIn):
+		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):
 		p.Extra, p.Retryable = unavailable(taken), taken.Undecided
 	case errors.As(err, &changed):
 		p.Extra = versionsOf(changed)
-	case errors.As(err, &unknown):
-		p.Extra = map[string]any{"seat_ids": unknown.SeatIDs}
+	case errors.As(err, &unknownSeat):
+		p.Extra = map[string]any{"seat_ids": unknownSeat.SeatIDs}
 	case errors.As(err, &limit):
 		p.Extra = map[string]any{"event_id": limit.EventID, "limit": limit.Limit, "has": limit.Has}
 		if limit.AtATime {
 			p.Extra["at_a_time"] = true
 		}
-	case errors.As(err, &life):
-		p.Extra = map[string]any{"expires_at": life.ExpiresAt.UTC()}
-		if life.MaxHoldSeconds > 0 {
-			p.Extra["max_hold_seconds"] = life.MaxHoldSeconds
+	case errors.As(err, &notExtendable):
+		p.Extra = map[string]any{"expires_at": notExtendable.ExpiresAt.UTC()}
+		if notExtendable.MaxHoldSeconds > 0 {
+			p.Extra["max_hold_seconds"] = notExtendable.MaxHoldSeconds
 		}
-	case errors.As(err, &risen):
-		p.Extra = map[string]any{"event_id": risen.EventID, "amount": risen.Amount}
+	case errors.As(err, &pricesChanged):
+		p.Extra = map[string]any{"event_id": pricesChanged.EventID, "amount": pricesChanged.Amount}
 	case errors.As(err, &size):
 		p.Extra = map[string]any{"event_id": size.EventID, "quantity": size.Quantity, "min_per_claim": size.Min, "max_per_claim": size.Max}
 	case errors.As(err, &part):
@@ -77,8 +77,8 @@ func withExtra(p *Problem) *Problem {
 		if code := payment.DeclineCode(declined.Reason); code != "" {
 			p.Extra["decline_code"] = code
 		}
-	case errors.As(err, &small):
-		p.Extra = map[string]any{"event_id": small.EventID, "limit": small.Limit}
+	case errors.As(err, &voucherTooSmall):
+		p.Extra = map[string]any{"event_id": voucherTooSmall.EventID, "limit": voucherTooSmall.Limit}
 	case errors.As(err, &missing):
 		p.Extra = map[string]any{"event_id": missing.EventID, "ticket_type": missing.TicketType}
 		if len(missing.Rule.Needs) > 0 {
@@ -89,8 +89,8 @@ func withExtra(p *Problem) *Problem {
 		}
 	case errors.As(err, &exceeded):
 		p.Extra = map[string]any{"quota": exceeded.Quota, "limit": exceeded.Limit, "total": exceeded.Total}
-	case errors.As(err, &over):
-		p.Extra = map[string]any{"sale_over": true, "event_id": over.EventID, "offsale_at": over.OffsaleAt.UTC()}
+	case errors.As(err, &saleOver):
+		p.Extra = map[string]any{"sale_over": true, "event_id": saleOver.EventID, "offsale_at": saleOver.OffsaleAt.UTC()}
 	case errors.Is(err, engine.ErrSaleOver):
 		p.Extra = map[string]any{"sale_over": true}
 	case errors.Is(err, engine.ErrTokenRequired):

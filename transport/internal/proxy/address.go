@@ -49,12 +49,12 @@ func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted 
 	if Within(trusted, addr) {
 		return walk(addr, trusted, header("X-Forwarded-For"), header("Forwarded"))
 	}
-	return addr, !slices.ContainsFunc(ofProxies[:], func(name string) bool { return header(name) != nil })
+	return addr, !slices.ContainsFunc(proxyHeaders[:], func(name string) bool { return header(name) != nil })
 }
 
 // Forwarded reports whether a request has a header that proxies add. A proxy need not add any.
 func Forwarded(r *http.Request) bool {
-	for _, name := range ofProxies {
+	for _, name := range proxyHeaders {
 		if _, has := r.Header[name]; has {
 			return true
 		}
@@ -62,12 +62,11 @@ func Forwarded(r *http.Request) bool {
 	return false
 }
 
-// ofProxies are the headers that proxies add.
-var ofProxies = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
+var proxyHeaders = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
 
 // IsLocal reports whether a process on this machine sent the request to it directly. It is false for requests that a
-// proxy on this machine has marked as forwarded, and for a browser's page whose host name someone has made to lead to
-// this machine.
+// proxy on this machine has marked as forwarded, and for a browser's page whose host name was pointed at this machine (DNS
+// rebinding).
 func IsLocal(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil || Forwarded(r) || !namesMachine(r.Host) {

@@ -19,7 +19,7 @@ func BasePath(r *http.Request) string {
 	if sent == r.URL.Path || sent == r.URL.RawPath {
 		return ""
 	}
-	if !strings.HasPrefix(sent, "/") || strings.Contains(sent, "%") { // claims need no parsing
+	if !strings.HasPrefix(sent, "/") || strings.Contains(sent, "%") { // plain paths skip the cost of parsing
 		u, err := url.ParseRequestURI(sent)
 		if err != nil {
 			return ""

@@ -56,7 +56,7 @@ func readFee(body *Fields) engine.Fee {
 	if fee.Per == "" {
 		body.Refuse("per", "is missing: ticket or booking")
 	}
-	fee.Amount, fee.Percent = readShare(body)
+	fee.Amount, fee.Percent = readAmountOrPercent(body)
 	return fee
 }
 
@@ -68,12 +68,11 @@ func Voucher(body *Fields) engine.Voucher {
 		Tickets:       int(body.OptionalInteger("tickets", 1, MaxUses)),
 		TicketsPerUse: int(body.OptionalInteger("tickets_per_use", 1, engine.MaxSeatsPerHold)),
 	}
-	v.Amount, v.Percent = readShare(body)
+	v.Amount, v.Percent = readAmountOrPercent(body)
 	return v
 }
 
-// readShare reads an amount of money, or a percentage.
-func readShare(body *Fields) (*engine.Money, engine.Percent) {
+func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 	if body.Has("amount") {
 		body.Forbid("cannot be used with amount", "percent")
 		amount := body.Object("amount")

@@ -24,7 +24,7 @@ import (
 type Fields struct {
 	doc     *document
 	members []member
-	names   uint64 // has nameBit of each member: most optional fields are absent, and this says so without a search
+	names   uint64 // a Bloom filter of the members' names, which rules out most absent fields without a search
 
 	// The object is in the field name of parent, at index if that is a list. The body itself has no parent.
 	parent *Fields
@@ -53,7 +53,7 @@ type document struct {
 	members []member
 	ends    []int // where elements end in their lists, so that reading a list need not scan it again; at most maxEnds
 
-	freeFields, freeElements int // what Value has decoded so far
+	untypedFields, untypedElements int // what Value has decoded so far
 }
 
 var documents = sync.Pool{New: func() any { return new(document) }}

@@ -32,7 +32,7 @@ func First(values []string) string {
 type HeaderList struct {
 	lines []headerLine
 	room  [3]headerLine // for the usual headers of a frame
-	names uint64        // has the nameBit of each line: most lookups are for headers that are absent
+	names uint64        // a Bloom filter of the names, because most lookups are for absent headers
 }
 
 type headerLine struct {

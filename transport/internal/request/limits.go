@@ -16,8 +16,8 @@ const (
 	// maxElements is the length of any list: as many as a chart has seats. See AtMost for lower limits.
 	maxElements = 1_000_000
 	// These bound what [Fields.Value] decodes of one body. Go needs 350 bytes for an object that JSON writes in 6.
-	maxFreeFields   = 50_000 // objects, lists and fields
-	maxFreeElements = 250_000
+	maxUntypedFields   = 50_000 // objects, lists and fields
+	maxUntypedElements = 250_000
 )
 
 // Len returns the length of a list that has not been read, without allocating. It is 0 if the field is not a list.
@@ -42,21 +42,21 @@ func (f *Fields) AtMost(name string, limit int) {
 	}
 }
 
-// admitFree counts a field's well-formed JSON against the limits of [Fields.Value], and refuses the field if it exceeds them.
-func (f *Fields) admitFree(name, raw string) bool {
+// admitUntyped counts a field's well-formed JSON against the limits of [Fields.Value], and refuses the field if it exceeds them.
+func (f *Fields) admitUntyped(name, raw string) bool {
 	d := f.doc
 	for at := 0; at < len(raw); at++ {
 		switch raw[at] {
 		case '"':
 			at = scan.String(raw, at) - 1
 		case '{', '[', ':':
-			d.freeFields++
+			d.untypedFields++
 		case ',':
-			d.freeElements++
+			d.untypedElements++
 		}
 	}
-	if d.freeFields > maxFreeFields || d.freeElements > maxFreeElements {
-		f.Refuse(name, fmt.Sprintf("is too large: a body may have %d objects, lists and fields, and %d values", maxFreeFields, maxFreeElements))
+	if d.untypedFields > maxUntypedFields || d.untypedElements > maxUntypedElements {
+		f.Refuse(name, fmt.Sprintf("is too large: a body may have %d objects, lists and fields, and %d values", maxUntypedFields, maxUntypedElements))
 	}
 	return d.err == nil
 }

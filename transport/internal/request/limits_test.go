@@ -37,8 +37,8 @@ func TestLimitsComeBeforeTheWork(t *testing.T) {
 		"a wrong object":   {listOf("0", 200_000), objects, "a[0]", ""},
 		"a wrong string":   {listOf("0", 20_000), texts, "a[0]", ""},
 		"twice among many": {`{` + members + `"m7":0}`, func(f *Fields) { f.Object("a") }, "a.m7", ""},
-		"free objects":     {listOf("{}", maxFreeFields), value, "a", "50000"},
-		"free elements":    {listOf("0", maxFreeElements+2), value, "a", "250000"},
+		"free objects":     {listOf("{}", maxUntypedFields), value, "a", "50000"},
+		"free elements":    {listOf("0", maxUntypedElements+2), value, "a", "250000"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text := `{"a":` + c.value + `}`

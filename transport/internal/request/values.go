@@ -190,7 +190,7 @@ func (f *Fields) Scalar(name string) any {
 // Value is like Scalar, but decodes objects and lists as encoding/json does. It returns false if the field is not given.
 func (f *Fields) Value(name string) (v any, given bool) {
 	given, v = f.Has(name), f.Scalar(name)
-	if raw, nested := v.(json.RawMessage); nested && f.admitFree(name, string(raw)) {
+	if raw, nested := v.(json.RawMessage); nested && f.admitUntyped(name, string(raw)) {
 		d := json.NewDecoder(bytes.NewReader(raw))
 		d.UseNumber()
 		v = nil

@@ -119,15 +119,15 @@ func (c *Cache) drop(e *Entry) {
 	e.place = nil
 }
 
-// worthCoding is the size in bytes below which compressing costs more than it saves: about one packet.
-const worthCoding = 1400
+// minCompressedSize is the size in bytes below which compressing costs more than it saves: about one packet.
+const minCompressedSize = 1400
 
-// in returns the response in a coding, "" for none. A long body is compressed when it is first asked for, any other
-// only when it is asked for again: while an event changes faster than it is read, compressing its map for one reader
+// in returns the response in a content encoding such as gzip, "" for none. A long body is compressed when it is first asked for,
+// any other only when it is asked for again: while an event changes faster than it is read, compressing its map for one reader
 // would cost more than all else that is done for them.
 func (e *Entry) in(coding string) *Form {
 	i := codingIndex(coding)
-	if i < 0 || len(e.plain.Body) < worthCoding {
+	if i < 0 || len(e.plain.Body) < minCompressedSize {
 		return e.plain
 	}
 	if f := e.coded[i].Load(); f != nil {
@@ -152,7 +152,7 @@ func (e *Entry) in(coding string) *Form {
 	return f
 }
 
-// form returns the entry's answer with this body.
+// form returns the entry's response with this body.
 func (e *Entry) form(coding string, body []byte) *Form {
 	h := e.head.Clone()
 	h.Set("Content-Type", e.want.Type)
@@ -164,8 +164,8 @@ func (e *Entry) form(coding string, body []byte) *Form {
 }
 
 // to returns the response to a client that accepts this coding, and has what its If-None-Match header lists.
-func (e *Entry) to(coding string, has []string) *Form {
-	if len(has) > 0 && content.HasETag(has, e.head.Get("ETag")) {
+func (e *Entry) to(coding string, ifNoneMatch []string) *Form {
+	if len(ifNoneMatch) > 0 && content.HasETag(ifNoneMatch, e.head.Get("ETag")) {
 		return &Form{http.StatusNotModified, e.head, nil}
 	}
 	return e.in(coding)

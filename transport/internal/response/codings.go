@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
-// The codings of bodies. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. Of packed
-// seat maps it makes nothing smaller, but gzip does.
+// The values of Content-Encoding. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. It does
+// not shrink packed seat maps, but gzip does.
 const (
 	Zstd = "zstd"
 	Gzip = "gzip"
@@ -22,7 +22,6 @@ var codings = [...]struct {
 	encode func([]byte) []byte
 }{{Zstd, zstdEncode}, {Gzip, gzipEncode}}
 
-// codingIndex returns the coding's place in codings, -1 for "".
 func codingIndex(name string) int {
 	for i := range codings {
 		if codings[i].name == name {

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// State says what a response shows. Within one Name a higher Version is newer.
+// State identifies the version of a resource that a cached response shows. Within one Name a higher Version is newer.
 type State struct {
 	Name    string // of what Version counts, such as an event's epoch; or of the content, such as a chart's SHA-256
 	Version uint64
@@ -63,22 +63,22 @@ func (want *Wanted) header(at State) http.Header {
 	return h
 }
 
-// Answer returns the response to a request for want. coding is one that the client accepts, "" for none; has is its
-// If-None-Match header. A client that has the current state gets a 304, and nothing is read or compressed. The response
-// does not have the state's Stale, which Answer returns too. turn is called before a long body is rendered, and may wait.
-func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, has []string, turn func() error) (*Form, time.Duration, error) {
+// Answer returns the response to a request for want. coding is one that the client accepts, "" for none; ifNoneMatch is its
+// header of that name. A client that has the current state gets a 304, and nothing is read or compressed. The response does not
+// have the state's Stale, which Answer returns too. awaitCPU is called before a long body is rendered.
+func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneMatch []string, awaitCPU func() error) (*Form, time.Duration, error) {
 	now, err := want.Now(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
 	e := c.find(want, now)
-	if e == nil && len(has) > 0 {
-		if head := want.header(now); content.HasETag(has, head.Get("ETag")) {
+	if e == nil && len(ifNoneMatch) > 0 {
+		if head := want.header(now); content.HasETag(ifNoneMatch, head.Get("ETag")) {
 			return &Form{http.StatusNotModified, head, nil}, now.Stale, nil
 		}
 	}
 	if e == nil && want.Long {
-		if err := turn(); err != nil {
+		if err := awaitCPU(); err != nil {
 			return nil, 0, err
 		}
 	}
@@ -87,7 +87,7 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, has []s
 			return nil, 0, err
 		}
 	}
-	return e.to(coding, has), now.Stale, nil
+	return e.to(coding, ifNoneMatch), now.Stale, nil
 }
 
 // Key is everything in a GET request that its response depends on, except If-None-Match. Path is unescaped, so only Pattern
@@ -104,13 +104,13 @@ func KeyOf(pattern string, u *url.URL, h request.Header) (Key, bool) {
 	return k, len(types) <= 1 && len(codings) <= 1 && len(k.Path)+len(k.Query)+len(k.Accept)+len(k.AcceptEncoding) <= maxKey
 }
 
-// Asked is a request that was read.
+// Asked is a decoded GET request.
 type Asked struct {
 	Want   *Wanted
 	Coding string // the best one that the client accepts
 }
 
-// Requests remembers what requests ask for. So a request like an earlier one need not be read again.
+// Requests caches decoded GET requests, so that an identical request need not be parsed again.
 type Requests struct {
 	mu sync.RWMutex
 	by map[Key]*Asked

@@ -20,8 +20,9 @@ import (
 // the buyers' page has the same origin, and only for one from the origin that signed in. The cookie's name has the session's id
 // too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
 //
-// A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. hostOnly
-// would send the secret to every path of the host, such as those of an application that embeds Usher.
+// A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. The __Host-
+// prefix is not used for it, because that would send the secret to every path of the host, such as those of an application that
+// embeds Usher.
 
 // Header names the session of a request. It is not among the headers that CORS allows.
 const Header = "Usher-Session"
@@ -103,14 +104,14 @@ func (s *Service) readBrowser(c *dispatch.Request) browser {
 
 func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
 
-// setCookie sets a cookie for life, or removes it if that is 0.
-func (b browser) setCookie(name, value string, life time.Duration) {
+// setCookie sets a cookie that lasts for ttl, or removes it if that is 0.
+func (b browser) setCookie(name, value string, ttl time.Duration) {
 	path := b.base + cookiePath
 	if strings.HasPrefix(name, hostOnly) {
 		path = "/"
 	}
 	b.set.Add("Set-Cookie", (&http.Cookie{
-		Name: name, Value: value, Path: path, MaxAge: cmp.Or(int((life+time.Second-1)/time.Second), -1),
+		Name: name, Value: value, Path: path, MaxAge: cmp.Or(int((ttl+time.Second-1)/time.Second), -1),
 		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: b.secure(),
 	}).String())
 }

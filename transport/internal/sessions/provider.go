@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file signs people in through an identity provider (OpenID Connect). begin starts an attempt and returns the provider's
+// URL. The browser comes back with a code, which identify exchanges for the person.
+
 const (
 	attemptPrefix = "usher_sign_in_"
 	attemptLife   = 15 * time.Minute
@@ -51,7 +54,7 @@ func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	a := b.attemptOf(secret)
 	address, err := s.Provider.URL(ctx, a)
 	if err != nil {
-		return redirect{}, ofProvider(err)
+		return redirect{}, providerError(err)
 	}
 	b.setCookie(b.attemptCookie(a.State), secret, attemptLife)
 	return redirect{address}, nil
@@ -67,10 +70,10 @@ func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person,
 		return access.Person{}, fmt.Errorf("%w: this sign-in took too long, or began in another browser: try again", access.ErrUnauthenticated)
 	}
 	person, err := s.Provider.Identify(ctx, a, r.code)
-	return person, ofProvider(err)
+	return person, providerError(err)
 }
 
-func ofProvider(err error) error {
+func providerError(err error) error {
 	if err == nil || errors.Is(err, access.ErrUnauthenticated) || errors.Is(err, engine.ErrForbidden) {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 )
 
+// appendText appends a uvarint length and the bytes. Records and calls are built from such fields, and decoded by reader.
 func appendText[T string | []byte](to []byte, text T) []byte {
 	return append(binary.AppendUvarint(to, uint64(len(text))), text...)
 }

@@ -2,10 +2,10 @@ package link
 
 import "time"
 
-// The interval after a batch.
+// The minimum time from one batch to the next grows with the size of the first, up to maxInterval.
 const (
 	minInterval = time.Millisecond
-	perRequest  = 5 * time.Millisecond // for each but the first
+	perRequest  = 5 * time.Millisecond // added for each request after the first
 	maxInterval = 20 * time.Millisecond
 )
 

@@ -6,10 +6,12 @@ import (
 	"time"
 )
 
-// This file encodes what a gateway and its upstream exchange for each websocket, where JSON would cost more than the work itself.
+// This file is the compact binary ("packed") encoding of the records that a gateway and its upstream exchange for each client's
+// websocket. They are so frequent that JSON would cost more than serving them.
 //
-// One function lists a type's fields for both directions. Append new fields to it: bytes after the last known field are ignored, and
-// fields after the last byte are zero.
+// A type has one function, such as callerFields, that passes pointers to its fields to a Packer, and so both encodes and decodes
+// them. Add new fields at its end, which keeps releases compatible: bytes after the last known field are ignored, and fields
+// after the last byte are zero.
 
 // errMalformedPack is the only error of decoding.
 var errMalformedPack = errors.New("link: a packed value is malformed")
@@ -26,7 +28,7 @@ func Unpacker(data []byte) *Packer { return &Packer{Data: data, Reading: true} }
 
 func (c *Packer) fail() { c.Data, c.Err = nil, errMalformedPack }
 
-// PackNumber is a uvarint. A negative one takes ten bytes.
+// PackNumber writes or reads an integer as a uvarint. A negative one takes ten bytes.
 func PackNumber[T ~int | ~int64 | ~uint32 | ~uint64](c *Packer, v *T) {
 	if !c.Reading {
 		c.Data = binary.AppendUvarint(c.Data, uint64(*v))
@@ -40,7 +42,7 @@ func PackNumber[T ~int | ~int64 | ~uint32 | ~uint64](c *Packer, v *T) {
 	}
 }
 
-// Flags are one number, with the first in its lowest bit.
+// Flags writes or reads booleans as the bits of one number, with the first in the lowest bit.
 func (c *Packer) Flags(all ...*bool) {
 	var bits uint64
 	for i, set := range all {
@@ -64,7 +66,7 @@ func (c *Packer) length(n int) int {
 	return n
 }
 
-// Bytes are not copied when they are read. Empty ones become nil.
+// Bytes writes or reads a length-prefixed slice. A slice that is read shares the memory of Data, and is nil if it is empty.
 func (c *Packer) Bytes(v *[]byte) {
 	switch n := c.length(len(*v)); {
 	case !c.Reading:
@@ -76,7 +78,7 @@ func (c *Packer) Bytes(v *[]byte) {
 	}
 }
 
-// Text is any number of strings.
+// Text writes or reads each of its arguments as a length-prefixed string.
 func (c *Packer) Text(all ...*string) {
 	for _, v := range all {
 		if n := c.length(len(*v)); c.Reading {
@@ -87,7 +89,7 @@ func (c *Packer) Text(all ...*string) {
 	}
 }
 
-// TextLike is a string that takes one byte and no allocation if it equals usual, which both sides know.
+// TextLike writes or reads a string. If it equals usual, which both sides know, it takes one byte and no allocation.
 func (c *Packer) TextLike(v *string, usual string) {
 	same := *v == usual
 	if c.Flags(&same); !same {
@@ -97,7 +99,7 @@ func (c *Packer) TextLike(v *string, usual string) {
 	}
 }
 
-// Texts is a list, which may be nil or empty.
+// Texts writes or reads a list of strings, and preserves the difference between nil and empty.
 func (c *Packer) Texts(v *[]string) {
 	given := *v != nil
 	if c.Flags(&given); !given {
@@ -111,7 +113,7 @@ func (c *Packer) Texts(v *[]string) {
 	}
 }
 
-// Time is read in UTC.
+// Time writes or reads a time as seconds and nanoseconds since the zero time.Time. A time that is read is in UTC.
 func (c *Packer) Time(v *time.Time) {
 	zero := time.Time{}.Unix()
 	seconds, nanos := v.Unix()-zero, int64(v.Nanosecond())
@@ -121,7 +123,7 @@ func (c *Packer) Time(v *time.Time) {
 	}
 }
 
-// PackPresent reports whether a pointer is set, in which case its fields must follow.
+// PackPresent writes or reads whether *v is set, and allocates it when reading. If it returns true, pack the value next.
 func PackPresent[T any](c *Packer, v **T) bool {
 	given := *v != nil
 	if c.Flags(&given); given && c.Reading {

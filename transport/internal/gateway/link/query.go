@@ -11,7 +11,7 @@ import (
 // Query names a request that a gateway makes for itself, and gives the types of its JSON.
 type Query[Request, Result any] string
 
-// The queries about the link and its callers. Those of the mirrors are in sources.go.
+// The queries about the link and its callers. Those of the mirrors are in mirror/queries.go.
 const (
 	// GetPolicy is sent first, and then twice a second.
 	GetPolicy Query[PolicyRequest, Policy] = "policy"
@@ -21,10 +21,10 @@ const (
 	CatchUp Query[struct{}, struct{}] = "catch-up"
 )
 
-// PolicyRequest is what a gateway tells its upstream.
+// PolicyRequest is what a gateway sends with each poll for the Policy.
 type PolicyRequest struct {
 	KeyIDs []string // that its callers use, or that have signed their tokens
-	// Restored has the clusters that the gateway knows to replace others, whose nodes stop selling when they get it.
+	// Restored lists clusters that were restored from a backup. A node stops selling if one of them replaces its own cluster.
 	Restored []engine.Lineage `json:",omitempty"`
 }
 

@@ -7,12 +7,12 @@ import (
 // gatherResults is how long the first result of a batch waits for the others, which are computed in a row.
 const gatherResults = time.Millisecond
 
-// schedule wakes a link's writer. The records that each websocket causes wait a little for one another, unless a record of another
-// kind takes them along.
+// schedule decides when a link's writer sends the next message. Records about clients' websockets are delayed a little, so that
+// many share a message. A record of any other kind is sent at once, together with those that wait.
 type schedule struct {
 	pace         Pace
 	timer        *time.Timer
-	woken, timed bool // for the current message
+	woken, timed bool // for the current message: the writer has been woken; timer has been started
 }
 
 // add notes a record, which may be the first of its message.

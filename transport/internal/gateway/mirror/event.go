@@ -10,18 +10,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// event is what an event's readers share with its follower.
+// event is the mirror's copy of one event. Readers share it with its follower, the goroutine that polls the upstream (follow.go).
 type event struct {
 	m     *Seats
 	id    string
 	ctx   context.Context // ends when the event is dropped
 	stop  context.CancelFunc
 	state atomic.Pointer[state]
-	read  atomic.Bool // since readAt
+	read  atomic.Bool // it has been read since readAt
 
 	// Guarded by Seats.mu.
 	readAt  time.Time
-	pins    int
+	pins    int // watchers and goroutines that keep it from being evicted
 	dropped bool
 
 	mu        sync.Mutex
@@ -41,11 +41,11 @@ func newEvent(m *Seats, id string) *event {
 	return ev
 }
 
-// state is replaced, never changed.
+// state is an immutable view of an event. The follower replaces it as a whole.
 type state struct {
 	status     status
 	table      *table    // nil while loading
-	writes     uint64    // table shows all writes up to this one
+	writes     uint64    // table shows the gateway's writes up to this number; see Writes
 	staleSince time.Time // zero if the event is not stale
 	settings   backend.Settings
 }

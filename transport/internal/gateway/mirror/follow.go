@@ -28,10 +28,10 @@ var errBehind = errors.New("mirror: the upstream is behind")
 // follower is the goroutine that updates an event. It has one request in flight at a time, so responses apply in order.
 type follower struct {
 	*event
-	pollAt, refreshAt time.Time     // the earliest times of the next requests
-	goneAt            time.Time     // when an unpublished event counts as gone
-	backoff           time.Duration // 0 unless the last request failed
-	former            []engine.Cursor
+	pollAt, refreshAt time.Time       // the earliest times of the next requests
+	goneAt            time.Time       // when an unpublished event counts as gone
+	backoff           time.Duration   // 0 unless the last request failed
+	former            []engine.Cursor // the last version of each earlier epoch
 }
 
 func (f *follower) run() {
@@ -124,6 +124,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		f.fail(&st, time.Now(), err)
 	}
 	f.state.Store(&st)
+	// Signal if the status, epoch, seats, settings or staleness have changed.
 	if st.status != old.status || st.table != old.table || res.Version > req.Version || res.Settings != nil || st.staleSince.IsZero() == req.Stale {
 		f.signalWatchers()
 	}

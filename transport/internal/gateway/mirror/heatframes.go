@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// reading is an event's heat, as the upstream had it after one report. It never changes.
+// reading is the upstream's response to one report of this gateway's viewers: the event's heat, or how contested its seats are. A
+// class is a level of heat in four bits, and a look is the heat of what some viewers look at (a Sight). It is immutable.
 type reading struct {
 	epoch   string
 	asOf    time.Time // when the report was collected

@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// exactSights is how many sights on seats a report has at most. The viewers of less popular ones count only in their sections, so that
-// the upstream's work is bounded however many people look at different seats.
+// exactSights is how many sights (what viewers look at; see Sight) with single seats a heat report has at most. The viewers of
+// less popular ones count only in their sections, so that the upstream's work is bounded however many people look at different
+// seats.
 const exactSights = maxSights / 2
 
 // eventHeat reports an event's viewers to the upstream, and keeps the heat that comes back. It has a goroutine while anybody has a focus

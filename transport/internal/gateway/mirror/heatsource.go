@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file is the upstream's side of heat (how contested seats are). Each second a gateway reports its sights: what its viewers
+// look at, and how many they are. The upstream counts them as its own viewers, and responds with the event's heat.
+
 // maxLinkSights bounds the sights of one mirror in all events.
 const maxLinkSights = 32 * maxSights
 
@@ -142,13 +145,13 @@ func checkSights(sights []Sight, x *chart.Index) error {
 	if len(sights) > maxSights {
 		return &engine.InvalidError{Field: "sights", Problem: fmt.Sprintf("has %d items; at most %d are allowed", len(sights), maxSights)}
 	}
-	room := maxViewers
+	viewersLeft := maxViewers
 	for i, s := range sights {
-		if s.Viewers < 1 || s.Viewers > room || s.Section < 0 || s.Section > len(x.Chart().Sections) ||
+		if s.Viewers < 1 || s.Viewers > viewersLeft || s.Section < 0 || s.Section > len(x.Chart().Sections) ||
 			len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= x.Len() {
 			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
 		}
-		room -= s.Viewers
+		viewersLeft -= s.Viewers
 	}
 	return nil
 }
@@ -183,7 +186,7 @@ func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequ
 		}
 		a.frames, res.Classes = frames, new(frames.Classes())
 	}
-	a.frame = rand.Uint64() | 1
+	a.frame = rand.Uint64() | 1 // never 0, which marks an empty response
 	res.Frame = a.frame
 	res.Looks, res.Viewers, err = a.frames.Looks(foci)
 	return res, err

@@ -17,7 +17,7 @@ func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatVie
 	return &viewer{ev: ev}, nil
 }
 
-// viewer holds no resources while it has no focus.
+// viewer is a gateway's client, counted for the seats or section that it looks at (its focus). Without a focus it holds nothing.
 type viewer struct {
 	ev     *event
 	focus  engine.HeatFocus
@@ -47,7 +47,7 @@ func (v *viewer) Focus() engine.HeatFocus { return v.focus }
 
 func (v *viewer) Close() { v.ev.heat.move(v, nil, Sight{}, 0) }
 
-// sight converts a focus. One on a chart of another shape is on nothing.
+// sight converts a focus to the form in which it is reported. The result is empty if the focus is on a chart of another shape.
 func (l *layout) sight(f engine.HeatFocus) Sight {
 	seats, section := l.shape.Target(f)
 	return Sight{Seats: seats, Section: section + 1}

@@ -80,9 +80,9 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 // fits reports whether the limits hold if ev gets this chart. The caller holds mu.
 func (m *Seats) fits(ev *event, l *layout) bool {
 	events, bytes, charts := 1, l.index.Len()*tableSeatBytes, map[*layout]struct{}{l: {}}
-	for other, its := range m.loaded {
+	for other, otherLayout := range m.loaded {
 		if other != ev {
-			events, bytes, charts[its] = events+1, bytes+its.index.Len()*tableSeatBytes, struct{}{}
+			events, bytes, charts[otherLayout] = events+1, bytes+otherLayout.index.Len()*tableSeatBytes, struct{}{}
 		}
 	}
 	for c := range charts {
@@ -91,7 +91,7 @@ func (m *Seats) fits(ev *event, l *layout) bool {
 	return events <= m.limits.events && bytes <= m.limits.bytes
 }
 
-// noteRead updates readAt, which spares readers the clock. The caller holds Seats.mu.
+// noteRead turns the read flag into readAt, so that readers need not call time.Now. The caller holds Seats.mu.
 func (ev *event) noteRead(now time.Time) {
 	if ev.read.Swap(false) {
 		ev.readAt = now

@@ -80,7 +80,8 @@ type HeatRequest struct {
 	Frame  uint64 `json:"frame,omitempty"` // of the last response that the mirror has applied
 }
 
-// Sight is what some viewers look at: seats, a section, or neither. The last is not counted, and its look is the whole event's.
+// Sight is what some viewers look at: seats, a section, or neither. With neither, the viewers are not counted, and the response
+// has the heat of the whole event.
 type Sight struct {
 	Seats   []uint32 `json:"seats,omitempty"`   // in chart order
 	Section int      `json:"section,omitempty"` // counted from 1

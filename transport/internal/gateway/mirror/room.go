@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// room is the mirror of one waiting room. It is a backend.Line.
+// room is the mirror of one waiting room. It is a backend.Line, whose parameters n are the handles that add returns.
 type room struct {
 	mirror *Rooms
 	id     string
@@ -68,7 +68,7 @@ func (r *room) store(f *ticketFollower, found *FoundPlace) {
 	if f.set(found); f.state == engine.QueueAdmitted {
 		r.admitted[f.handle] = f
 	}
-	// A poll may have overtaken the place, and passed over a change of it.
+	// The place may be older than the last poll, so the next poll must ask for the changes since its version.
 	r.since, r.unsettled = min(r.since, found.Version), true
 }
 

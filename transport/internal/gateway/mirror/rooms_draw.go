@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
-// chunksAtOnce is how many chunks of a draw may be in flight.
+// chunksAtOnce bounds the concurrent reads of chunks. A draw is published in chunks, each with the places of a range of tickets.
 const chunksAtOnce = 32
 
 // DrawSource is a RoomSource that also has the published draws.
@@ -71,7 +71,7 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 		switch place := progress.DrawnPlace(chunk, f.number); {
 		case !f.awaitsChunk(): // it has changed meanwhile
 		case place == 0 || r.doc.DrawID != drawID:
-			f.due = paced
+			f.due = paced // a later poll fetches the place instead
 		default:
 			f.state, f.place.Drawn, f.fetched, f.due = engine.QueueWaiting, place, nil, current
 			r.revision++

@@ -16,10 +16,10 @@ func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), un
 type urgency uint8
 
 const (
-	current urgency = iota
-	drawn           // only the draw has changed it, so a chunk has it
-	paced           // it may have changed, along with many others
-	atOnce
+	current urgency = iota // it is up to date
+	drawn                  // only the draw has changed it: read it from the published draw
+	paced                  // it may have changed, along with many others: fetch it at a limited rate
+	atOnce                 // fetch it in this poll
 )
 
 // ticketFollower is one subscription to a queue ticket. ticket and handle never change; room.mu guards the rest.
@@ -28,8 +28,8 @@ type ticketFollower struct {
 	handle uint32
 	number uint32 // of the ticket on the nodes
 
-	// fetched is the whole place. For a ticket that queues, it is dropped as soon as the document is as new. Otherwise nil means
-	// that the ticket does not exist.
+	// fetched is the whole place. For a ticket that queues, it is dropped once the room's progress document is as new, and the
+	// place is then computed from that. Otherwise nil means that the ticket does not exist.
 	fetched *engine.Place
 	state   engine.QueueState
 	entrant string
@@ -66,7 +66,7 @@ func (f *ticketFollower) outdate(version uint64, u urgency) {
 
 // compute returns the place of a ticket that queues, without ServerTime.
 func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
-	night, listed := d.Night(f.place)
+	night, listed := d.Night(f.place) // a night is one event of a series
 	if !listed {
 		night = progress.Night{EventID: f.place.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
 	}

@@ -33,8 +33,8 @@ type batch struct {
 	err     error
 }
 
-// lookUp returns nil for an unknown ticket. One that the upstream's replica lacks has to wait for the leader, and does so in another
-// batch.
+// lookUp returns the place of a queue ticket, or nil if it is unknown. It first asks the upstream's replica alone. If that lacks
+// the ticket, it retries in a separate batch, which may wait for the leader without delaying the other lookups.
 func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPlace, err error) {
 	if len(ticket) > maxTicketLen {
 		return nil, nil

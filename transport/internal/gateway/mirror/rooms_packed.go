@@ -33,7 +33,7 @@ func (r *PlacesResponse) unpack(tickets []string) error {
 	return nil
 }
 
-// fields lists the place of a ticket. last is the one before it in the response.
+// fields encodes or decodes a place; see link.Packer. Strings that equal those of last, the previous place, take one byte.
 func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
 	link.PackNumber(c, &f.Number)
 	link.PackNumber(c, &f.Version)

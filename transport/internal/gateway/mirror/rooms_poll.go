@@ -12,7 +12,7 @@ import (
 
 const (
 	pollsPerSecond = 4
-	// minPaced is how many places that can wait are fetched after a poll, however long the document lets that take.
+	// minPaced is the minimum batch size per poll for outdated places that are not urgent.
 	minPaced = 64
 )
 
@@ -34,9 +34,10 @@ func (r *room) run() {
 	}
 }
 
-// poll asks what has happened, and fetches the places that are outdated by it. What fails stays due for the next poll.
+// poll reads the waiting room's progress document, and fetches the places that have become outdated. What fails stays due for the
+// next poll.
 func (r *room) poll() error {
-	witness := r.someLive(1)
+	witness := r.someLive(1) // any ticket identifies the waiting room to the upstream
 	if len(witness) == 0 {
 		return nil
 	}
@@ -169,7 +170,7 @@ func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
 	}
 }
 
-// settle lets the document take over from a fetched place, once it is as new.
+// settle drops a fetched place once the progress document is as new. From then on the place is computed from the document.
 func (r *room) settle(f *ticketFollower) {
 	switch {
 	case f.fetched == nil || !f.queues():

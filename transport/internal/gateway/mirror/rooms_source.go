@@ -22,7 +22,7 @@ const (
 	retryTimeout = 500 * time.Millisecond
 	// maxRetries is how many of them wait at once. They share the engine's question to the leader.
 	maxRetries = 256
-	// maxAdmissions bounds the tickets that are listed as changed after a gap.
+	// maxAdmissions bounds the tickets that are listed as changed after a gap; see engine.LineUpdate.Gap.
 	maxAdmissions = 16 * maxBatch
 )
 

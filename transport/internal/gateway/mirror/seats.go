@@ -78,7 +78,7 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 			st = ev.state.Load()
 		}
 		switch {
-		case err == errDropped:
+		case err == errDropped: // evicted meanwhile: open it again
 		case st.status == published:
 			return ev, st, nil
 		case st.status == unpublished && local && engine.CallerFrom(ctx) == engine.Caller{}: // see unpublished

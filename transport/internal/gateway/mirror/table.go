@@ -26,7 +26,7 @@ type table struct {
 	version        atomic.Uint64 // written under mu
 
 	mu       sync.RWMutex
-	packed   []byte
+	packed   []byte   // two bits of status for each seat
 	versions []uint64 // by seat
 	pages    []uint64 // the greatest of each pageSeats versions
 	areas    []Area

@@ -70,7 +70,7 @@ func (x *exchange) admit(needs access.Right) error {
 	return x.session.Pipeline.Admit(&x.Request, needs)
 }
 
-// respond is an [api.Respond].
+// respond is an [api.Respond]. For api.ErrNotAsync it serves the call on its own instead, through the whole pipeline.
 func (b *batch) respond(i int, res dispatch.Response, err error) {
 	if err != api.ErrNotAsync {
 		b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return res, err })
@@ -99,7 +99,7 @@ func (b *batch) take(i int) *exchange {
 	return b.calls[i]
 }
 
-// join needs calls for one event.
+// join serves a batch of queue joins, which must all be for the same event.
 func (b *batch) join() {
 	eventID := b.calls[0].Path("event_id")
 	b.Batches.JoinAll(b.times, eventID, b.admit(api.QueuePermission), b.respond)
@@ -107,7 +107,7 @@ func (b *batch) join() {
 
 func (b *batch) readPlaces() { b.Batches.ReadPlaces(b.times, b.admit(api.QueuePermission), b.respond) }
 
-// claim does not wait for the engine.
+// claim submits a batch of claims, and returns without waiting for their results.
 func (b *batch) claim() {
 	indexes, callers, rs := make([]int, 0, len(b.calls)), make([]context.Context, 0, len(b.calls)), make([]engine.HoldRequest, 0, len(b.calls))
 	for i, c := range b.admit(api.ClaimPermission) {

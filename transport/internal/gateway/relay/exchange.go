@@ -18,7 +18,7 @@ import (
 const (
 	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
 	maxRead = 128 << 10
-	// congested is the backlog in bytes from which only short responses to reads do.
+	// congested is the link's backlog in bytes above which the limit is limits.SmallFrame instead. Longer reads use HTTP.
 	congested = 4 << 20
 )
 

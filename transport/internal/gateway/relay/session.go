@@ -22,7 +22,7 @@ const (
 
 var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("this gateway already has %d such requests in flight", maxInFlight)}
 
-// session is the link of one gateway.
+// session serves the link of one gateway: a websocket that carries its calls, queries and tunnels (subscriptions).
 type session struct {
 	*Server
 	conn    *link.Conn

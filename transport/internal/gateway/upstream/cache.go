@@ -39,7 +39,7 @@ type cache struct {
 	mu      sync.Mutex
 	used    int
 	entries map[cacheKey]*cacheEntry
-	recent  list.List // of *entry, most recently used first
+	recent  list.List // of *cacheEntry, most recently used first
 }
 
 func newCache(u *Upstream, max int) *cache {
@@ -76,7 +76,7 @@ type cached struct {
 	writes    uint64    // that it shows; see upstream.Writes
 	validated time.Time // when the upstream last confirmed it
 	checked   time.Time // when that was last tried
-	stale     bool      // that has failed
+	stale     bool      // the last revalidation has failed
 }
 
 // keyOf returns false for a request that is too unusual to share a response.
@@ -94,15 +94,15 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 
 // get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
 func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
-	needs := c.upstream.Writes.Of(ctx)
+	minWrite := c.upstream.Writes.Of(ctx)
 	for waited := false; ; waited = true {
-		old, f := c.lookUp(key, needs)
+		old, f := c.lookUp(key, minWrite)
 		if f == nil {
 			return old, nil
 		}
-		var impatient <-chan time.Time
+		var staleTimeout <-chan time.Time
 		if old.shareable {
-			impatient = time.After(staleWait - time.Since(f.begun))
+			staleTimeout = time.After(staleWait - time.Since(f.begun))
 		}
 		if !waited {
 			defer timing.Begin(ctx, timing.Upstream).End()
@@ -110,11 +110,11 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 		select {
 		case <-ctx.Done():
 			return old, ctx.Err()
-		case <-impatient:
+		case <-staleTimeout:
 			old.stale = true
 			return old, nil
 		case <-f.done:
-			if f.writes >= needs {
+			if f.writes >= minWrite {
 				return f.copy, f.err
 			}
 		}
@@ -122,7 +122,7 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 }
 
 // lookUp returns what the cache has, and a fetch to wait for unless that will do.
-func (c *cache) lookUp(key cacheKey, needs uint64) (cached, *fetch) {
+func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.entries[key]
@@ -131,7 +131,7 @@ func (c *cache) lookUp(key cacheKey, needs uint64) (cached, *fetch) {
 		c.entries[e.key], e.place = e, c.recent.PushFront(e)
 	}
 	c.recent.MoveToFront(e.place)
-	if key.immutable && e.copy.shareable || e.copy.writes >= needs && time.Since(e.copy.checked) < freshFor {
+	if key.immutable && e.copy.shareable || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {
 		return e.copy, nil
 	}
 	if e.pending == nil {
@@ -141,7 +141,7 @@ func (c *cache) lookUp(key cacheKey, needs uint64) (cached, *fetch) {
 	return e.copy, e.pending
 }
 
-// refresh ends at the latest when the upstream is closed.
+// refresh fetches or revalidates an entry, completes f, and evicts entries beyond the cache's size.
 func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	defer close(f.done)
 	res, err := c.request(e.key, old.Header.Get("ETag"))
@@ -218,7 +218,7 @@ func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	if c.stale {
 		res.Header = c.staleHeader()
 	}
-	if has, etag := r.Header.Values("If-None-Match"), res.Header.Get("Etag"); has != nil && etag != "" && content.HasETag(has, etag) {
+	if ifNoneMatch, etag := r.Header.Values("If-None-Match"), res.Header.Get("Etag"); ifNoneMatch != nil && etag != "" && content.HasETag(ifNoneMatch, etag) {
 		res = dispatch.Response{Status: http.StatusNotModified, Header: res.Header.Clone()}
 		for _, name := range [...]string{"Content-Type", "Content-Length", "Content-Encoding"} {
 			delete(res.Header, name)

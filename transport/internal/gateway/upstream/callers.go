@@ -106,8 +106,8 @@ func (u *Upstream) Recognizer(opener engine.Caller) func(context.Context, string
 
 var visitor = &access.Identity{Role: access.Nobody}
 
-// Presume returns as whom a bearer token counts for the gateway's limits, without a query for each call: as its key if it is one's
-// secret, and otherwise as a visitor. token may be "".
+// Presume returns the identity under which the gateway limits a bearer token, without a query for each call: that of the API key
+// if the token is a key's secret, nil if the caller is trusted, and otherwise a visitor. token may be "".
 func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	if !u.reached.Load() {
 		_, _ = u.current(ctx) // for the first policy

@@ -23,9 +23,9 @@ const (
 	Write Class = iota
 	Join
 	Read
-	Shared // a read whose response is for many callers
-	login  // a websocket's credentials
-	classes
+	Shared  // a read whose response is for many callers
+	login   // a websocket's credentials
+	classes // the number of classes
 )
 
 var classNames = [classes]string{"writes", "joins", "reads", "shared reads", "authentications"}
@@ -33,7 +33,7 @@ var classNames = [classes]string{"writes", "joins", "reads", "shared reads", "au
 const (
 	// MaxInFlight is how many calls of one class a gateway has in flight. Further ones are rejected.
 	MaxInFlight = 4096
-	// maxBacklog is the bytes that wait to be sent from which calls are rejected, well before the link would end.
+	// maxBacklog is the number of unsent bytes above which calls are rejected, well before the link would end.
 	maxBacklog = link.MaxBacklog / 4
 	// maxAttempts bounds the upstreams that one call is offered to.
 	maxAttempts = 4
@@ -59,8 +59,8 @@ func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	return f.all.Add(n), own
 }
 
-// enter counts a call in. Unless it returns an error, the caller must call leave. As in a limits.Budget, a network may have only as
-// many slots as stay free, so that slow calls from a few addresses keep nobody else out.
+// enter takes a slot for a call. Unless it returns an error, the caller must call leave. As in a limits.Budget, a network may
+// have only as many slots as stay free, so that slow calls from a few addresses keep nobody else out.
 func (u *Upstream) enter(class Class, from netip.Addr) error {
 	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {
 		u.leave(class, from)

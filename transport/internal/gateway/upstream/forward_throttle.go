@@ -16,15 +16,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// throttle repeats a node's rejection while the node would give it again. A gateway limits calls by address itself, but only nodes
-// know whose token is valid, and so which calls count for a holder or as joins.
+// throttle caches a node's 429 responses, and replays them until the caller may retry, so that floods end here. A gateway limits
+// calls by address itself, but only nodes know whose token is valid, and so which calls count for a holder or as joins.
 type throttle struct {
 	mu       sync.RWMutex
-	refusals map[flooder]refusal
+	refusals map[throttleKey]refusal
 }
 
-// flooder has credentials or a network.
-type flooder struct {
+// throttleKey identifies a rate-limited caller by either its credentials or its network.
+type throttleKey struct {
 	class         Class
 	authorization string
 	network       netip.Prefix
@@ -47,9 +47,9 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	if len(t.refusals) == 0 || c.Authorization == "" {
 		return link.Response{}, false
 	}
-	r, now := t.refusals[flooder{class: class, authorization: c.Authorization}], time.Now()
+	r, now := t.refusals[throttleKey{class: class, authorization: c.Authorization}], time.Now()
 	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) { // keys have no limit by address
-		r = t.refusals[flooder{class: class, network: proxy.Network(c.Address)}]
+		r = t.refusals[throttleKey{class: class, network: proxy.Network(c.Address)}]
 	}
 	if !now.Before(r.until) {
 		return link.Response{}, false
@@ -64,7 +64,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	}
 	var doc struct{ Detail string }
 	_ = json.Unmarshal(res.Body, &doc)
-	who := flooder{class: class}
+	who := throttleKey{class: class}
 	switch limit, _, _ := strings.Cut(doc.Detail, ":"); {
 	case limit != limits.HolderCalls.String() && class != Join: // a waiting list counts joins too, but other writes do not
 		return
@@ -83,7 +83,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.refusals == nil || len(t.refusals) >= maxRefusals { // those who still flood are back after one call
-		t.refusals = map[flooder]refusal{}
+		t.refusals = map[throttleKey]refusal{}
 	}
 	t.refusals[who] = refusal{res, now.Add(wait), now.Add(max(wait-time.Second, minRefusal))} // Retry-After is rounded up
 }

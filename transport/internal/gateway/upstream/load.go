@@ -2,9 +2,9 @@ package upstream
 
 import "time"
 
-// A batch costs each replica a log entry, a sync and a round of messages, whatever its size: as much as a hundred joins. So a
-// link collects calls for a millisecond for each busyCalls that are in flight, up to busyLinger. Batches then grow with the crowd,
-// and when the nodes fall behind. Beyond that the time grows half as fast, since it also bounds the rate of a fixed number of callers.
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. That is the cost of a hundred joins.
+// So a link lingers (waits for more calls) before it sends: 1 ms for every busyCalls calls in flight. Above busyLinger it waits
+// only half as long, up to maxLinger, because the delay also limits the throughput of a fixed number of callers.
 const (
 	busyCalls  = 16
 	busyLinger = 5 * time.Millisecond
@@ -13,7 +13,7 @@ const (
 	loadMemory = 100 * time.Millisecond
 )
 
-// weight is for how many calls in flight one of this class counts. Nobody notices when a join takes 40 ms longer, and its share of
+// weight is how much a call of this class adds to the load. Nobody notices when a join takes 40 ms longer, and its share of
 // a small batch costs many times as much as the join itself.
 func (c Class) weight() int {
 	if c == Join {

@@ -18,17 +18,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// session is one link.
+// session is one link (a websocket to an upstream) with the requests in flight on it.
 type session struct {
 	u           *Upstream
 	base        string // the upstream's URL
 	conn        *link.Conn
 	firstPolicy link.Policy
 
-	usable  context.Context // ends when the link takes no more requests
-	unuse   context.CancelCauseFunc
-	working context.Context // ends when calls by HTTP are to be given up
-	waiters sync.Pool       // of *waiter
+	usable       context.Context // ends when the link takes no more requests
+	markUnusable context.CancelCauseFunc
+	working      context.Context // ends when calls by HTTP are to be given up
+	waiters      sync.Pool       // of *waiter
 
 	mu      sync.Mutex
 	lastID  uint64
@@ -106,10 +106,10 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 func (s *session) start() {
 	working, broken := context.WithCancel(context.Background())
 	s.working = working
-	s.usable, s.unuse = context.WithCancelCause(s.u.ctx)
+	s.usable, s.markUnusable = context.WithCancelCause(s.u.ctx)
 	s.u.running.Go(func() {
 		defer context.AfterFunc(s.u.ctx, s.conn.Close)()
-		s.unuse(s.conn.Run(s.receive, s.linger))
+		s.markUnusable(s.conn.Run(s.receive, s.linger))
 		s.mu.Lock()
 		pending := s.pending
 		s.pending = nil
@@ -155,13 +155,13 @@ func (s *session) receive(records []link.Record) {
 
 // retire closes the link once the clients' calls on it have their responses.
 func (s *session) retire() {
-	s.unuse(errRetired)
+	s.markUnusable(errRetired)
 	s.countCalls(0)
 }
 
 // drop closes the link at once, and returns why.
 func (s *session) drop(why error) error {
-	s.unuse(why)
+	s.markUnusable(why)
 	s.conn.Close()
 	return why
 }
@@ -184,7 +184,7 @@ func (s *session) begin(kind link.Kind, payload []byte, deliver func(link.Record
 		return 0, errNotSent
 	}
 	if !s.conn.Send(kind, s.lastID, payload) {
-		s.unuse(errNotSent)
+		s.markUnusable(errNotSent)
 		return 0, errNotSent
 	}
 	s.pending[s.lastID] = deliver

@@ -14,8 +14,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// surveyEvery is the interval at which each upstream is asked for its cluster. A link to a replaced cluster works as well as any,
-// so nothing else would end it.
+// surveyEvery is the interval of surveys, which ask each upstream which cluster it is in. After a restore from a backup, the old
+// cluster may still be running. A link to it looks healthy, so only a survey shows that it was replaced.
 const surveyEvery = 5 * time.Second
 
 var errReplaced = errors.New("its cluster was replaced by one that was restored from a backup")
@@ -96,12 +96,13 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	if p.Replaced || anyReplaces(c.restored, l) {
 		return false
 	}
+	// At is set only for a restored cluster. Remember a new one, in place of those that it replaces.
 	if l.At != 0 && !slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == l.At }) {
 		all := append(slices.DeleteFunc(slices.Clone(c.restored), l.Replaces), l)
 		c.restored = all[max(0, len(all)-link.MaxRestored):]
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
 	}
-	if was, known := c.at[base]; !known || was.Differs(l) {
+	if previous, known := c.at[base]; !known || previous.Differs(l) {
 		for _, other := range slices.Sorted(maps.Keys(c.at)) {
 			if other != base && (l.IsCopyOf(c.at[other]) || c.at[other].IsCopyOf(l)) {
 				u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one, or seats can be sold twice", "upstream", base, "other", other)
@@ -113,14 +114,14 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	return true
 }
 
-// isStranger reports whether s leads to another cluster than the last link did, and not to one that replaces it. For the first
+// isOtherCluster reports whether s leads to another cluster than the last link did, and not to one that replaces it. For the first
 // link, it reports whether s leads to a copy of another upstream's cluster.
-func (u *Upstream) isStranger(s *session) bool {
-	was, is := u.Policy().Lineage, s.firstPolicy.Lineage
-	if is == nil || was != nil {
-		return is != nil && is.Differs(*was) && !is.Replaces(*was)
+func (u *Upstream) isOtherCluster(s *session) bool {
+	previous, lineage := u.Policy().Lineage, s.firstPolicy.Lineage
+	if lineage == nil || previous != nil {
+		return lineage != nil && lineage.Differs(*previous) && !lineage.Replaces(*previous)
 	}
 	u.clusters.mu.Lock()
 	defer u.clusters.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(u.clusters.at)), is.IsCopyOf)
+	return slices.ContainsFunc(slices.Collect(maps.Values(u.clusters.at)), lineage.IsCopyOf)
 }

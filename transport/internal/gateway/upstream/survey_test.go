@@ -28,7 +28,7 @@ func TestWhichClustersAreUsed(t *testing.T) {
 		{"the old cluster with an older release", link.Policy{}, false, false},
 		{"a gateway with an older release", link.Policy{Path: []string{"g"}}, true, false},
 	} {
-		if accepted, stranger := u.accepts(step.name, &step.policy), u.isStranger(&session{firstPolicy: step.policy}); accepted != step.accepted || stranger != step.stranger {
+		if accepted, stranger := u.accepts(step.name, &step.policy), u.isOtherCluster(&session{firstPolicy: step.policy}); accepted != step.accepted || stranger != step.stranger {
 			t.Errorf("%s is accepted: %v; a stranger: %v", step.name, accepted, stranger)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// maxTunnels bounds a gateway's tunnels to holders, which every page has, and separately all others, which those must not
-	// crowd out. One key may have half of those that the others leave.
+	// maxTunnels bounds a gateway's tunnels, the subscriptions that its upstream serves. Those to holders are counted separately,
+	// because every page has one and they would crowd out the rest. One key may use half of what other callers leave free.
 	maxTunnels = 30_000
 	// maxBuyerTunnels bounds those of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128

@@ -113,10 +113,10 @@ type Upstream struct {
 
 // state is replaced as a whole, and only by run.
 type state struct {
-	session  *session  // nil without a link
-	lost     time.Time // since when there is none
-	why      error     // there is none
-	replaced chan struct{}
+	session  *session      // nil without a link
+	lost     time.Time     // when the link was lost
+	why      error         // why there is no link
+	replaced chan struct{} // closed when a newer state is stored
 }
 
 // New returns an Upstream for a valid Config. It connects after Start. The only errors are the Registerer's, which may be nil.
@@ -196,7 +196,7 @@ func (u *Upstream) run() {
 // use sends everything over s until it fails, or returns a better one.
 func (u *Upstream) use(s *session) (next *session) {
 	u.log.Info("connected to an upstream", "upstream", s.base)
-	if u.isStranger(s) {
+	if u.isOtherCluster(s) {
 		u.log.Error("this upstream is in another cluster than other upstreams, and does not replace theirs: if both run, seats can be sold twice", "upstream", s.base)
 	}
 	u.metrics.connects.Inc()
@@ -253,11 +253,12 @@ func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 }
 
 // connect returns a link to the first upstream that responds. They are tried in random order, which spreads gateways over the
-// nodes. To replace a link that still works, an upstream must be another one, and ready. A stranger is taken only if nobody else responds.
+// nodes. To replace a link that still works, an upstream must be another one, and ready. One in another cluster is the last
+// resort.
 func (u *Upstream) connect(replacing *session) (*session, error) {
 	ctx, cancel := context.WithCancel(u.ctx)
 	defer cancel()
-	var won, stranger atomic.Pointer[session]
+	var won, otherCluster atomic.Pointer[session]
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
 	for _, i := range mathrand.Perm(len(errs)) {
@@ -270,10 +271,10 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 			switch s, err := u.dial(ctx, base); {
 			case err != nil:
 				errs[i] = fmt.Errorf("%s: %w", base, err)
-			case replacing != nil && (s.firstPolicy.NotReady != "" || u.isStranger(s)):
+			case replacing != nil && (s.firstPolicy.NotReady != "" || u.isOtherCluster(s)):
 				s.retire()
-			case u.isStranger(s):
-				if !stranger.CompareAndSwap(nil, s) {
+			case u.isOtherCluster(s):
+				if !otherCluster.CompareAndSwap(nil, s) {
 					s.retire()
 				}
 			case won.CompareAndSwap(nil, s):
@@ -288,7 +289,7 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 		}
 	}
 	dialling.Wait()
-	if s := stranger.Load(); s != nil && !won.CompareAndSwap(nil, s) {
+	if s := otherCluster.Load(); s != nil && !won.CompareAndSwap(nil, s) {
 		s.retire()
 	}
 	if s := won.Load(); s != nil {
