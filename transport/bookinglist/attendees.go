@@ -10,33 +10,34 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// An order has one e-mail address. Those of its other attendees become metadata, with their names, so that an erasure can find
-// their tickets: see engine.AttendeeKey.
+// An order has only the buyer's e-mail address. The addresses and names of its other attendees are stored as metadata, so that a
+// request to erase personal data can find their tickets: see engine.AttendeeKey.
 
 const (
 	maxAttendeeFields = 40                         // leaves room for the shop's own fields
-	maxNoted          = 2 * engine.MaxSeatsPerHold // more than fit
+	maxAttendees      = 2 * engine.MaxSeatsPerHold // collected per booking; more than its metadata can hold
 	maxDetails        = 32 << 10                   // the engine's limit for the bytes of names and metadata
 )
 
 var (
-	address     = regexp.MustCompile(`[^\s<>(),;:"]+@[^\s<>(),;:"]+`)
-	ofAttendees = header(`(?i)attendee|guest|participant|visitor|holder|teilnehm|gast|besucher|invit|asistente`)
+	address        = regexp.MustCompile(`[^\s<>(),;:"]+@[^\s<>(),;:"]+`)
+	attendeeHeader = header(`(?i)attendee|guest|participant|visitor|holder|teilnehm|gast|besucher|invit|asistente`)
 )
 
-// An attendee is an address in a line, with that line's name.
+// An attendee is a person other than the buyer whose e-mail address is in a line of the file.
 type attendee struct {
-	entry string
-	// doubt is the key of its column, if that is unknown. The address may then be a seller's, so it counts only if the order's lines differ.
-	doubt string
+	entry string // "Name <address>"
+	// uncertainColumn is the metadata key of the address's column, if its header does not say whose address it is. It may be a
+	// seller's, so it counts only if the order's lines differ in that column.
+	uncertainColumn string
 }
 
 // noteAttendee notes the addresses of a line that are not the buyer's.
 func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
-	note := func(at int, doubt string) {
+	note := func(at int, uncertainColumn string) {
 		for _, email := range address.FindAllString(row.Cell(at), maxAttendeeFields) {
-			if !strings.EqualFold(email, b.Email) && len(b.attendees) < maxNoted {
-				b.attendees = append(b.attendees, attendee{strings.TrimSpace(spreadsheet.Clip(r.name(row), maxValue) + " <" + email + ">"), doubt})
+			if !strings.EqualFold(email, b.Email) && len(b.attendees) < maxAttendees {
+				b.attendees = append(b.attendees, attendee{strings.TrimSpace(spreadsheet.Clip(r.name(row), maxValue) + " <" + email + ">"), uncertainColumn})
 			}
 		}
 	}
@@ -48,7 +49,7 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	for _, c := range r.kept {
 		switch cell := row.Cell(c.at); {
 		case !strings.Contains(cell, "@") || r.Columns[c.at].Field == colEmail:
-		case ofAttendees.MatchString(c.key):
+		case attendeeHeader.MatchString(c.key):
 			note(c.at, "")
 		default:
 			if note(c.at, c.key); b.Metadata[c.key] != cell && !slices.Contains(b.varying, c.key) {
@@ -62,7 +63,7 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 func (r *reader) listAttendees(b *draft) {
 	var entries []string
 	for _, a := range b.attendees {
-		if (a.doubt == "" || slices.Contains(b.varying, a.doubt)) && !slices.Contains(entries, a.entry) {
+		if (a.uncertainColumn == "" || slices.Contains(b.varying, a.uncertainColumn)) && !slices.Contains(entries, a.entry) {
 			entries = append(entries, a.entry)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// The fields of a booking file.
+// The fields, which are the meanings that a column of a booking file can have. This file lists the headers of each.
 const (
 	colOrder = iota
 	colEvent
@@ -38,9 +38,9 @@ const (
 	colFee           // added to the price
 	colDiscount      // subtracted from the price
 	colRefunded      // subtracted from the total or, without one, from the price
-	colLineRefunded  // the same, and known to be the line's
-	colOrderRefunded // the same, and known to be the order's, on one or all of its lines
-	colOrderFee      // Usher's booking fee: see ownFee
+	colLineRefunded  // like colRefunded, but known to be the refund of this line
+	colOrderRefunded // like colRefunded, but known to be the refund of the whole order
+	colOrderFee      // Usher's booking fee: see readBookingFee
 	colCurrency
 	colPayment
 	colStatus
@@ -129,7 +129,7 @@ func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 // isValid matches the headers of columns in which a yes means that a ticket is valid.
 var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`)
 
-// risks describes the columns that are not understood, but must not be passed over.
+// risks describes unrecognized columns that could change the import. Such a column stops it until the user maps the column.
 var risks = []spreadsheet.Risk{
 	{
 		Header:  header(`status|statut|cancel|refund|void|revok|invalid|delet|expired|chargeback|disput|transferred|exchanged|returned|\btest\b|storn|erstatt|annul|anula|rembours|reembols`),
@@ -142,7 +142,7 @@ var risks = []spreadsheet.Risk{
 		},
 		Could: "say whether a ticket is valid", Fields: "status",
 	},
-	{ // Beside ticks, an empty cell means no. No field reads it that way.
+	{ // If valid lines are ticked, an empty cell means invalid. No field reads an empty cell that way.
 		Header:  isValid,
 		Matters: func(cell, _ string) bool { return slices.Contains([]string{"x", "X", "✓", "✔"}, cell) },
 		Could:   "mean that lines without it are not valid",
@@ -195,9 +195,9 @@ var risks = []spreadsheet.Risk{
 	},
 }
 
-// presets has the exports whose headers mean something else than they do elsewhere.
+// presets has the column mappings for exports of known systems whose headers would otherwise be misread.
 var presets = []spreadsheet.Preset{
-	{ // Usher. Its price is in minor units, and its ledger has money that no ticket stands for any more.
+	{ // Usher. Its price is in minor units, and its ledger totals include the money of cancelled tickets.
 		When: []string{"booking_id", "price_text"},
 		Columns: map[string]string{
 			"price_text": "line_total", "price": spreadsheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": spreadsheet.Metadata, "category": spreadsheet.Metadata,

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// Each line is read as tickets of its own, with their present status. That is wrong for a list of transactions, where a refund
-// ends the ticket of another line, and for a file that gives an order's status only once. This file finds the signs of both.
+// The import assumes that each line has its own tickets, with their current status. That is wrong for a list of transactions, where
+// a refund cancels another line's ticket, and for a file that gives an order's status only once. This file detects both.
 
 var (
 	ticketNumber = header(`^((barcode|qr code)( no| number)?|(ticket|attendee) (no|number|id|code|reference)|ticket ?(nummer|nr)|ticketcode)$`)
@@ -20,22 +20,22 @@ var (
 
 // conflicts has what is needed to compare the lines of an order.
 type conflicts struct {
-	endings       map[string]*endings // by order
-	numberColumns []int               // those that seem to identify a ticket
-	numbers       map[cellKey]int     // the line of each ticket without a seat
-	previous      string              // the order of the line before
-	optional      map[int]bool        // status columns that are empty in the first line of some order
+	invalidLines  map[string]*invalidLines // by order
+	numberColumns []int                    // those that seem to identify a ticket
+	numbers       map[cellKey]int          // the line of each ticket without a seat
+	previous      string                   // the order of the line before
+	optional      map[int]bool             // status columns that are empty in the first line of some order
 }
 
-// endings has the ended lines of an order. Its values are line numbers.
-type endings struct {
+// invalidLines has the line numbers of an order's lines whose status is invalid, such as cancelled or refunded.
+type invalidLines struct {
 	seats    map[string]int // by seatKeys
-	reversal int            // has a negative amount or quantity, and no seat
-	statuses map[int]int    // may have the status of the whole order; by column
+	reversal int            // a line with a negative amount or quantity, and no seat; 0 if there is none
+	statuses map[int]int    // by column: a line whose status may apply to the whole order
 }
 
 func newConflicts(s *spreadsheet.Sheet) conflicts {
-	c := conflicts{endings: map[string]*endings{}, numbers: map[cellKey]int{}, optional: map[int]bool{}}
+	c := conflicts{invalidLines: map[string]*invalidLines{}, numbers: map[cellKey]int{}, optional: map[int]bool{}}
 	for at := range s.Columns {
 		if column := &s.Columns[at]; !column.Mapped() && ticketNumber.MatchString(spreadsheet.Phrase(strings.ReplaceAll(column.Header, "#", " no"))) {
 			c.numberColumns = append(c.numberColumns, at)
@@ -44,8 +44,9 @@ func newConflicts(s *spreadsheet.Sheet) conflicts {
 	return c
 }
 
-// noteStatus is part of the survey, since a line may end one above it. endedBy is as that method returns it.
-func (r *reader) noteStatus(row spreadsheet.Row, performance string, endedBy int) {
+// noteStatus records an invalid line in the first pass over the file, since it may cancel a line above it. invalidatedBy is the
+// column that makes the line invalid, or −1 if the line is valid.
+func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidatedBy int) {
 	c, reference := &r.conflicts, r.Text(row, colOrder)
 	first := reference != c.previous
 	if first {
@@ -54,13 +55,13 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, endedBy int
 			c.optional[at] = c.optional[at] || row.Cell(at) == ""
 		}
 	}
-	if endedBy < 0 {
+	if invalidatedBy < 0 {
 		return
 	}
-	e := c.endings[reference]
+	e := c.invalidLines[reference]
 	if e == nil {
-		e = &endings{seats: map[string]int{}, statuses: map[int]int{}}
-		c.endings[c.previous] = e
+		e = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
+		c.invalidLines[c.previous] = e
 	}
 	seats := r.seatKeys(row, performance)
 	for _, seat := range seats {
@@ -70,8 +71,8 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, endedBy int
 	if seats == nil && slices.ContainsFunc([]int{colQuantity, colUnitPrice, colPrice, colLineTotal, colTotal}, isNegative) {
 		e.reversal = row.Number
 	}
-	if first && r.Columns[endedBy].Field == colStatus || r.isAboutOrder(endedBy) {
-		e.statuses[endedBy] = row.Number
+	if first && r.Columns[invalidatedBy].Field == colStatus || r.isAboutOrder(invalidatedBy) {
+		e.statuses[invalidatedBy] = row.Number
 	}
 }
 
@@ -79,7 +80,7 @@ func (r *reader) isAboutOrder(at int) bool {
 	return aboutOrder.MatchString(spreadsheet.Phrase(r.Columns[at].Header))
 }
 
-// seatKeys returns a line's seats as they are written: those of an ended line need not be in the chart.
+// seatKeys returns a line's seats as the file writes them, because the seats of a cancelled line need not be in the chart.
 func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []string) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		keys = append(keys, performance+"\n"+strings.TrimSpace(id))
@@ -90,10 +91,10 @@ func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []strin
 	return keys
 }
 
-// checkStillValid asks about a valid line that another line of its order may have ended.
+// checkStillValid asks the user about a valid line that another line of its order may have cancelled.
 func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	reference := r.Text(row, colOrder)
-	e := r.conflicts.endings[reference]
+	e := r.conflicts.invalidLines[reference]
 	if e == nil {
 		return
 	}

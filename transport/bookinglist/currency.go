@@ -14,7 +14,7 @@ func ParseAmount(text, currency string) (engine.Money, error) {
 	return spreadsheet.ParseAmount(text, spreadsheet.Currencies{Event: currency})
 }
 
-// findCurrencies finds the currency in the header of each column with amounts. One header may name it for all.
+// findCurrencies reads the currency in each money column's header. Unless the user has chosen one, the first is the default.
 func (r *reader) findCurrencies() {
 	r.currency = r.o.Currency
 	for _, field := range moneyFields {
@@ -37,7 +37,7 @@ func (r *reader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
 	return c
 }
 
-// learnAmounts finds out how the file writes amounts. The events must be known.
+// learnAmounts detects the file's decimal mark for each currency. matchEvents must have run.
 func (r *reader) learnAmounts() {
 	if len(r.currencies) == 0 {
 		return

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// The engine's limits for what is stored with a booking. A long survey question must not keep its order out.
+// The engine's limits for a booking's metadata and ticket types. Excess text is cut, so that the order can still be imported.
 const (
 	maxFields = 50
 	maxKey    = 64  // bytes
@@ -33,11 +33,11 @@ func (r *reader) personal(row spreadsheet.Row, field int) string {
 // name returns the attendee's name for the line's tickets.
 func (r *reader) name(row spreadsheet.Row) string {
 	name, first, last := r.personal(row, colName), r.personal(row, colFirstName), r.personal(row, colLastName)
-	isBuyers := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
+	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
 	switch {
-	case name == "" || first+last != "" && isBuyers(colName) && !isBuyers(colFirstName):
+	case name == "" || first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName):
 		return strings.TrimSpace(first + " " + last)
-	case r.Has(colLastName) || isBuyers(colFirstName) || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first):
+	case r.Has(colLastName) || isBuyerColumn(colFirstName) || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first):
 		return strings.Clone(name)
 	}
 	return strings.TrimSpace(first + " " + name) // next to a column of first names, the one called "name" has last names
@@ -80,7 +80,7 @@ type keptColumn struct {
 	key string
 }
 
-// findKept finds the columns that become metadata: the extra ones, and those whose words no field stores.
+// findKept finds the columns that become metadata: those without a field, statuses, and event titles.
 func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, c := range r.Columns {

@@ -47,14 +47,14 @@ type event struct {
 	places     *placeIndex
 }
 
-// A performance is an event as the file names it.
+// A performance is an event as the file names it, such as "Hamlet 2 June 2030". It must be matched to one of Usher's events.
 type performance struct {
-	row   int
+	row   int      // its first line
 	cells []string // of the columns that name it, the date last
 	date  string   // with its time; may be empty
 	event *event   // nil if its lines are left out
 
-	onlyTime  bool // date has no day
+	onlyTime  bool // date is only a time of day
 	elsewhere bool // the file names an event other than Options.EventID, and the user has not mapped it
 }
 
@@ -80,12 +80,12 @@ func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance)
 
 // matchEvents finds the event of each performance. names are in the order of the file.
 func (r *reader) matchEvents(names []string) error {
-	var open []string // those that neither the user nor the file gives an event
+	var unmatched []string // performances for which neither the user nor the file gives an event id
 	for _, name := range names {
 		p := r.performances[name]
 		id := r.eventNamed(name, p)
 		if id == "" {
-			open = append(open, name)
+			unmatched = append(unmatched, name)
 		} else if id != Skip {
 			var err error
 			if p.event, err = r.event(id); err != nil {
@@ -94,34 +94,34 @@ func (r *reader) matchEvents(names []string) error {
 		}
 	}
 	if r.o.EventID == "" {
-		for _, name := range open {
+		for _, name := range unmatched {
 			r.askWhichEvent(name, "is not an event's ID")
 		}
 		return nil
 	}
-	given, err := r.event(r.o.EventID)
+	chosen, err := r.event(r.o.EventID)
 	if err != nil {
 		return err
 	}
-	onTheDay := slices.DeleteFunc(slices.Clone(open), func(name string) bool { return r.compareDate(r.performances[name], given) != stands })
-	alone := len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })) == 1
-	for _, name := range open {
+	sameTime := slices.DeleteFunc(slices.Clone(unmatched), func(name string) bool { return r.compareDate(r.performances[name], chosen) != accepted })
+	onlyPerformance := len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })) == 1
+	for _, name := range unmatched {
 		p := r.performances[name]
-		switch v := r.compareDate(p, given); {
-		case v == falls:
-			r.askWhichEvent(name, "is not at the time of "+given.id)
+		switch v := r.compareDate(p, chosen); {
+		case v == ruledOut:
+			r.askWhichEvent(name, "is not at the time of "+chosen.id)
 		case v == unreadable:
 			r.askWhichEvent(name, "has a date or a time that cannot be read, unlike 2029-11-30 18:05")
-		case alone, len(onTheDay) == 1 && onTheDay[0] == name:
-			p.event = given
+		case onlyPerformance, len(sameTime) == 1 && sameTime[0] == name:
+			p.event = chosen
 		default:
 			r.askWhichEvent(name, "is one of several events in the file")
 		}
 	}
-	if !slices.ContainsFunc(names, func(name string) bool { return r.performances[name].event == given }) {
+	if !slices.ContainsFunc(names, func(name string) bool { return r.performances[name].event == chosen }) {
 		for _, name := range names {
 			if r.performances[name].elsewhere {
-				r.askWhichEvent(name, "is not "+given.id+", and no line is for that event")
+				r.askWhichEvent(name, "is not "+chosen.id+", and no line is for that event")
 			}
 		}
 	}
@@ -146,7 +146,7 @@ func (r *reader) eventNamed(name string, p *performance) string {
 	if name == "" {
 		return r.o.EventID
 	}
-	if r.o.EventID == "" && r.o.Event == nil && len(p.cells) == 1 { // the caller may know such ids
+	if r.o.EventID == "" && r.o.Event == nil && len(p.cells) == 1 { // without a way to look events up, take the name for an id
 		return name
 	}
 	return ""
@@ -155,7 +155,7 @@ func (r *reader) eventNamed(name string, p *performance) string {
 // dateInTitle matches the date in a name such as "Hamlet, 2 June 2030".
 var dateInTitle = regexp.MustCompile(`\b(20\d\d-\d\d-\d\d|\d\d?[./]\d\d?[./]20\d\d|\d\d?(st|nd|rd|th|er|\.)? \pL{3,}\.? 20\d\d|\pL{3,}\.? \d\d?(st|nd|rd|th)?, 20\d\d)\b(,? \d\d?:\d\d( ?[AaPp][Mm]\b)?)?`)
 
-// compareDate says whether a performance is at the time of an event.
+// compareDate returns accepted if a performance is at the time of an event, ruledOut if not, and undecided without a date.
 func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
 		return undecided
@@ -166,7 +166,7 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		case text == p.date && !p.onlyTime:
 			return r.compareTime(text, e)
 		case text == p.date && e.time != "":
-			if byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e); byTime != stands {
+			if byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e); byTime != accepted {
 				return byTime
 			}
 		case text == p.date, spreadsheet.IsAmount(text): // a number may be the event's id
@@ -181,7 +181,7 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 	return byTime
 }
 
-// compareTime says whether a text is the time of an event. Of an ambiguous date, either reading may be.
+// compareTime is compareDate for one cell. An ambiguous date such as 03/04/2029 is accepted if either reading matches.
 func (r *reader) compareTime(text string, e *event) verdict {
 	readings := []*spreadsheet.Dates{r.dates}
 	if _, err := r.dates.Read(text, e.zone); errors.Is(err, spreadsheet.ErrAmbiguous) {
@@ -194,9 +194,9 @@ func (r *reader) compareTime(text string, e *event) verdict {
 			continue
 		}
 		if clock := t.In(e.zone).Format("15:04"); t.In(e.zone).Format(time.DateOnly) == e.date && (e.time == "" || clock == "00:00" || clock == e.time) {
-			return stands
+			return accepted
 		}
-		v = falls
+		v = ruledOut
 	}
 	return v
 }

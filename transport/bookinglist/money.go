@@ -23,14 +23,14 @@ var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, 
 type charge struct {
 	row            int
 	booking        *draft // nil if the line is left out
-	first, tickets int    // its tickets in those of the booking; an extra has none
-	count          int    // how many things it sells
-	what           string // the same for lines that sell the same
+	first, tickets int    // the index of its first ticket in the booking, and their number; 0 tickets for an Extra
+	count          int    // the line's quantity
+	what           string // product and area, to compare the prices of lines that sell the same
 	currency       string
 	price, total   int64 // or none
 	from           int   // the field that price is from
-	change, back   int64 // fees less discounts; refunds
-	orderBack      int64 // the refund of the whole order
+	change, refund int64 // fees less discounts; refunds
+	orderRefund    int64 // the refund of the whole order
 	fee            int64 // for the booking, not for a ticket
 }
 
@@ -63,12 +63,12 @@ func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
 	if has[colTotal] {
 		c.total = sums[colTotal]
 	}
-	c.change, c.back, c.orderBack = sums[colFee]-sums[colDiscount], sums[colRefunded]+sums[colLineRefunded], sums[colOrderRefunded]
-	return r.ownFee(row, c)
+	c.change, c.refund, c.orderRefund = sums[colFee]-sums[colDiscount], sums[colRefunded]+sums[colLineRefunded], sums[colOrderRefunded]
+	return r.readBookingFee(row, c)
 }
 
-// ownFee reads the booking fee of Usher's export. It is in the same unit as the column price: minor in CSV, major in a workbook.
-func (r *reader) ownFee(row spreadsheet.Row, c *charge) (err error) {
+// readBookingFee reads the booking fee of Usher's export. It is in the same unit as the column price: minor in CSV, major in a workbook.
+func (r *reader) readBookingFee(row spreadsheet.Row, c *charge) (err error) {
 	at := r.At(colOrderFee)
 	if spreadsheet.IsBlank(row.Cell(at)) || c.price == none {
 		return nil
@@ -102,21 +102,22 @@ func (r *reader) checkPaid() {
 		spreadsheet.Quote(header), spreadsheet.Choice("status"), spreadsheet.Choice("total"))
 }
 
-// evidence counts what speaks for each of two readings of a column.
+// evidence records whether a column's amounts seem to be per part or for the whole. For a price, that is per ticket or for the line.
+// For a total, it is per line or for the order.
 type evidence struct {
-	small, large bool // the amount is that of the smaller unit, or of the larger
-	neither      bool // some lines fit neither reading, so others may fit one by chance
+	perPart, forWhole bool // some lines support this reading
+	neither           bool // some lines fit neither reading, so others may fit one by chance
 }
 
-func (e evidence) isClear() bool { return e.small != e.large && !e.neither }
+func (e evidence) isClear() bool { return e.perPart != e.forWhole && !e.neither }
 
-// decide returns whether a column's amounts are those of the smaller unit. A column that has Usher's own name follows Usher's rule,
-// unless the file contradicts it. ok is false if the user must be asked.
-func (r *reader) decide(field int, e evidence, row int, rule string) (small, ok bool) {
+// decide reports whether a column's amounts are per part. Without evidence of that, a column with Usher's own header is read as for
+// the whole, with a warning that quotes rule. ok is false if the user must be asked.
+func (r *reader) decide(field int, e evidence, row int, rule string) (perPart, ok bool) {
 	if e.isClear() {
-		return e.small, true
+		return e.perPart, true
 	}
-	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.small {
+	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.perPart {
 		r.Warn(row, "column %s was read as %s", spreadsheet.Quote(header), rule)
 		return false, true
 	}
@@ -130,14 +131,14 @@ func (r *reader) isExplicit(field int) bool {
 
 var explicit = spreadsheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
 
-// settlePrices makes each price that of its whole line. "Price" beside a quantity may be that of one ticket.
+// settlePrices converts each price to that of its whole line, with fees and discounts. "Price" may be that of one ticket.
 func (r *reader) settlePrices() {
 	each := !r.isExplicit(colPrice) && r.pricesAreForEach()
 	for _, o := range r.orders {
 		for i := range o.charges {
 			c := &o.charges[i]
 			if c.price > 0 && (c.from == colUnitPrice || c.from == colPrice && each) {
-				c.price = min(c.price, maxAmount) * int64(c.count) // count has 10 bits
+				c.price = min(c.price, maxAmount) * int64(c.count) // cannot overflow: 53 bits times 10 bits
 			}
 			if c.price != none {
 				if c.price += c.change; c.price < 0 && c.booking != nil {
@@ -150,7 +151,7 @@ func (r *reader) settlePrices() {
 
 func (r *reader) pricesAreForEach() bool {
 	var e evidence
-	var doubts []*charge
+	var ambiguous []*charge
 	seen := map[string]charge{}
 	for _, o := range r.orders {
 		for i := range o.charges {
@@ -162,22 +163,22 @@ func (r *reader) pricesAreForEach() bool {
 				seen[c.what] = *c
 			} else if c.what != "" {
 				same, grows := c.price == other.price, c.price*int64(other.count) == other.price*int64(c.count)
-				e.small, e.large, e.neither = e.small || same && !grows, e.large || grows && !same, e.neither || !same && !grows
+				e.perPart, e.forWhole, e.neither = e.perPart || same && !grows, e.forWhole || grows && !same, e.neither || !same && !grows
 			}
 			switch {
 			case c.count == 1:
 			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
-				e.small, e.large = e.small || c.price*int64(c.count) == c.total, e.large || c.price == c.total
+				e.perPart, e.forWhole = e.perPart || c.price*int64(c.count) == c.total, e.forWhole || c.price == c.total
 				c.price = none
 			default:
-				doubts = append(doubts, c)
+				ambiguous = append(ambiguous, c)
 			}
 		}
 	}
-	if len(doubts) == 0 {
+	if len(ambiguous) == 0 {
 		return false
 	}
-	c, header := doubts[0], r.Columns[r.At(colPrice)].Header
+	c, header := ambiguous[0], r.Columns[r.At(colPrice)].Header
 	const ofLine = "the price of the whole line, not of each ticket"
 	each, ok := r.decide(colPrice, e, c.row, ofLine)
 	switch {
@@ -198,7 +199,7 @@ func (r *reader) totalsAreForLines() bool {
 		return false
 	}
 	var e evidence
-	doubt := 0
+	ambiguousRow := 0
 	for _, o := range r.orders {
 		if len(o.charges) < 2 {
 			continue
@@ -214,17 +215,17 @@ func (r *reader) totalsAreForLines() bool {
 		if totals < 2 || !differ && total == 0 {
 			continue // both readings give the same sum
 		}
-		doubt = cmp.Or(doubt, o.charges[1].row)
-		e.small = e.small || differ || asPriced
-		e.large = e.large || !differ && !asPriced && sum(o.charges, nil) == total
+		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
+		e.perPart = e.perPart || differ || asPriced
+		e.forWhole = e.forWhole || !differ && !asPriced && sum(o.charges, nil) == total
 	}
-	if doubt == 0 {
+	if ambiguousRow == 0 {
 		return false
 	}
 	header := r.Columns[r.At(colTotal)].Header
-	lines, ok := r.decide(colTotal, e, doubt, "the total of the whole order, repeated on each of its lines")
+	lines, ok := r.decide(colTotal, e, ambiguousRow, "the total of the whole order, repeated on each of its lines")
 	if !ok {
-		r.Ask(doubt, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
+		r.Ask(ambiguousRow, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
 			spreadsheet.Quote(header), spreadsheet.Choice("line_total"), spreadsheet.Choice("total"))
 	}
 	return lines
@@ -235,23 +236,23 @@ func (r *reader) checkRefunds(totalsAreForLines bool) {
 	if !r.Has(colRefunded) || totalsAreForLines {
 		return
 	}
-	doubt := 0
+	ambiguousRow := 0
 	for _, o := range r.orders {
 		first, hasTotal := int64(0), o.total() != none
 		for _, c := range o.charges {
 			switch {
-			case c.back == 0:
+			case c.refund == 0:
 			case first == 0:
-				first = c.back
-			case c.back != first:
-				return // they are those of the lines
+				first = c.refund
+			case c.refund != first:
+				return // refunds that differ within an order must be per line
 			case hasTotal && len(o.bookings) > 0:
-				doubt = cmp.Or(doubt, c.row)
+				ambiguousRow = cmp.Or(ambiguousRow, c.row)
 			}
 		}
 	}
-	if header := r.Columns[r.At(colRefunded)].Header; doubt != 0 {
-		r.Ask(doubt, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
+	if header := r.Columns[r.At(colRefunded)].Header; ambiguousRow != 0 {
+		r.Ask(ambiguousRow, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
 			spreadsheet.Quote(header), spreadsheet.Choice("line_paid_back"), spreadsheet.Choice("order_paid_back"))
 	}
 }
@@ -303,9 +304,10 @@ func (r *reader) settle() {
 	}
 }
 
+// settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
-	total, currency, back, fee, shared, unpriced := o.total(), "", int64(0), int64(0), false, 0
-	var orderBack int64
+	total, currency, refund, fee, hasOtherLines, unpriced := o.total(), "", int64(0), int64(0), false, 0
+	var orderRefund int64
 	for i := range o.charges {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
@@ -318,31 +320,31 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		if currency = cmp.Or(currency, c.currency); c.currency != "" && c.currency != currency {
 			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
 		}
-		if c.orderBack != 0 && orderBack != 0 && c.orderBack != orderBack {
+		if c.orderRefund != 0 && orderRefund != 0 && c.orderRefund != orderRefund {
 			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, choose “line_paid_back” for their column", b.OrderReference)
 		}
-		orderBack = max(orderBack, c.orderBack)
-		if shared, back = shared || c.booking != b, min(back+c.back, maxAmount+1); total == none {
+		orderRefund = max(orderRefund, c.orderRefund)
+		if hasOtherLines, refund = hasOtherLines || c.booking != b, min(refund+c.refund, maxAmount+1); total == none {
 			if fee = max(fee, c.fee); c.price == none {
 				unpriced = c.row
 			}
-			if c.price = max(c.price, 0) - c.back; c.price < 0 {
+			if c.price = max(c.price, 0) - c.refund; c.price < 0 {
 				return c.row, fmt.Errorf("more was paid back for order %s than was paid", b.OrderReference)
 			}
 		}
 	}
 	amount := sum(o.charges, b)
-	switch back += orderBack; {
+	switch refund += orderRefund; {
 	case currency == "":
 		return 0, nil
-	case total == none && orderBack > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
+	case total == none && orderRefund > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
 		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
 	case total == none:
-		if amount += fee - orderBack; unpriced != 0 {
+		if amount += fee - orderRefund; unpriced != 0 {
 			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
 		}
-	case !shared || back > 0 && total-back == amount:
-		amount = total - back
+	case !hasOtherLines || refund > 0 && total-refund == amount:
+		amount = total - refund
 	case amount == none || total != amount && total != sum(o.charges, nil):
 		return b.row, spreadsheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
 			b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))

@@ -16,10 +16,10 @@ import (
 type goods struct {
 	seats []string
 	area  string // an area's id, or Extra or Skip
-	count int    // as the quantity column has it; without one, the seats or 1
+	count int    // from the quantity column; without one, the number of seats, or 1
 }
 
-// errAsked means that a line has led to a question, which stops the import.
+// errAsked means that a question about the line was recorded for the user. Any question stops the import.
 var errAsked = errors.New("asked")
 
 func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error) {
@@ -37,7 +37,7 @@ func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error
 	return g, err
 }
 
-// quantity returns the sum of a line's quantities, 0 if they are empty or wrong.
+// quantity returns the sum of a line's quantity columns, 0 if they are empty or invalid.
 func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 	text := r.Text(row, colQuantity)
 	for _, at := range r.All(colQuantity) {
@@ -58,8 +58,8 @@ func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 	return sum, nil
 }
 
-// seatsOf returns the ids of a line's seats. Ids that the chart does not have are the other system's own, so row and number count
-// instead.
+// seatsOf returns the ids of a line's seats. An id that is not in the chart is taken for the other system's internal id, and the
+// seat is looked up by row and number instead.
 func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		if ids = append(ids, strings.Clone(strings.TrimSpace(id))); len(ids) > engine.MaxSeatsPerHold {
@@ -95,7 +95,7 @@ var (
 	// extras matches the names of products that admit nobody.
 	extras = regexp.MustCompile(`^(` + extraWords + `|don|((booking|service|handling|processing|payment|transaction|delivery|shipping) )?fee|` +
 		`(buchungs|service|bearbeitungs|vorverkaufs|system|zahlungs|versand)?gebuhr)$`)
-	// mayBeExtra matches names such as "Tour shirt" and "Ticket + Drink", of which only some admit.
+	// mayBeExtra matches names that may or may not include admission, such as "Tour shirt" and "Ticket + Drink".
 	mayBeExtra = regexp.MustCompile(`\b(` + extraWords + `|fee|\w*gebuhr)\b`)
 	// standing matches the names of tickets without a seat.
 	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
@@ -134,10 +134,10 @@ type areaKey struct {
 // findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
 func (r *reader) findArea(x *placeIndex, area, section, product string) string {
 	for _, name := range []string{product, area, section} {
-		if said := r.products[spreadsheet.Key(name)]; said == Extra || said == Skip {
-			return said
-		} else if said != "" {
-			return cmp.Or(x.area(said), said)
+		if mapped := r.products[spreadsheet.Key(name)]; mapped == Extra || mapped == Skip {
+			return mapped
+		} else if mapped != "" {
+			return cmp.Or(x.area(mapped), mapped)
 		}
 	}
 	place := cmp.Or(area, section)
@@ -206,7 +206,7 @@ func (r *reader) addPlaces(row spreadsheet.Row, b *draft, area string, n int) er
 	return nil
 }
 
-// ticketType returns the type of a line's tickets. A category only says where they are.
+// ticketType returns the type of a line's tickets. It ignores a weak header such as "Category", which names a price zone.
 func (r *reader) ticketType(row spreadsheet.Row) string {
 	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
 		return ""

@@ -75,11 +75,11 @@ type reader struct {
 	// From the header:
 	kept        []keptColumn
 	currencies  map[int]string // the sign or code in the header of each column with amounts
-	currency    string         // the user's, or else the first of these
+	currency    string         // the user's choice, or else the first one in a header
 	totalHeader string
 	datesInUTC  bool
 
-	// From the survey:
+	// From survey, the first pass over the lines:
 	lines        int
 	dates        *spreadsheet.Dates
 	amounts      spreadsheet.Amounts
@@ -87,7 +87,7 @@ type reader struct {
 	seated       map[string]bool         // products that have a seat in some line
 	conflicts    conflicts
 
-	// What was looked up:
+	// Caches:
 	verdicts map[cellKey]verdict
 	events   map[string]*event
 	charts   map[*chart.Chart]*placeIndex
@@ -97,7 +97,7 @@ type reader struct {
 	orders      []*order
 	byReference map[string]*order
 	drafts      []*draft
-	last        *draft            // that of the line before
+	last        *draft            // the booking of the previous line
 	seats       map[[2]string]int // the line of each seat, by event and seat
 	tickets     int
 	problems    []lineProblem
@@ -117,12 +117,13 @@ type order struct {
 // A draft is a booking whose lines are being read.
 type draft struct {
 	Booking
-	row               int // its first
+	row               int // its first line
 	rejected, hasJSON bool
-	extra             string // its first product that only the name makes an extra
+	extra             string // its first product that was taken for an Extra by its name alone, without a mapping
 	attendees         []attendee
 	varying           []string // the keys of unknown columns in which its lines have different addresses
-	// quantity is what a line with seats has in its quantity column, if that is not their number. It must be that of the booking.
+	// quantity is the quantity in line quantityRow, if that differs from the line's number of seats. It must then equal the number
+	// of tickets in the whole booking.
 	quantity, quantityRow int
 }
 
@@ -173,8 +174,8 @@ var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity}
 func (r *reader) checkHeader() bool {
 	line := r.Header.Number
 	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
-		if said := r.o.Statuses[status]; said != Import && said != Skip {
-			r.Ask(line, "status", status, "the status %s can be %s or %s, not %s", spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip), spreadsheet.Quote(said))
+		if mapped := r.o.Statuses[status]; mapped != Import && mapped != Skip {
+			r.Ask(line, "status", status, "the status %s can be %s or %s, not %s", spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip), spreadsheet.Quote(mapped))
 		}
 	}
 	for _, other := range r.Others {
@@ -199,7 +200,7 @@ func (r *reader) checkHeader() bool {
 }
 
 // survey determines what no single line reveals: the file's date and amount formats, its events, which products have seats,
-// and which lines may end others.
+// and which lines may cancel others.
 func (r *reader) survey() error {
 	var names []string
 	for row := range r.Lines() {
@@ -215,10 +216,10 @@ func (r *reader) survey() error {
 			r.seated[strings.Clone(product)] = true
 		}
 		name, p := r.performanceOf(row)
-		endedBy := r.endedBy(row)
-		r.noteStatus(row, name, endedBy)
+		invalidatedBy := r.invalidatedBy(row)
+		r.noteStatus(row, name, invalidatedBy)
 		r.checkTicketNumber(row, name)
-		if r.performances[name] == nil && endedBy < 0 {
+		if r.performances[name] == nil && invalidatedBy < 0 {
 			if len(names) == maxPerformances {
 				r.Ask(row.Number, "", "", "the file names more than %d events", maxPerformances)
 				break
@@ -242,15 +243,15 @@ func (r *reader) line(row spreadsheet.Row) {
 		r.Refuse(row.Number, fmt.Errorf("%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", spreadsheet.Quote(spreadsheet.Only(row))))
 	case spreadsheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
 		r.Refuse(row.Number, fmt.Errorf("%s may be a total. Delete the line if it is, or else give the order another number", spreadsheet.Quote(reference)))
-	case reference == "" && r.endedBy(row) < 0:
+	case reference == "" && r.invalidatedBy(row) < 0:
 		r.rejectUnknown(row, "", "it has no order number")
 	case spreadsheet.IsShortened(reference):
 		r.reject(nil, row.Number, fmt.Errorf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
 	default:
 		o, c := r.order(reference), charge{row: row.Number, count: 1, price: none, total: none}
 		err := r.addLine(row, o, &c)
-		if unread := r.readCharge(row, &c); err == nil {
-			err = unread
+		if chargeErr := r.readCharge(row, &c); err == nil {
+			err = chargeErr
 		}
 		if err != nil && c.booking != nil && !errors.Is(err, errAsked) {
 			r.reject(c.booking, row.Number, err)
@@ -261,7 +262,7 @@ func (r *reader) line(row spreadsheet.Row) {
 
 // addLine adds all but the money. It sets c.booking, unless the line is left out.
 func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
-	if at := r.endedBy(row); at >= 0 {
+	if at := r.invalidatedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
 			c.count = n

@@ -2,7 +2,7 @@ package bookinglist
 
 import "github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 
-// isReadableExport recognizes Usher's lists of orders and of payments for people. They have display names in place of the ids of
+// isReadableExport detects the human-readable form of Usher's order and payment exports. It has display names in place of the ids of
 // events, seats and ticket types, so an import would have to guess.
 func isReadableExport(s *spreadsheet.Sheet) bool {
 	missing := map[string]bool{"Order": true, "To pay out": true, "Of which kept": true}

@@ -79,8 +79,8 @@ var (
 	rowAndNumber = regexp.MustCompile(`^(\pL+)[ -]?(\d+)$`)
 )
 
-// find returns the id of a seat. The section may be empty if only one has such a seat. If the event's seats are not
-// known, it joins the three, as the chart importer does for files without ids.
+// find returns the id of a seat. section may be empty if only one section has such a seat. If the event's seats are not known, it
+// joins section, row and number with hyphens, as the chart importer does for files without ids.
 func (x *placeIndex) find(section, row, number string) (string, error) {
 	named := slices.DeleteFunc([]string{section, row, number}, func(s string) bool { return s == "" })
 	id := strings.ReplaceAll(strings.Join(named, "-"), " ", "_")

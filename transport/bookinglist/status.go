@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// The statuses that say whether a line's tickets are valid. Others, such as pending, partially refunded and transferred, are
-// valid in some systems and not in others.
+// The statuses of valid tickets, and of tickets whose validity has ended. The user is asked about any other status, such as pending
+// or transferred, since it is valid in some systems and not in others.
 var (
 	valid = spreadsheet.WordSet("paid, booked, confirmed, complete, completed, valid, active, attending, checked in, not checked in, used, unused, scanned, sold, issued, placed, approved, succeeded, " +
 		"success, successful, captured, ok, yes, true, free, free order, comp, complimentary, overpaid, payment received, no payment required, Eventbrite completed, PayPal completed, " +
@@ -17,14 +17,14 @@ var (
 	ended = spreadsheet.WordSet("cancelled, canceled, refunded, fully refunded, expired, void, voided, deleted, failed, payment failed, returned, abandoned, declined, rejected, revoked, invalid, " +
 		"not attending, charged back, chargeback, wc-refunded, wc-cancelled, wc-failed, storniert, Storno, erstattet, abgelaufen, ungültig, abgebrochen, gelöscht, annulé, annulée, remboursé, " +
 		"remboursée, expiré, expirée, cancelado, cancelada, anulado, anulada, reembolsado, reembolsada, caducado, caducada")
-	// doubtful has the most common of the others. They show that a column has statuses, whatever its header.
+	// doubtful has the most common ambiguous statuses. They reveal a status column, whatever its header.
 	doubtful = spreadsheet.WordSet("unpaid, not paid, pending, pending payment, payment pending, awaiting payment, overdue, on hold, incomplete, refund, partial refund, partially refunded, return, reversal, " +
 		"credit note, cancellation, disputed, transferred, exchanged, waitlist, waitlisted, unbezahlt, nicht bezahlt, ausstehend, Erstattung, Rückerstattung, Stornierung, Gutschrift, Rückgabe, " +
 		"Warteliste, impayé, en attente, remboursement, annulation, pendiente, impagado, reembolso, devolución")
 )
 
-// isEnded reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
-func isEnded(status string) bool {
+// isInvalidStatus reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
+func isInvalidStatus(status string) bool {
 	for part := range strings.SplitSeq(status, "/") {
 		if !ended[spreadsheet.Word(part)] {
 			return false
@@ -33,12 +33,12 @@ func isEnded(status string) bool {
 	return true
 }
 
-// A verdict is what a cell says about its line.
+// A verdict is the result of checking a cell: whether a status is valid, or whether a date is the event's.
 type verdict int
 
 const (
-	stands verdict = iota + 1
-	falls
+	accepted verdict = iota + 1
+	ruledOut
 	undecided
 	unreadable // only of dates
 )
@@ -49,36 +49,36 @@ type cellKey struct {
 	text string
 }
 
-// endedBy returns the column that says that a line is not to be imported, −1 if none does. If none does and a status is
-// unknown, it asks.
-func (r *reader) endedBy(row spreadsheet.Row) int {
-	doubt := -1
+// invalidatedBy returns the column whose status excludes a line from the import, or −1 if there is none. In that case it asks the
+// user about an unknown status.
+func (r *reader) invalidatedBy(row spreadsheet.Row) int {
+	unclearColumn := -1
 	for _, field := range []int{colStatus, colVoid} {
 		for _, at := range r.All(field) {
 			switch r.verdictOn(field, at, row.Cell(at)) {
-			case falls:
+			case ruledOut:
 				return at
 			case undecided:
-				doubt = at
+				unclearColumn = at
 			}
 		}
 	}
-	switch status := row.Cell(doubt); {
-	case doubt < 0:
-	case r.Columns[doubt].Field == colVoid && spreadsheet.IsAmount(status):
-		header := r.Columns[doubt].Header
+	switch status := row.Cell(unclearColumn); {
+	case unclearColumn < 0:
+	case r.Columns[unclearColumn].Field == colVoid && spreadsheet.IsAmount(status):
+		header := r.Columns[unclearColumn].Header
 		r.Ask(row.Number, "column", header, "column %s has the number %s. Choose %s if that much was refunded and the tickets are valid, or %s if they are not",
 			spreadsheet.Quote(header), spreadsheet.Quote(status), spreadsheet.Choice("paid_back"), spreadsheet.Choice("void"))
 	default:
 		r.Ask(row.Number, "status", status, "column %s has %s, which is not known. Choose %s if such tickets are valid, or %s if they are not",
-			spreadsheet.Quote(r.Columns[doubt].Header), spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip))
+			spreadsheet.Quote(r.Columns[unclearColumn].Header), spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip))
 	}
 	return -1
 }
 
 func (r *reader) verdictOn(field, at int, text string) verdict {
 	if text == "" {
-		return stands
+		return accepted
 	}
 	v := r.verdicts[cellKey{at, text}]
 	if v == 0 {
@@ -91,17 +91,17 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 func (r *reader) judge(field, at int, text string) verdict {
 	// These come before the user's mapping, which is for all columns: 1 may mean active in one, and cancelled in another.
 	if field == colVoid && spreadsheet.IsBlank(text) {
-		return stands
+		return accepted
 	} else if field == colVoid && (spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text)) {
-		return falls
+		return ruledOut
 	}
-	switch said := r.statuses[spreadsheet.Key(text)]; {
-	case said == Import:
-		return stands
-	case said == Skip, isEnded(text), field == colVoid && r.Columns[at].Mapped() && spreadsheet.IsAmount(text):
-		return falls
-	case field == colStatus && valid[spreadsheet.Word(text)] && !strings.ContainsAny(text, "(["): // "Paid (refund requested)" says more
-		return stands
+	switch mapped := r.statuses[spreadsheet.Key(text)]; {
+	case mapped == Import:
+		return accepted
+	case mapped == Skip, isInvalidStatus(text), field == colVoid && r.Columns[at].Mapped() && spreadsheet.IsAmount(text):
+		return ruledOut
+	case field == colStatus && valid[spreadsheet.Word(text)] && !strings.ContainsAny(text, "(["): // not "Paid (refund requested)"
+		return accepted
 	}
 	return undecided
 }

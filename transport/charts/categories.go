@@ -11,7 +11,7 @@ import (
 // fillCategories gives a category to the seats and areas of a third-party plan that have none. It is always a new one, so that they
 // do not get the price of other seats unnoticed.
 func (d *draft) fillCategories() {
-	c, name := d.chart, onlyCategory
+	c, name := d.chart, defaultCategory
 	taken := map[string]bool{}
 	for _, category := range c.Categories {
 		taken[strings.ToLower(category.Name)] = true

@@ -65,8 +65,7 @@ type compactRow struct {
 	IDs any `json:"ids"`
 	// Category is the index in categories that all seats share, otherwise a list with each seat's.
 	Category any `json:"category"`
-	// Marked has a sum for each marked seat, by its index in the row: accessible 1, companion seat 2, restricted view
-	// 4.
+	// Marked has a bit mask for each marked seat, by its index in the row: 1 accessible, 2 companion seat, 4 restricted view.
 	Marked map[string]int `json:"marked,omitempty"`
 	X      []int64        `json:"x,omitempty"`
 	Y      []int64        `json:"y,omitempty"`
@@ -83,9 +82,9 @@ func Compact(canonical []byte) []byte {
 		panic(err) // the chart was checked before it was stored, and its sha256 since: this is a bug, which becomes a 500
 	}
 	out := compactChart{Name: c.Name, Categories: []compactCategory{}, Sections: []compactSection{}, Areas: []compactArea{}, Drawings: c.Drawings}
-	places := map[string]int{}
+	categoryIndex := map[string]int{}
 	for i, cat := range c.Categories {
-		places[cat.Name] = i
+		categoryIndex[cat.Name] = i
 		out.Categories = append(out.Categories, compactCategory{cat.Name, cat.DisplayName, cat.Color})
 	}
 	for _, s := range c.Sections {
@@ -94,7 +93,7 @@ func Compact(canonical []byte) []byte {
 			compactPoint: compactPoint{s.X, s.Y}, Rows: []compactRow{},
 		}
 		for i := range s.Rows {
-			section.Rows = append(section.Rows, compactRowOf(c, &s.Rows[i], places))
+			section.Rows = append(section.Rows, compactRowOf(c, &s.Rows[i], categoryIndex))
 		}
 		out.Sections = append(out.Sections, section)
 	}
@@ -111,12 +110,12 @@ func Compact(canonical []byte) []byte {
 	return text
 }
 
-func compactRowOf(c *chart.Chart, r *chart.Row, places map[string]int) compactRow {
+func compactRowOf(c *chart.Chart, r *chart.Row, categoryIndex map[string]int) compactRow {
 	row := compactRow{Name: r.Name, Kind: r.Kind.String(), Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
 	var numbers, ids []string
 	var categories []int
 	for i, s := range r.Seats {
-		numbers, ids, categories = append(numbers, s.Number), append(ids, s.SeatID), append(categories, places[s.Category])
+		numbers, ids, categories = append(numbers, s.Number), append(ids, s.SeatID), append(categories, categoryIndex[s.Category])
 		if mark := markBits(s.Accessible, s.Companion, s.RestrictedView); mark != 0 {
 			if row.Marked == nil {
 				row.Marked = map[string]int{}
@@ -187,11 +186,11 @@ func shared(categories []int) any {
 
 // coordinateSteps returns a row's coordinates in hundredths: the first coordinate, then the second's distance from it, then for
 // each further seat how much its distance differs from the one before. It returns nil if a seat has no coordinate.
-func coordinateSteps(seats []chart.Seat, of func(*chart.Seat) *float64) []int64 {
+func coordinateSteps(seats []chart.Seat, coordinate func(*chart.Seat) *float64) []int64 {
 	var list []int64
 	var at, step int64
 	for i := range seats {
-		v := of(&seats[i])
+		v := coordinate(&seats[i])
 		if v == nil {
 			return nil
 		}

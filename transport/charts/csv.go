@@ -13,18 +13,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// onlySection is the section of seats for which the document names none. Seat ids leave it out.
-const onlySection = "Main"
+// defaultSection is the section of seats for which the document names none. Seat ids leave it out.
+const defaultSection = "Main"
 
-// onlyCategory is the category of all seats in a table that does not name any.
-const onlyCategory = "Standard"
+// defaultCategory is the category of all seats in a table that does not name any.
+const defaultCategory = "Standard"
 
 // readTable reads a spreadsheet, as text or a workbook. The header is near the top, and each row below it has a seat or
 // a range of seats. docs/reference/chart-files.md describes the supported layouts.
 //
 // Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet
 // has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
-// colours from the palette. It sets as even if the file has problems.
+// colours from the palette. readTable records in *as how the file was interpreted, even if it has problems.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
 	_, params, _ := mime.ParseMediaType(o.ContentType)
 	t, err := openSheet(ctx, data, spreadsheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
@@ -40,7 +40,7 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 		in.read()
 	}
 	*as = in.readAs()
-	t.Discard() // the draft keeps in, to name places
+	t.Discard() // frees the rows: the draft keeps the reader alive, for the locations in messages
 	in.made = nil
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -78,32 +78,32 @@ type sheetReader struct {
 	ignored         string // the headers of unrecognized columns, for messages
 	rowInNumber     bool   // no column names the rows; seat numbers include them, such as A12
 
-	numbersSeen   map[string]string // the seats' numbers, each kept in memory only once
-	categories    map[string]string // the chart's names by the cells' texts; seats share their memory
-	folded        map[string]string // the chart's names by their text in lower case
-	sections      map[string]int    // the index of each section in the chart
-	rows          []map[string]int  // for each section, the index of each row
-	rowsApart     [][]bool          // for each row: lines of other rows came between its lines
-	current       string            // the section of a table that has no column for it
-	sectionsApart bool              // lines of other sections came between the lines of one section
-	section       int               // index of the last seat's section
-	row           int               // index of the last seat's row
-	counts        int               // lines of a single seat whose count of seats is higher
-	size          tally
-	firstLines    map[string]int  // see firstOf
-	made          map[string]int  // the line of each seat or area, by the id that was made for it
-	lines         [][][]int       // the line of each seat, by section, row and seat
-	areas         []int           // the line of each area
-	headings      []heading       // lines without a seat since the last line with one
-	plain         [columns]string // the last label of each column that needed no correction
-	guesses       guesses
-	partlyNamed   bool // of the columns that name the current section, one was empty
-	floors        sheetFloors
-	shown         displayNames
-	views         map[string]chart.View // by their addresses
+	numbersSeen         map[string]string // the seats' numbers, each kept in memory only once
+	categories          map[string]string // the chart's names by the cells' texts; seats share their memory
+	folded              map[string]string // the chart's names by their text in lower case
+	sections            map[string]int    // the index of each section in the chart
+	rows                []map[string]int  // for each section, the index of each row
+	rowsInterleaved     [][]bool          // for each row: lines of other rows came between its lines
+	current             string            // the section of a table that has no column for it
+	sectionsInterleaved bool              // lines of other sections came between the lines of one section
+	section             int               // index of the last seat's section
+	row                 int               // index of the last seat's row
+	counts              int               // how many lines name a single seat, but have a seat count above 1
+	size                tally
+	firstLines          map[string]int  // see firstLineOf
+	made                map[string]int  // the line of each seat or area, by the id that was made for it
+	lines               [][][]int       // the line of each seat, by section, row and seat
+	areas               []int           // the line of each area
+	headings            []heading       // lines without a seat since the last line with one
+	plain               [columns]string // the last label of each column that needed no correction
+	guesses             guesses
+	partlyNamed         bool // of the columns that name the current section, one was empty
+	floors              sheetFloors
+	shown               displayNames
+	views               map[string]chart.View // by their addresses
 
 	problems   []chart.Problem
-	stopped    bool                 // at a limit
+	stopped    bool                 // reading ended early, at the limit of the chart's size or of problems
 	filled     spreadsheet.Repeated // empty cells that took the value above
 	partly     spreadsheet.Repeated // sections without the first part of their name
 	unexpanded spreadsheet.Repeated // single seats that look like several
@@ -233,7 +233,7 @@ func (in *sheetReader) addProblem(line int, format string, args ...any) {
 	in.add(in.table.Place(line), format, args...)
 }
 
-// noteCell is like note, for an error in one column.
+// noteCell is like addProblem, for an error in one column.
 func (in *sheetReader) noteCell(line, at int, format string, args ...any) {
 	in.add(in.table.Cell(line, at), format, args...)
 }
@@ -263,7 +263,7 @@ func (in *sheetReader) name(p chart.Place) string {
 	case chart.AnArea:
 		line = in.areas[p.I]
 	case chart.ACategory:
-		line, c = in.firstOf(in.chart.Categories[p.I].Name), colCategory
+		line, c = in.firstLineOf(in.chart.Categories[p.I].Name), colCategory
 	}
 	if p.Field == "" || c < 0 || in.at[c] < 0 {
 		return in.table.Place(line)
@@ -271,8 +271,8 @@ func (in *sheetReader) name(p chart.Place) string {
 	return in.table.Cell(line, in.at[c])
 }
 
-// firstOf returns the line of a category's first seat or, if it has none, of its first area.
-func (in *sheetReader) firstOf(category string) int {
+// firstLineOf returns the line of a category's first seat or, if it has none, of its first area.
+func (in *sheetReader) firstLineOf(category string) int {
 	if in.firstLines == nil {
 		in.firstLines = map[string]int{}
 		add := func(category string, line int) { in.firstLines[category] = cmp.Or(in.firstLines[category], line) }

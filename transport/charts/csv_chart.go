@@ -87,9 +87,9 @@ func (in *sheetReader) enterSection(name, floor string) {
 		at = len(in.chart.Sections)
 		in.sections[name] = at
 		in.chart.Sections = append(in.chart.Sections, chart.Section{Name: name, Floor: floor})
-		in.lines, in.rows, in.rowsApart = append(in.lines, nil), append(in.rows, map[string]int{}), append(in.rowsApart, nil)
+		in.lines, in.rows, in.rowsInterleaved = append(in.lines, nil), append(in.rows, map[string]int{}), append(in.rowsInterleaved, nil)
 	}
-	in.sectionsApart = in.sectionsApart || known
+	in.sectionsInterleaved = in.sectionsInterleaved || known
 	in.section, in.row = at, -1
 }
 
@@ -100,7 +100,7 @@ func (in *sheetReader) enterRow(name string) {
 	}
 	if at, known := in.rows[in.section][name]; known {
 		in.row = at
-		in.rowsApart[in.section][at] = true
+		in.rowsInterleaved[in.section][at] = true
 		return
 	}
 	size := 0 // probably as many as in the row before
@@ -113,7 +113,7 @@ func (in *sheetReader) enterRow(name string) {
 	in.rows[in.section][name] = in.row
 	section.Rows = append(section.Rows, chart.Row{Name: name, Seats: make([]chart.Seat, 0, size)})
 	in.lines[in.section] = append(in.lines[in.section], make([]int, 0, size))
-	in.rowsApart[in.section] = append(in.rowsApart[in.section], false)
+	in.rowsInterleaved[in.section] = append(in.rowsInterleaved[in.section], false)
 }
 
 // category returns the row's category, and adds it to the chart if it is new. Names that differ only in letter case are
@@ -121,7 +121,7 @@ func (in *sheetReader) enterRow(name string) {
 func (in *sheetReader) category(row spreadsheet.Row) string {
 	line, cell := row.Number, in.cell(row, colCategory)
 	if in.at[colCategory] < 0 {
-		cell = onlyCategory
+		cell = defaultCategory
 	} else if cell == "" {
 		in.noteCell(line, in.at[colCategory], "the category is empty: write it into each line (%s), and leave out seats that are never sold", mergedCells)
 		cell = "?" // avoids a second problem for the same seat

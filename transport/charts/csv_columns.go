@@ -8,27 +8,26 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// A compound is the meaning of a header as databases have them: a noun, perhaps with "seat" before it and "name" or "no" after it.
+// A compound is the meaning of a database-style header such as seat_row_no: a noun, with an optional prefix and suffix.
 type compound struct {
 	field column
 	noun  string
-	rank  int  // of several for one noun, the lowest is the one that people read
-	vague bool // it names a location in some files only
+	rank  int  // if several columns have one field, the lowest rank wins: row_name, then row_no, then row_id
+	vague bool // the noun, such as "zone", does not always mean a section
 }
 
-// The ranks of compounds.
 const (
-	aName = iota
-	aNumber
-	aKey
+	rankName = iota
+	rankNumber
+	rankKey
 )
 
-// compounds has them by their headers, as spreadsheet.Word returns these.
+// compounds maps each header, normalized by spreadsheet.Word, to its meaning.
 var compounds = func() map[string]compound {
 	all := map[string]compound{}
 	add := func(field column, vague bool, nouns string) {
 		for noun := range spreadsheet.WordSet(nouns) {
-			for rank, endings := range []string{aName: ",name,label,letter,char,title", aNumber: "no,nr,num,nbr,number,nummer,code", aKey: "id,key,index,idx"} {
+			for rank, endings := range []string{rankName: ",name,label,letter,char,title", rankNumber: "no,nr,num,nbr,number,nummer,code", rankKey: "id,key,index,idx"} {
 				for ending := range strings.SplitSeq(endings, ",") {
 					for _, start := range []string{"", "seat", "seating"} {
 						all[start+noun+ending] = compound{field, noun, rank, vague}
@@ -52,21 +51,21 @@ var compounds = func() map[string]compound {
 type columnGuess struct {
 	*spreadsheet.Sheet
 	mapping map[string]string // as Options.Columns
-	// complete is set if the layout's own words name the row and the seat. Then no column is displaced, and a location is added only
-	// for a reason, because it changes the ids of seats that may be on sale.
+	// complete is set if row and seat were recognized without guessing. Then no column is replaced, and a section column is added
+	// only on evidence from its cells, because that changes the ids of seats that may be on sale.
 	complete bool
 }
 
 // guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
 func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g := columnGuess{Sheet: t, mapping: map[string]string{}}
-	g.complete = g.inOwnWords(colNumber) && (g.inOwnWords(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
+	g.complete = g.isRecognized(colNumber) && (g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
 	g.pairs()
 	g.marks()
 	number := g.best(colNumber)
 	row := g.best(colRow)
-	if row >= 0 && number >= 0 && !g.inOwnWords(colRow) {
-		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == aKey) {
+	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
+		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == rankKey) {
 			g.set(row, spreadsheet.Ignore) // the seats name their rows
 		}
 	}
@@ -90,7 +89,7 @@ func (g *columnGuess) set(at int, field string) {
 	}
 }
 
-func (g *columnGuess) inOwnWords(field column) bool {
+func (g *columnGuess) isRecognized(field column) bool {
 	if !g.Has(field) {
 		return false
 	}
@@ -114,19 +113,19 @@ func (g *columnGuess) candidates(fields ...column) []int {
 
 // best maps and returns the column of a field that can have only one, −1 if there is none.
 func (g *columnGuess) best(field column) int {
-	has := g.At(field)
-	if has >= 0 && (g.complete || !g.Columns[has].Weak) {
-		return has
+	current := g.At(field)
+	if current >= 0 && (g.complete || !g.Columns[current].Weak) {
+		return current
 	}
 	for _, at := range g.candidates(field) {
 		if g.compound(at).field == field {
-			if at != has {
+			if at != current {
 				g.set(at, columnNames[field])
 			}
 			return at
 		}
 	}
-	return has
+	return current
 }
 
 // usualPairs has headers that give one field twice, with the one to read first.
@@ -136,7 +135,7 @@ var usualPairs = [][2]map[string]bool{
 	{spreadsheet.WordSet("seat number, seat no, seat num, seat nr"), spreadsheet.WordSet("seat label, seat name")},
 }
 
-// pairs answers the sheet's questions about usualPairs.
+// pairs ignores the second column of each of usualPairs, where the user would otherwise be asked to choose.
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
 		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
@@ -176,16 +175,16 @@ func (g *columnGuess) locations(row, number int) {
 	var doubtful []int
 	for _, at := range spare[:min(len(spare), maxLocations)] {
 		c := g.compound(at)
-		isClear := c.noun != "" && !c.vague && !nouns[c.noun] && (c.rank < aKey || len(used) == 0)
-		if isClear && (!g.complete || before == 0 && different(g.Sheet, -1, at) > 1) {
+		isClear := c.noun != "" && !c.vague && !nouns[c.noun] && (c.rank < rankKey || len(used) == 0)
+		if isClear && (!g.complete || before == 0 && countDistinct(g.Sheet, -1, at) > 1) {
 			used, nouns[c.noun] = append(used, at), true
 		} else {
 			doubtful = append(doubtful, at)
 		}
 	}
-	seats := func(more ...int) int { return different(g.Sheet, number, slices.Concat(used, more, []int{row})...) }
+	seats := func(more ...int) int { return countDistinct(g.Sheet, number, slices.Concat(used, more, []int{row})...) }
 	for _, at := range doubtful {
-		if with := seats(at); 20*(with-seats()) >= max(with, 1) {
+		if with := seats(at); 20*(with-seats()) >= max(with, 1) { // the column tells at least 5% of the seats apart
 			used = append(used, at)
 		}
 	}
@@ -210,8 +209,9 @@ func locationColumns(t *spreadsheet.Sheet) []int {
 	return slices.Sorted(slices.Values(slices.Concat(sections, floors)))
 }
 
-// different counts the lines that differ in the first seat of the column number, which may be −1, or in one of the other columns.
-func different(t *spreadsheet.Sheet, number int, others ...int) int {
+// countDistinct counts the distinct combinations of seat number and other columns. A range counts as its first seat. number is the
+// column of seat numbers, or −1 to compare only the others.
+func countDistinct(t *spreadsheet.Sheet, number int, others ...int) int {
 	var h maphash.Hash
 	seen, above := map[uint64]bool{}, make([]string, len(others))
 	for row := range t.Below() {

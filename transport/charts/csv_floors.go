@@ -11,7 +11,7 @@ import (
 type sheetFloors struct {
 	at        int                  // the column; −1 if there is none
 	names     map[string]string    // the chart's names by their text in lower case
-	current   string               // that of the last line
+	current   string               // the floor of the previous line
 	fromAbove spreadsheet.Repeated // lines whose section lacks the floor in its name
 	dropped   spreadsheet.Repeated // lines that keep the chart from having floors
 }

@@ -41,7 +41,7 @@ func (in *sheetReader) header() bool {
 	return len(in.problems) == 0
 }
 
-// takeQuestions makes problems of what the sheet does not understand.
+// takeQuestions moves the sheet's questions, such as those about ambiguous columns, to the chart's problems.
 func (in *sheetReader) takeQuestions() {
 	for _, q := range in.table.Questions {
 		in.add(q.Where, "%s", q.Problem)
@@ -50,8 +50,8 @@ func (in *sheetReader) takeQuestions() {
 	in.table.Questions = nil
 }
 
-// findSections finds the columns that name the section. A column of floors is one of them, and names the floor only if there is
-// another.
+// findSections finds the columns that make up the section's name, which include a floor column. That column also gives the chart
+// floors, but only if there is a section column too.
 func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt, in.floors.at = locationColumns(t), -1
@@ -96,10 +96,10 @@ func (in *sheetReader) checkColumns() {
 		in.findRows()
 	}
 	if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
-		in.warn(line, "there is no section column: all seats are in %q", onlySection)
+		in.warn(line, "there is no section column: all seats are in %q", defaultSection)
 	}
 	if in.at[colCategory] < 0 {
-		in.warn(line, "there is no category column: all seats are in %q", onlyCategory)
+		in.warn(line, "there is no category column: all seats are in %q", defaultCategory)
 	}
 	if (in.at[colX] < 0) != (in.at[colY] < 0) {
 		in.addProblem(line, "columns x and y must be used together")
@@ -131,25 +131,25 @@ func (in *sheetReader) noHeader() {
 // drawnHall returns the first line of a hall that is drawn in the sheet, as several lines of many short cells such as x
 // and 12. A list has a few such cells too, but no equal marks side by side. It returns 0 if there is no such drawing.
 func (in *sheetReader) drawnHall() (first int) {
-	const lines, cells, wide, letters = 3, 3, 6, 3
+	const minLines, minCells, wideRow, maxShortLen = 3, 3, 6, 3
 	drawn, isGrid := 0, false
 	for row := range in.table.Below() {
 		short, long := 0, 0
 		for _, cell := range row.Cells {
-			if n := utf8.RuneCountInString(cell); n > letters {
+			if n := utf8.RuneCountInString(cell); n > maxShortLen {
 				long++
 			} else if n > 0 {
 				short++
 			}
 		}
-		if short < cells || long > 1 {
+		if short < minCells || long > 1 {
 			continue
 		}
 		if first == 0 {
 			first = row.Number
 		}
-		isGrid = isGrid || short >= wide || hasEqualMarks(row)
-		if drawn++; drawn >= lines && isGrid {
+		isGrid = isGrid || short >= wideRow || hasEqualMarks(row)
+		if drawn++; drawn >= minLines && isGrid {
 			return first
 		}
 	}

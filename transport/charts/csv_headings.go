@@ -10,7 +10,7 @@ import (
 // findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
 // with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
-	in.current = onlySection
+	in.current = defaultSection
 	above, heading := "", spreadsheet.Row{}
 	for row := range in.table.Rows() {
 		switch {

@@ -50,11 +50,11 @@ var noValue = map[string]bool{"#N/A": true, "#NV": true, "N/A": true, "n/a": tru
 // isAsTyped is a quick test for labels that no spreadsheet has changed. It is true for nearly all of them, and never
 // for a changed one.
 func isAsTyped(s string) bool {
-	parts := false
+	hasSeparator := false
 	for i := range len(s) {
 		switch s[i] {
 		case '-', ' ':
-			parts = true
+			hasSeparator = true
 		case '.', ',', '/', '+', '#':
 			return false
 		default:
@@ -63,14 +63,14 @@ func isAsTyped(s string) bool {
 			}
 		}
 	}
-	return (!parts || startsNoDate(s)) && (s == "" || s[0]|0x20 != 'n' || !noValue[s])
+	return (!hasSeparator || startsNoDate(s)) && (s == "" || s[0]|0x20 != 'n' || !noValue[s])
 }
 
 // startsNoDate reports whether the first word of an ASCII text is not a month.
 func startsNoDate(s string) bool {
 	i := strings.IndexFunc(s, isLetter)
 	if i < 0 {
-		return false // digits alone
+		return false // without letters it may be a date such as 2026-02-01
 	}
 	if len(s) < i+3 {
 		return true
@@ -97,7 +97,7 @@ func cutAny(s, separators string) (before, after string, found bool) {
 	return s, "", false
 }
 
-// hasDecimals reports whether a column has numbers such as 1.5. Beside these, 1.0 is a label too.
+// hasDecimals reports whether a column has labels such as 1.5. If so, 1.0 is a label of its own, and is not shortened to 1.
 func (in *sheetReader) hasDecimals(c column) bool {
 	if has, known := in.guesses.decimals[c]; known {
 		return has

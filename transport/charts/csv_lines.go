@@ -64,13 +64,13 @@ func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 // units has the units that some tables have in a line below the header.
 var units = spreadsheet.WordSet("m, cm, mm, ft, px, pt, eur, usd, gbp, chf, text, number")
 
-// saysMore reports whether a cell has more than a unit or dashes.
-func saysMore(cell string) bool {
+// hasContent reports whether a cell has more than a unit or dashes.
+func hasContent(cell string) bool {
 	w := spreadsheet.Word(cell)
 	return w != "" && !units[w]
 }
 
-// numberOf returns a line's seat number. If that is the first column, headings and remarks are in it too, and have no number.
+// numberOf returns a line's seat number. It returns "" for a heading or remark, which may be in that column if it is the first.
 func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
 	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
@@ -87,7 +87,7 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 
 func isFalse(option *bool) bool { return option != nil && !*option }
 
-// rejoined restores a list of seats in a table with one column, where nothing says that its commas do not separate cells.
+// rejoined restores a list of seats such as 1,3,5 in a table with one column, which the CSV reader has split at its commas.
 func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	if len(in.table.Columns) == 1 && len(row.Cells) > 1 {
 		if list := strings.Join(row.Cells, ","); in.isRanges(list) {
@@ -106,14 +106,14 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	}
 	filled := spreadsheet.QuoteAll(row.Cells)
 	switch {
-	case !slices.ContainsFunc(row.Cells, saysMore):
+	case !slices.ContainsFunc(row.Cells, hasContent):
 		return true
 	case number == "" && (id == "" || len(filled) == 1):
 		if in.underHeading && in.isHeading(row) {
 			in.current = sectionIn(row)
 		} else if len(in.headings) < maxHeadings {
 			h := heading{line: row.Number, text: spreadsheet.ListNames(filled)}
-			if in.cell(row, colCount) != "" && in.cell(row, colRow) == "" { // or it is a sum, which must not be sold
+			if in.cell(row, colCount) != "" && in.cell(row, colRow) == "" { // standing room, or a total that must not be sold
 				h.hint = ". If it is standing room, give it a category"
 			}
 			in.headings = append(in.headings, h)

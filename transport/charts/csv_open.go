@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// openSheet finds a spreadsheet's header and the meanings of its columns. It tries the less certain ways only where the more certain
-// ones leave something open, so that a cover sheet with the cell "Name" does not pass for a list of seats.
+// openSheet finds a spreadsheet's header and the meanings of its columns. It tries the strict layout first, and looseLayout only if
+// that finds no header, so that a cover sheet with the cell "Name" is not taken for a list of seats.
 func openSheet(ctx context.Context, data []byte, o spreadsheet.Options) (*spreadsheet.Sheet, error) {
 	l := layout
 	t, err := spreadsheet.Open(ctx, data, l, o)
@@ -52,13 +52,13 @@ func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet
 	if !mapped {
 		return t
 	}
-	for _, name := range letters { // or "column A" would be the Spanish "columna"
+	for _, name := range letters { // ignore unmapped columns: "column A" would match the Spanish header "columna"
 		keyed[spreadsheet.Key(name)] = cmp.Or(keyed[spreadsheet.Key(name)], spreadsheet.Ignore)
 	}
 	return t.Likely(keyed)
 }
 
-// looseLayout takes any line that names the seats for a header, also in the words of a database.
+// looseLayout accepts any line with a seat column as the header, and also knows database-style names such as seat_row_no.
 var looseLayout = &spreadsheet.Layout{
 	Fields:   looseFields(),
 	IsHeader: func(has []bool, _ int) bool { return (has[colNumber] || has[colSeatID]) && has[colX] == has[colY] },

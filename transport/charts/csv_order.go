@@ -18,7 +18,7 @@ func (in *sheetReader) order() {
 	for i := range names {
 		names[i] = in.chart.Sections[i].Name
 	}
-	if o := orders([]sequence{{names: names, apart: in.sectionsApart}})[0]; o != nil {
+	if o := orders([]sequence{{names: names, interleaved: in.sectionsInterleaved}})[0]; o != nil {
 		in.chart.Sections, in.lines = permuted(in.chart.Sections, o), permuted(in.lines, o)
 	}
 }
@@ -31,7 +31,7 @@ func (in *sheetReader) orderRows() {
 		for j := range names {
 			names[j] = rows[j].Name
 		}
-		all[i] = sequence{names: names, apart: slices.Contains(in.rowsApart[i], true)}
+		all[i] = sequence{names: names, interleaved: slices.Contains(in.rowsInterleaved[i], true)}
 	}
 	for i, o := range orders(all) {
 		if section := &in.chart.Sections[i]; o != nil {
@@ -52,7 +52,7 @@ func (in *sheetReader) orderSeats() {
 			for k := range numbers {
 				numbers[k] = seats[k].Number
 			}
-			all = append(all, sequence{names: numbers, apart: in.rowsApart[i][j], fixed: len(seats) > 0 && seats[0].X != nil})
+			all = append(all, sequence{names: numbers, interleaved: in.rowsInterleaved[i][j], fixed: len(seats) > 0 && seats[0].X != nil})
 		}
 	}
 	found := orders(all)
@@ -62,7 +62,7 @@ func (in *sheetReader) orderSeats() {
 			all, found = all[1:], found[1:]
 			if o != nil {
 				row.Seats, in.lines[i][j] = permuted(row.Seats, o), permuted(in.lines[i][j], o)
-			} else if s.apart && !s.fixed && !s.counted() {
+			} else if s.interleaved && !s.fixed && !s.allCountable() {
 				in.unordered.Add(in.lines[i][j][0], fmt.Sprintf("the seats of row %s are interleaved with other rows, and have no numbers to sort by: they are kept in file order", spreadsheet.Quote(row.Name)))
 			}
 		}
@@ -86,12 +86,12 @@ func (in *sheetReader) seatsAreInOrder() bool {
 
 // A sequence has the names of things that are listed side by side: the sections, a section's rows or a row's seats.
 type sequence struct {
-	names []string
-	apart bool // its lines are interleaved with others
-	fixed bool // positions give the order, not names
+	names       []string
+	interleaved bool // its lines are interleaved with others
+	fixed       bool // positions give the order, not names
 }
 
-func (s *sequence) counted() bool {
+func (s *sequence) allCountable() bool {
 	return !slices.ContainsFunc(s.names, func(name string) bool { return !countable(name) })
 }
 
@@ -99,23 +99,23 @@ func (s *sequence) counted() bool {
 // was certainly sorted as text if it goes up by text, but neither up nor down by number. If there is such a sequence,
 // and all others go up by text too, the whole column was sorted as text. Then even 10, 9 becomes 9, 10.
 func orders(all []sequence) [][]int {
-	sorted, proven := true, false
-	texts := make([]bool, len(all))
+	allSortedAsText, proven := true, false
+	sortedAsText := make([]bool, len(all))
 	for i, s := range all {
 		if s.fixed {
 			continue
 		}
-		texts[i] = slices.IsSortedFunc(s.names, byText)
-		sorted = sorted && texts[i]
-		proven = proven || texts[i] && !s.monotone()
+		sortedAsText[i] = slices.IsSortedFunc(s.names, byText)
+		allSortedAsText = allSortedAsText && sortedAsText[i]
+		proven = proven || sortedAsText[i] && !s.monotone()
 	}
 	found := make([][]int, len(all))
 	for i, s := range all {
 		if s.fixed || slices.IsSortedFunc(s.names, compareNatural) {
 			continue
 		}
-		scattered := s.apart && s.counted() && !s.hasSides() && !(s.monotone() && len(s.names) > 2)
-		if scattered || texts[i] && (!s.monotone() || sorted && proven) {
+		scattered := s.interleaved && s.allCountable() && !s.hasSides() && !(s.monotone() && len(s.names) > 2)
+		if scattered || sortedAsText[i] && (!s.monotone() || allSortedAsText && proven) {
 			found[i] = s.byNumber()
 		}
 	}
@@ -147,17 +147,17 @@ func (s *sequence) hasSides() bool {
 }
 
 func (s *sequence) byNumber() []int {
-	places := make([]int, len(s.names))
-	for i := range places {
-		places[i] = i
+	indexes := make([]int, len(s.names))
+	for i := range indexes {
+		indexes[i] = i
 	}
-	slices.SortStableFunc(places, func(i, j int) int { return compareNatural(s.names[i], s.names[j]) })
-	return places
+	slices.SortStableFunc(indexes, func(i, j int) int { return compareNatural(s.names[i], s.names[j]) })
+	return indexes
 }
 
-func permuted[T any](old []T, places []int) []T {
+func permuted[T any](old []T, indexes []int) []T {
 	all := make([]T, len(old))
-	for i, from := range places {
+	for i, from := range indexes {
 		all[i] = old[from]
 	}
 	return all

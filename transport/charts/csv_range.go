@@ -114,7 +114,7 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		if len(ranges) == 1 && count > 1 {
 			ranges[i].skipTo(count)
 		}
-		if r := ranges[i]; r.first > 100 && r.last < 100 && r.last > r.first%100 { // as in page numbers
+		if r := ranges[i]; r.first > 100 && r.last < 100 && r.last > r.first%100 { // 101-12 may mean 101-112
 			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was counted down to %d: if it goes up, write the last number in full", spreadsheet.Quote(cell), r.last))
 		}
 		n += ranges[i].len()
@@ -157,9 +157,9 @@ func (in *sheetReader) countOf(row spreadsheet.Row) int {
 // skipTo leaves out every second seat if that gives the expected count. Rows often have only odd or only even numbers
 // on one side of an aisle.
 func (r *seatRange) skipTo(count int) {
-	if every := *r; r.step == 1 && (r.last-r.first)%2 == 0 {
-		if every.step = 2; every.len() == count {
-			*r = every
+	if everySecond := *r; r.step == 1 && (r.last-r.first)%2 == 0 {
+		if everySecond.step = 2; everySecond.len() == count {
+			*r = everySecond
 		}
 	}
 }
@@ -169,7 +169,7 @@ func parseRanges(cell string) []seatRange {
 	if isDigits(cell) || len(cell) > maxLabel {
 		return nil
 	}
-	cell = and.Replace(cell)
+	cell = andToComma.Replace(cell)
 	at := func(separators string) []seatRange {
 		return parseList(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(separators, r) }))
 	}
@@ -187,7 +187,7 @@ func parseRanges(cell string) []seatRange {
 	return nil
 }
 
-var and = strings.NewReplacer(", and ", ",", " and ", ",", " und ", ",", " et ", ",", " y ", ",")
+var andToComma = strings.NewReplacer(", and ", ",", " and ", ",", " und ", ",", " et ", ",", " y ", ",")
 
 // isNumbers reports whether a cell is a number, a range or a list, without letters before the numbers.
 func isNumbers(cell string) bool {
@@ -219,7 +219,7 @@ func parseList(parts []string) (ranges []seatRange) {
 func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 	ids := make([]string, len(numbers))
 	if in.at[colSeatID] < 0 {
-		return ids // seat makes each id from the seat's labels
+		return ids // sheetReader.seat generates each id from the seat's labels
 	}
 	if prefix, ok := prefixOfRange(id, numbers[0], numbers[len(numbers)-1]); ok {
 		for i, n := range numbers {

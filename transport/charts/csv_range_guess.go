@@ -20,17 +20,17 @@ func (in *sheetReader) expandsRanges() bool {
 	return *in.guesses.ranges
 }
 
-// rangesAreLabels guesses that, and returns the first such cell. At least half of the ranges must overlap within their rows. Real ranges
-// do so too if a column of locations was not recognized, so there must be another sign: a cell such as 1-1 or 5-2, cells that count up
-// by one, or an id or a position for each.
+// rangesAreLabels guesses whether cells such as 5-2 name single seats, and returns the first such cell. Read as ranges, at least
+// half of them must overlap within their rows. Real ranges do so too if a section column was not recognized, so other evidence is
+// needed: a cell such as 1-1 or 5-2, cells that count up by one, or a column of ids or positions.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
 		h                       maphash.Hash
 		all, overlaps, counting int
 		heading                 string
-		before                  seatRange
+		previous                seatRange
 	)
-	sign := in.at[colSeatID] >= 0 || in.at[colX] >= 0
+	otherEvidence := in.at[colSeatID] >= 0 || in.at[colX] >= 0
 	taken, placeAt := map[uint64][]seatRange{}, append(slices.Clone(in.sectionAt), in.at[colRow])
 	above := make([]string, len(placeAt))
 	for row := range in.table.Below() {
@@ -52,16 +52,16 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		place := h.Sum64()
 		if all++; slices.ContainsFunc(taken[place], r.overlaps) && !slices.Contains(taken[place], r) {
 			overlaps++
-			if r.first == before.first && r.last == before.last+1 {
+			if r.first == previous.first && r.last == previous.last+1 {
 				counting++
 			}
 		}
-		sign, before = sign || r.last <= max(r.first, 2), r
+		otherEvidence, previous = otherEvidence || r.last <= max(r.first, 2), r
 		if len(taken[place]) < 10 {
 			taken[place] = append(taken[place], r)
 		}
 	}
-	return overlaps > 0 && 2*overlaps >= all && (sign || 2*counting > all), line, example
+	return overlaps > 0 && 2*overlaps >= all && (otherEvidence || 2*counting > all), line, example
 }
 
 func (in *sheetReader) isRanges(cell string) bool {

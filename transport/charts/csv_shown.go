@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// displayNames has what a spreadsheet says that buyers see instead of the names of its sections and categories.
+// displayNames has a spreadsheet's display names, which buyers see in place of the names of sections and categories.
 type displayNames struct {
 	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
 	names        map[displayKey]string
@@ -35,7 +35,7 @@ func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name strin
 	}
 }
 
-// tableWords has the headers that make a spreadsheet's rows tables.
+// tableWords has the headers of a row column which mean that each row of seats is a table with chairs.
 var tableWords = spreadsheet.WordSet("table, Tisch, mesa")
 
 // present gives the chart its display names, and its rows their kind.
@@ -49,7 +49,7 @@ func (in *sheetReader) present() {
 	for i := range in.chart.Sections {
 		s := &in.chart.Sections[i]
 		s.DisplayName = in.shown.names[displayKey{colSectionShown, s.Name}]
-		s.Unnamed = i == 0 && in.shown.firstUnnamed && s.Name == onlySection && s.DisplayName == ""
+		s.Unnamed = i == 0 && in.shown.firstUnnamed && s.Name == defaultSection && s.DisplayName == ""
 		for j := range s.Rows {
 			if tables {
 				s.Rows[j].Kind = chart.RowTable

@@ -68,8 +68,8 @@ func (in *sheetReader) split(cell string) (seatLabel, bool) {
 	return splitSeat(withoutLeadingWord(cell, seatWords))
 }
 
-// findRows decides for a table without a row column whether its seats name their rows, or have none. Only seats with plain numbers
-// that do not repeat are taken to have none: otherwise a column has probably not been recognized.
+// findRows decides, for a table without a row column, whether seat numbers include the row, as A12 does. It accepts seats without
+// rows only if their numbers are plain and unique. Otherwise the row column has probably not been recognized.
 func (in *sheetReader) findRows() {
 	all, withRow, example, other := 0, 0, "", ""
 	for row := range in.table.Below() {
@@ -93,7 +93,7 @@ func (in *sheetReader) findRows() {
 	case in.rowInNumber && withRow == 0:
 		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), spreadsheet.Quote(other))
 	case in.rowInNumber:
-	case in.options.Split == nil && !in.underHeading && different(in.table, in.at[colNumber], in.sectionAt...) < all:
+	case in.options.Split == nil && !in.underHeading && countDistinct(in.table, in.at[colNumber], in.sectionAt...) < all:
 		in.addProblem(line, "%s, and seat numbers repeat: say which column has the rows", missing(colRow))
 	default:
 		in.warn(line, "there is no row column: each section is one row without a name")

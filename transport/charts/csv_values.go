@@ -25,18 +25,18 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
 			continue
 		}
-		cell, says := spreadsheet.Word(row.Cells[m.at]), m.meaning
+		cell, meaning := spreadsheet.Word(row.Cells[m.at]), m.meaning
 		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
-			says = about.Field // "companion" in the column of accessible seats
-		} else if says == colKind {
+			meaning = about.Field // "companion" in the column of accessible seats
+		} else if meaning == colKind {
 			continue
 		} else if cell != "" && !spreadsheet.Yes[cell] && !spreadsheet.No[cell] {
-			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], spreadsheet.Quote(row.Cells[m.at]))
+			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[meaning], spreadsheet.Quote(row.Cells[m.at]))
 			continue
 		} else if !spreadsheet.Yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
 			continue
 		}
-		switch says {
+		switch meaning {
 		case colAccessible:
 			seat.Accessible = true
 		case colCompanion:
@@ -53,7 +53,7 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 type commaMeaning int
 
 const (
-	unasked commaMeaning = iota
+	commaNotChecked commaMeaning = iota
 	decimalComma
 	thousandsComma
 	unclearComma
@@ -79,7 +79,7 @@ func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 // spreadsheetNumber reads a number with a decimal comma, or with thousands separators.
 func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float64 {
 	number := strings.NewReplacer(" ", "", "'", "", "’", "", "−", "-").Replace(norm.NFKC.String(cell)) // NFKC turns full-width digits into ASCII
-	if in.guesses.comma == unasked {
+	if in.guesses.comma == commaNotChecked {
 		in.guesses.comma = in.meaningOfComma()
 	}
 	comma, point := strings.LastIndexByte(number, ','), strings.LastIndexByte(number, '.')

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// findView returns the column with the views, or −1. If several have such a name, it picks the first to contain a URL,
-// because remarks under "View" may appear next to URLs under "Photo".
+// findView returns the column with the URLs of pictures of the view from each seat, or −1. Of several candidates it picks the first
+// to contain a URL, because remarks under "View" may appear next to URLs under "Photo".
 func (in *sheetReader) findView() int {
 	named := in.table.All(colView)
 	if len(named) == 0 {
@@ -61,16 +61,16 @@ func shareViews(c *chart.Chart) {
 }
 
 // takeShared returns the view that all parts have, and clears it on them. It returns 0 if they differ.
-func takeShared[T any](parts []T, of func(*T) *chart.View) (shared chart.View) {
+func takeShared[T any](parts []T, viewField func(*T) *chart.View) (shared chart.View) {
 	for i := range parts {
-		view := *of(&parts[i])
+		view := *viewField(&parts[i])
 		if view == 0 || i > 0 && view != shared {
 			return 0
 		}
 		shared = view
 	}
 	for i := range parts {
-		*of(&parts[i]) = 0
+		*viewField(&parts[i]) = 0
 	}
 	return shared
 }

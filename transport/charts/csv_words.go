@@ -71,7 +71,7 @@ var weakWords = [columns]string{
 // layout is how package spreadsheet reads a chart.
 var layout = &spreadsheet.Layout{
 	Fields: fields(),
-	// A text with "no" and "x" is not a header, nor is one with a remark under "View".
+	// A header needs a section, row or category, and a second field other than the view. "no" and "x" also occur as data.
 	IsHeader: func(has []bool, n int) bool {
 		return (n > 2 || n == 2 && !has[colView]) && (has[colSection] || has[colRow] || has[colCategory])
 	},

@@ -31,7 +31,7 @@ func (f drawingFrame) place(p chart.Point) chart.Point {
 	return chart.Point{X: p.X + f.X, Y: p.Y + f.Y}
 }
 
-// An drawingOwner is the section, row or standing area that a drawing belongs to, by its indexes in the chart. Names and ids
+// A drawingOwner is the section, row or standing area that a drawing belongs to, by its indexes in the chart. Names and ids
 // may still change while the chart is built.
 type drawingOwner struct{ Section, Row, Area int }
 
@@ -53,7 +53,7 @@ type canvasItem struct {
 	path  string
 }
 
-// A drawingLoss counts what was left out for one reason. Its warning is that of the first.
+// A drawingLoss counts the drawings that were left out for one reason, and keeps the warning about the first of them.
 type drawingLoss struct {
 	reason string
 	first  chart.Problem
@@ -136,15 +136,15 @@ type drawnList[T any] struct {
 	drawingSource
 }
 
-// readDrawnList reads the next value as a drawnList. one must read an element aside.
-func readDrawnList[T any](r *jsonread.Reader, one func(*jsonread.Reader) T) drawnList[T] {
+// readDrawnList reads the next value as a drawnList. readElement must not advance the reader: see readAside.
+func readDrawnList[T any](r *jsonread.Reader, readElement func(*jsonread.Reader) T) drawnList[T] {
 	l := drawnList[T]{drawingSource: drawingSource{path: r.Where()}}
 	problems := r.Aside(func() {
 		jsonread.List(r, func(r *jsonread.Reader, _ *struct{}) {
 			if over := r.Aside(func() { r.Count("drawings", chart.MaxDrawings) }); len(over) > 0 {
 				l.excess++
 			} else {
-				l.items = append(l.items, one(r))
+				l.items = append(l.items, readElement(r))
 			}
 			r.Skip()
 		})
@@ -177,21 +177,21 @@ func (c *canvas) readable(s drawingSource) bool {
 	return s.flaw == nil
 }
 
-// numberField, text and point return a field that is read into what of points to.
-func numberField[T any](name string, of func(*T) *float64) jsonread.Field[T] {
+// numberField, textField and pointField return an optional JSON field, whose value is stored where target points.
+func numberField[T any](name string, target func(*T) *float64) jsonread.Field[T] {
 	return jsonread.May(name, func(r *jsonread.Reader, into *T) {
 		if v := r.Number(); v != nil {
-			*of(into) = *v
+			*target(into) = *v
 		}
 	})
 }
 
-func textField[T any](name string, of func(*T) *string) jsonread.Field[T] {
-	return jsonread.May(name, func(r *jsonread.Reader, into *T) { *of(into) = oneLine(r.Name()) })
+func textField[T any](name string, target func(*T) *string) jsonread.Field[T] {
+	return jsonread.May(name, func(r *jsonread.Reader, into *T) { *target(into) = oneLine(r.Name()) })
 }
 
-func pointField[T any](name string, of func(*T) *chart.Point) jsonread.Field[T] {
-	return jsonread.May(name, func(r *jsonread.Reader, into *T) { jsonread.Object(r, pointFields, of(into)) })
+func pointField[T any](name string, target func(*T) *chart.Point) jsonread.Field[T] {
+	return jsonread.May(name, func(r *jsonread.Reader, into *T) { jsonread.Object(r, pointFields, target(into)) })
 }
 
 var pointFields = []jsonread.Field[chart.Point]{

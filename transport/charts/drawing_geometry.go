@@ -18,8 +18,8 @@ func caption(text string, centre chart.Point, size, degrees float64) chart.Drawi
 	return d
 }
 
-// turned returns where an offset from a pivot ends if it is rotated clockwise. y grows downwards.
-func turned(pivot, offset chart.Point, degrees float64) chart.Point {
+// rotated returns pivot plus offset, with offset rotated clockwise. y grows downwards.
+func rotated(pivot, offset chart.Point, degrees float64) chart.Point {
 	sin, cos := math.Sincos(degrees * math.Pi / 180)
 	return chart.Point{X: pivot.X + offset.X*cos - offset.Y*sin, Y: pivot.Y + offset.X*sin + offset.Y*cos}
 }
@@ -45,19 +45,19 @@ func outline(d *chart.Drawing) (points []chart.Point) {
 		}
 	}
 	for _, o := range offsets {
-		points = append(points, turned(chart.Point{X: *d.X, Y: *d.Y}, chart.Point{X: o.X * d.Width / 2, Y: o.Y * d.Height / 2}, d.Rotation))
+		points = append(points, rotated(chart.Point{X: *d.X, Y: *d.Y}, chart.Point{X: o.X * d.Width / 2, Y: o.Y * d.Height / 2}, d.Rotation))
 	}
 	return points
 }
 
-// rounded returns a polygon in which each corner of at least blunt degrees is a curve between the middles of its two sides.
-func rounded(corners []chart.Point, blunt float64) (points []chart.Point) {
+// rounded returns a polygon in which each corner of at least minAngle degrees is a curve between the middles of its two sides.
+func rounded(corners []chart.Point, minAngle float64) (points []chart.Point) {
 	const steps = 4
 	for i, p := range corners {
 		before, after := corners[(i+len(corners)-1)%len(corners)], corners[(i+1)%len(corners)]
 		u, v := minus(before, p), minus(after, p)
 		angle := math.Abs(math.Atan2(u.X*v.Y-u.Y*v.X, u.X*v.X+u.Y*v.Y)) * 180 / math.Pi
-		if angle < blunt || angle > 179 {
+		if angle < minAngle || angle > 179 {
 			points = append(points, p)
 			continue
 		}
@@ -89,7 +89,7 @@ func (b bounds) centre() chart.Point {
 	return chart.Point{X: (b.left + b.right) / 2, Y: (b.top + b.bottom) / 2}
 }
 
-// positions returns those of the seats that have one.
+// positions returns the coordinates of the seats, and skips seats that have none.
 func positions(seats []chart.Seat) (points []chart.Point) {
 	for i := range seats {
 		if s := &seats[i]; s.X != nil && s.Y != nil {

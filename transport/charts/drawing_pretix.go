@@ -8,9 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// An pretixShape is a drawing in a pretix plan, as src/pretix/static/seating/seating-plan.schema.json in pretix/pretix describes it. Its
-// position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a polygon's points and of
-// its text. It rotates about that position.
+// A pretixShape is a drawing in a pretix plan, which pretix calls an area (src/pretix/static/seating/seating-plan.schema.json in
+// pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a
+// polygon's points and of its text. It rotates about that position.
 type pretixShape struct {
 	drawingSource
 	shape, fill, stroke string
@@ -60,8 +60,8 @@ func readPretixShapes(r *jsonread.Reader) pretixShapes {
 	})}
 }
 
-// Labelled returns the positions of the texts that match, also those of areas that cannot be drawn. It ignores rotation: these
-// become focal points, which must stay as they are for a chart without drawings to keep its hash.
+// Labelled returns the positions of the texts that match, even in areas that cannot be drawn. They become focal points. It ignores
+// rotation on purpose: moving a focal point would change the hash of a chart that is imported again.
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
 		p := f.place(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
@@ -80,12 +80,12 @@ func (c *canvas) Areas(l pretixShapes, f drawingFrame, isStage func(text string)
 func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool, rows *drawnRows) {
 	const defaultSize = 16 // by the schema
 	pivot := f.place(a.position)
-	label := caption(a.text, turned(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
+	label := caption(a.text, rotated(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
 	label.TextColor = c.paint(a.path, a.textColour).hex
 	it := canvasItem{layer: sceneryLayer, path: a.path}
 	switch a.shape {
 	case "rectangle":
-		centre := turned(pivot, chart.Point{X: a.width / 2, Y: a.height / 2}, a.rotation)
+		centre := rotated(pivot, chart.Point{X: a.width / 2, Y: a.height / 2}, a.rotation)
 		it.Drawing = boxed(chart.DrawRect, centre, math.Abs(a.width), math.Abs(a.height), a.rotation)
 	case "circle":
 		it.Drawing = boxed(chart.DrawEllipse, pivot, 2*a.radius, 2*a.radius, a.rotation)
@@ -94,9 +94,9 @@ func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool,
 	case "polygon":
 		it.Kind = chart.DrawPolygon
 		for _, p := range a.points {
-			it.Points = append(it.Points, turned(pivot, p, a.rotation))
+			it.Points = append(it.Points, rotated(pivot, p, a.rotation))
 		}
-		if len(it.Points) == 2 { // the way to draw a line
+		if len(it.Points) == 2 { // a polygon with two points is a line
 			a.fill = "none"
 		}
 	case "text", "":
@@ -110,7 +110,7 @@ func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool,
 		it.Role = chart.RoleStage
 	} else if owner, row := rows.around(&it.Drawing); row != nil {
 		it.Role, it.owner, row.Kind = chart.RoleTable, owner, chart.RowTable
-		if a.text == row.Name { // the seat map writes it
+		if a.text == row.Name { // the seat map already labels a table with its row's name
 			label.Text = ""
 		}
 	}
@@ -151,7 +151,7 @@ func (r *drawnRows) around(d *chart.Drawing) (drawingOwner, *chart.Row) {
 		return drawingOwner{}, nil
 	}
 	middle := gridCell(chart.Point{X: *d.X, Y: *d.Y})
-	for k := range 9 {
+	for k := range 9 { // the 3×3 cells around the middle
 		if o, found := r.at[[2]int{middle[0] + k%3 - 1, middle[1] + k/3 - 1}]; found {
 			if row := &r.chart.Sections[o.Section].Rows[o.Row]; surround(positions(row.Seats), d) {
 				return o, row
@@ -166,7 +166,7 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 	const overlap = 5 // a seat that is further inside stands on the shape
 	var left, right, above, below bool
 	for _, seat := range seats {
-		p := turned(chart.Point{}, minus(seat, chart.Point{X: *d.X, Y: *d.Y}), -d.Rotation)
+		p := rotated(chart.Point{}, minus(seat, chart.Point{X: *d.X, Y: *d.Y}), -d.Rotation)
 		x, y := p.X/(d.Width/2), p.Y/(d.Height/2) // ±1 at the edges
 		gap := max(math.Abs(p.X)-d.Width/2, math.Abs(p.Y)-d.Height/2)
 		if d.Kind == chart.DrawEllipse {

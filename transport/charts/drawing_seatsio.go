@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// An seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
+// A seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
 // admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
 type seatsioShape struct {
 	drawingSource
@@ -18,7 +18,7 @@ type seatsioShape struct {
 	radiusX, radiusY         float64
 	rotation, corner         float64
 	points                   []chart.Point
-	blunt                    float64 // corners of at least this many degrees are drawn as curves; 0: none
+	cutoffAngle              float64 // corners of at least this many degrees are drawn as curves; 0: none
 	fill, stroke             string
 	strokeWidth, opacity     float64
 	foreground, hidden       bool
@@ -42,7 +42,7 @@ var seatsioShapeFields = []jsonread.Field[seatsioShape]{
 	numberField("rotationAngle", func(o *seatsioShape) *float64 { return &o.rotation }),
 	numberField("cornerRadius", func(o *seatsioShape) *float64 { return &o.corner }),
 	jsonread.May("points", func(r *jsonread.Reader, o *seatsioShape) { o.points = readPoints(r) }),
-	numberField("cutoffAngle", func(o *seatsioShape) *float64 { return &o.blunt }),
+	numberField("cutoffAngle", func(o *seatsioShape) *float64 { return &o.cutoffAngle }),
 	textField("fillColor", func(o *seatsioShape) *string { return &o.fill }),
 	textField("strokeColor", func(o *seatsioShape) *string { return &o.stroke }),
 	numberField("strokeWidth", func(o *seatsioShape) *float64 { return &o.strokeWidth }),
@@ -97,15 +97,15 @@ type sceneryObjects struct {
 	background                   *seatsioShape
 }
 
-// sceneryFields returns the fields of a sub-chart that make up the scenery which of points to.
-func sceneryFields[T any](of func(*T) *sceneryObjects) []jsonread.Field[T] {
+// sceneryFields returns the JSON fields for the scenery of a floor or section. Their values are stored where scenery points.
+func sceneryFields[T any](scenery func(*T) *sceneryObjects) []jsonread.Field[T] {
 	return []jsonread.Field[T]{
-		jsonread.May("shapes", func(r *jsonread.Reader, t *T) { of(t).shapes = readDrawnList(r, readSeatsioShape) }),
-		jsonread.May("texts", func(r *jsonread.Reader, t *T) { of(t).texts = readDrawnList(r, shapeReader(textFields)) }),
-		jsonread.May("icons", func(r *jsonread.Reader, t *T) { of(t).icons = readDrawnList(r, readSeatsioShape) }),
-		jsonread.May("imageObjects", func(r *jsonread.Reader, t *T) { of(t).images = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("shapes", func(r *jsonread.Reader, t *T) { scenery(t).shapes = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("texts", func(r *jsonread.Reader, t *T) { scenery(t).texts = readDrawnList(r, shapeReader(textFields)) }),
+		jsonread.May("icons", func(r *jsonread.Reader, t *T) { scenery(t).icons = readDrawnList(r, readSeatsioShape) }),
+		jsonread.May("imageObjects", func(r *jsonread.Reader, t *T) { scenery(t).images = readDrawnList(r, readSeatsioShape) }),
 		jsonread.May("backgroundImage", func(r *jsonread.Reader, t *T) {
-			of(t).background = shapeReader(backgroundFields)(r)
+			scenery(t).background = shapeReader(backgroundFields)(r)
 			r.Skip()
 		}),
 	}
@@ -170,7 +170,7 @@ func (c *canvas) form(o *seatsioShape, f drawingFrame) (d chart.Drawing, ok bool
 		d.CornerRadius = min(o.corner, o.width/2, o.height/2)
 	case o.kind == "polygon" || o.kind == "" && len(o.points) > 0:
 		d.Kind = chart.DrawPolygon
-		for _, p := range rounded(o.points, cmp.Or(o.blunt, 180)) {
+		for _, p := range rounded(o.points, cmp.Or(o.cutoffAngle, 180)) {
 			d.Points = append(d.Points, f.place(p))
 		}
 	case o.kind == "":
@@ -204,7 +204,7 @@ func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
 	if o.icon == "stage" {
 		it.Role = chart.RoleStage
 	} else if hasIcon && o.label != "" {
-		iconAt, labelAt = turned(iconAt, chart.Point{Y: -0.6 * size}, d.Rotation), turned(labelAt, chart.Point{Y: 0.9 * size}, d.Rotation)
+		iconAt, labelAt = rotated(iconAt, chart.Point{Y: -0.6 * size}, d.Rotation), rotated(labelAt, chart.Point{Y: 0.9 * size}, d.Rotation)
 	}
 	c.shape(it, c.paint(o.path, o.fill), stroke, caption(o.label, labelAt, size, d.Rotation))
 	if hasIcon {
@@ -237,8 +237,8 @@ func (c *canvas) Owned(o *seatsioShape, f drawingFrame, role chart.Role, owner d
 	}
 }
 
-// Section adds the outline of section i of a chart, or does not if it would mislead. That is so if the seats lie elsewhere, as
-// they may in a chart whose sections' contents have another scale.
+// Section adds the outline of section i of a chart, unless most of its seats lie outside the outline. That can happen if a section's
+// contents are drawn at another scale.
 func (c *canvas) Section(o *seatsioShape, f drawingFrame, in *chart.Chart, i int) {
 	d, ok := c.form(o, f)
 	if !ok {

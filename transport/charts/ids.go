@@ -21,9 +21,9 @@ import (
 type idOrigin uint8
 
 const (
-	idsBrought idOrigin = iota // from the document: the text is changed to an id, with a warning
-	idsMade                    // made by seatID from labels: the text is changed to an id
-	idsOwn                     // from a document in Usher's own format: the text is rejected
+	idsImported idOrigin = iota // from the document: the text is changed to an id, with a warning
+	idsMade                     // made by seatID from labels: the text is changed to an id
+	idsOwn                      // from a document in Usher's own format: the text is rejected
 )
 
 // seatID joins the labels of a seat or area, outermost first, as seats.io does: with "-" between them and "_" for white
@@ -45,38 +45,38 @@ func seatID(labels ...string) string {
 // safeIDs changes every text that is not a valid id to one. Valid ids stay as they are. The new ids depend on the
 // chart's texts, not on their order.
 func (d *draft) safeIDs() {
-	var unfit []*string
+	var invalid []*string
 	var first chart.Place
 	eachID(d.chart, func(p chart.Place, id *string) {
 		if chart.IsID(*id) || *id == "" || !utf8.ValidString(*id) {
-			return // validation rejects the last two, since no id can be derived from them
+			return // no id can be derived from empty text or invalid UTF-8; validation rejects those
 		}
-		if len(unfit) == 0 {
+		if len(invalid) == 0 {
 			first = p
 		}
-		unfit = append(unfit, id)
+		invalid = append(invalid, id)
 	})
-	if d.ids == idsOwn || len(unfit) == 0 {
+	if d.ids == idsOwn || len(invalid) == 0 {
 		return
 	}
 	taken := make(map[string]bool, d.chart.Seats())
 	eachID(d.chart, func(_ chart.Place, id *string) { taken[*id] = true })
-	ids := make(map[string]string, len(unfit)) // by the document's text; two Unicode forms of a text are one
-	for _, text := range unfit {
+	ids := make(map[string]string, len(invalid)) // by the document's text; two Unicode forms of a text are one
+	for _, text := range invalid {
 		*text = norm.NFC.String(*text)
 		ids[*text] = ""
 	}
 	assignIDs(ids, taken)
-	before := *unfit[0]
-	for _, text := range unfit {
+	before := *invalid[0]
+	for _, text := range invalid {
 		if id := ids[*text]; id != "" {
 			*text = id
 		}
 	}
-	if d.ids == idsBrought {
-		problem := fmt.Sprintf("%q is not a valid id and was changed to %q: ids are 1–%d characters of A-Z a-z 0-9 . _ -", before, *unfit[0], chart.MaxID)
-		if len(unfit) > 1 {
-			problem += fmt.Sprintf(" (%d ids were changed)", len(unfit))
+	if d.ids == idsImported {
+		problem := fmt.Sprintf("%q is not a valid id and was changed to %q: ids are 1–%d characters of A-Z a-z 0-9 . _ -", before, *invalid[0], chart.MaxID)
+		if len(invalid) > 1 {
+			problem += fmt.Sprintf(" (%d ids were changed)", len(invalid))
 		}
 		d.warnings = append(d.warnings, chart.Problem{Where: d.name(first), Problem: problem})
 	}

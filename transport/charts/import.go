@@ -55,7 +55,7 @@ func ReadWith(ctx context.Context, data []byte, o Options) (*Reading, error) {
 	return r, err
 }
 
-// Inspect is like ReadWith, and also says how a spreadsheet was interpreted, even if it is rejected. For other files that is zero.
+// Inspect is like ReadWith, and also says how a spreadsheet was interpreted, even if it is rejected. For JSON, ReadAs is zero.
 func Inspect(ctx context.Context, data []byte, o Options) (r *Reading, as ReadAs, err error) {
 	r, err = readChart(ctx, data, o, &as)
 	return r, as, err
@@ -129,23 +129,23 @@ type draft struct {
 
 // check returns the problems of reading, and then those of validating the rest.
 func (d *draft) check() error {
-	told := d.problems
+	alreadyReported := d.problems
 	if d.lines {
-		told = nil
+		alreadyReported = nil
 	}
-	if all := append(d.problems, d.chart.ValidateBeyond(told, d.name)...); len(all) > 0 {
+	if all := append(d.problems, d.chart.ValidateBeyond(alreadyReported, d.name)...); len(all) > 0 {
 		return &chart.BadChart{Problems: all}
 	}
 	return nil
 }
 
-// present completes how a valid chart is shown.
+// present adds the drawings to a valid chart, and normalizes the Unnamed flag of a single section.
 func (d *draft) present() {
 	if d.canvas != nil {
 		d.warnings = append(d.canvas.Finish(d.chart), d.warnings...) // first: they are few, and the list is cut at maxWarnings
 	}
-	// The seat map knows a lone section of this name to be unnamed. Without the flag, the chart keeps the hash that it always had.
-	if s := d.chart.Sections; len(s) == 1 && s[0].Name == onlySection && d.ids != idsOwn {
+	// The seat map treats a lone section of this name as unnamed anyway. The flag would only change the chart's hash.
+	if s := d.chart.Sections; len(s) == 1 && s[0].Name == defaultSection && d.ids != idsOwn {
 		s[0].Unnamed = false
 	}
 }

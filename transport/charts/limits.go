@@ -35,13 +35,13 @@ func (t *tally) row(section, name string) {
 // excess returns which limit the chart exceeds, "" if none.
 func (t *tally) excess(c *chart.Chart) string {
 	for _, l := range [...]struct {
-		has, limit int
-		what       string
+		count, limit int
+		what         string
 	}{
 		{t.seats, chart.MaxSeats, "seats"}, {t.rows, maxRows, "rows"}, {len(c.Sections), maxSections, "sections"}, {len(c.Areas), maxAreas, "areas"},
 		{len(c.Categories), maxCategories, "categories"}, {t.texts, maxTexts, "bytes of ids, names and views"},
 	} {
-		if l.has > l.limit {
+		if l.count > l.limit {
 			return fmt.Sprintf("is too large: a chart may have %d %s", l.limit, l.what)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)
 
-// seatMarks has the marks of seats, and how a category's name says each of them. The name is compared as spreadsheet.Word returns
-// it, in the languages of spreadsheets' headers.
+// seatMarks lists the flags that a seat can have, each with a pattern for the category names that imply it. Names are normalized by
+// spreadsheet.Word, and may be English, German, French or Spanish.
 var seatMarks = []struct {
-	name string
-	said *regexp.Regexp
-	of   func(*chart.Seat) *bool
+	name    string
+	pattern *regexp.Regexp
+	flag    func(*chart.Seat) *bool
 }{
 	{
 		"accessible",
@@ -37,8 +37,8 @@ var betweenPhrases = regexp.MustCompile(`[,;/|()\[\]{}]| [-–—] `)
 // denial matches a phrase that says what its seats are not.
 var denial = regexp.MustCompile(`(?i)\b(no|non|not|without|keine?|nicht|ohne|sans|pas|sin)[ -]`)
 
-// both matches the name of two kinds of seats: "Wheelchair and companion".
-var both = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
+// conjunction matches the name of two kinds of seats: "Wheelchair and companion".
+var conjunction = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
 
 func categorySays(name string, mark *regexp.Regexp) bool {
 	return slices.ContainsFunc(betweenPhrases.Split(name, -1), func(phrase string) bool {
@@ -49,7 +49,7 @@ func categorySays(name string, mark *regexp.Regexp) bool {
 // isOfCompanions reports whether a category is for the companions of people in wheelchairs, and not for the
 // wheelchairs.
 func isOfCompanions(name string) bool {
-	return categorySays(name, companion) && !both.MatchString(name)
+	return categorySays(name, companion) && !conjunction.MatchString(name)
 }
 
 // markByCategory marks the seats of categories with names such as "Wheelchair" or "Restricted view", and adds a
@@ -58,16 +58,16 @@ func isOfCompanions(name string) bool {
 func (d *draft) markByCategory() {
 	for _, mark := range seatMarks {
 		marked := false
-		d.eachSeat(func(s *chart.Seat) { marked = marked || *mark.of(s) })
+		d.eachSeat(func(s *chart.Seat) { marked = marked || *mark.flag(s) })
 		seats := map[string]int{} // of each category that has the mark
 		for _, c := range d.chart.Categories {
-			if !marked && categorySays(c.Name, mark.said) && !(mark.name == "accessible" && isOfCompanions(c.Name)) {
+			if !marked && categorySays(c.Name, mark.pattern) && !(mark.name == "accessible" && isOfCompanions(c.Name)) {
 				seats[c.Name] = 0
 			}
 		}
 		d.eachSeat(func(s *chart.Seat) {
-			if n, says := seats[s.Category]; says {
-				*mark.of(s), seats[s.Category] = true, n+1
+			if n, hasMark := seats[s.Category]; hasMark {
+				*mark.flag(s), seats[s.Category] = true, n+1
 			}
 		})
 		for i, c := range d.chart.Categories {

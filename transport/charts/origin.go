@@ -43,6 +43,7 @@ func (o originRow) seat(k int) string {
 	return element(o[i].path+"."+o[i].list, k)
 }
 
+// name returns the document's path of a place in the chart, such as zones[0].rows[3].seats[2].seat_guid, for messages.
 func (o *origin) name(p chart.Place) string {
 	path := o.part(p)
 	field := p.Field

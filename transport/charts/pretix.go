@@ -79,7 +79,7 @@ var (
 	}
 )
 
-// counted returns a function that reads an object with these fields. A document may have at most limit of what it is.
+// counted returns a function that reads an object with these fields, at most limit times per document. what names it in errors.
 func counted[T any](what string, limit int, fields []jsonread.Field[T]) func(*jsonread.Reader, *T) {
 	return func(r *jsonread.Reader, into *T) {
 		r.Count(what, limit)
@@ -186,7 +186,7 @@ func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {
 }
 
 func (b *pretixBuilder) zone(z *pretixZone, path string) {
-	name := cmp.Or(z.name, z.id, onlySection)
+	name := cmp.Or(z.name, z.id, defaultSection)
 	for j := range z.rows {
 		row := &z.rows[j]
 		if len(row.seats) == 0 || b.size.excess(b.chart) != "" {

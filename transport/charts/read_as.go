@@ -30,10 +30,10 @@ type Choice struct {
 	Example string `json:"example"` // one such cell
 }
 
-// choose returns what the user has said, or else the guess, and records it.
-func (in *sheetReader) choose(option string, said *bool, guess bool, example string) bool {
-	if said != nil {
-		guess = *said
+// choose returns the user's choice for an option, or else the guess, and records the result for ReadAs.
+func (in *sheetReader) choose(option string, userChoice *bool, guess bool, example string) bool {
+	if userChoice != nil {
+		guess = *userChoice
 	}
 	in.choices = append(in.choices, Choice{option, guess, shortened(example)})
 	return guess
@@ -59,9 +59,9 @@ func (in *sheetReader) readAs() ReadAs {
 // fieldOf returns what a column was used for.
 func (in *sheetReader) fieldOf(t *spreadsheet.Sheet, at int) string {
 	switch field := t.Columns[at].Field; {
-	case t != in.table && t.Header.Number < 0: // the columns have only letters
+	case t != in.table && t.Header.Number < 0: // the file has no header: the columns are called "column A" and so on
 		return spreadsheet.Ignore
-	case t != in.table: // nothing was read
+	case t != in.table: // no header was recognized, so t is only a preview
 	case slices.Contains(in.disputed, t.Columns[at].Header):
 		return ""
 	case slices.Contains(in.sectionAt, at) && at != in.floors.at:

@@ -39,7 +39,7 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		c.rows, c.used = map[string]*lastRow{}, rowNames{}
 	}
 	last := c.rows[row.Name]
-	if last == nil || row.Whole || s.Rows[last.at].Whole || !last.takes(&s.Rows[last.at], row.Seats) {
+	if last == nil || row.Whole || s.Rows[last.at].Whole || !last.canAppend(&s.Rows[last.at], row.Seats) {
 		last = &lastRow{at: len(s.Rows), numbers: map[string]bool{}}
 		c.rows[row.Name] = last
 		name := c.used.makeUnique(row.Name)
@@ -60,9 +60,9 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	return last.at
 }
 
-// takes reports whether these seats can belong to the row. All seats must have positions, which show who sits side by
+// canAppend reports whether these seats can belong to the row. All seats must have positions, which show who sits side by
 // side, and no number may occur twice.
-func (l *lastRow) takes(row *chart.Row, seats []chart.Seat) bool {
+func (l *lastRow) canAppend(row *chart.Row, seats []chart.Seat) bool {
 	if row.Seats[0].X == nil {
 		return false
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// What Usher reads of a seats.io chart as published by its API. The format has no public schema. This follows the
+// The sio types have what Usher reads of a seats.io chart as published by its API. The format has no public schema. They follow the
 // charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
 type (
 	sioChart struct {
@@ -26,43 +26,43 @@ type (
 	}
 	// sioSub is the content of a floor or section. Its coordinates are relative to the section's top left corner.
 	sioSub struct {
-		path                  string
-		name, shown           string // of a floor
-		height                float64
-		rows, tables, singles []sioRow // singles: booths, each as a row of one
-		areas                 []sioArea
-		sections              []sioSection
-		focus                 position
-		scenery               sceneryObjects
+		path                 string
+		name, shown          string // of a floor
+		height               float64
+		rows, tables, booths []sioRow // each booth is a row of one seat
+		areas                []sioArea
+		sections             []sioSection
+		focus                position
+		scenery              sceneryObjects
 	}
 	sioSection struct {
 		path            string
 		label, category string
 		shown, entrance string
-		pictured        bool // it has a sioView
+		hasView         bool // it has a sioView
 		topLeft         position
 		sub             sioSub
 		look            *seatsioShape
 	}
 	// sioRow is a row, a table with its chairs, or a booth.
 	sioRow struct {
-		path            string
-		label, section  string
-		shown, within   string // shown in place of label and section, if set
-		category        string
-		accessible      bool // only for booths
-		seats           []sioSeat
-		whole, pictured bool
-		center, topLeft position
-		kind            chart.RowKind
-		look            *seatsioShape // nil for an ordinary row
+		path                string
+		label, section      string
+		shown, shownSection string // shown in place of label and section, if set
+		category            string
+		accessible          bool // only for booths
+		seats               []sioSeat
+		whole, hasView      bool
+		center, topLeft     position
+		kind                chart.RowKind
+		look                *seatsioShape // nil for an ordinary row
 	}
 	sioSeat struct {
 		label, shown, category          string
 		x, y                            *float64
 		accessible, companion, obscured bool
 		entrance                        string
-		pictured                        bool
+		hasView                         bool
 		marks                           []string // other marks that are set, by their names in the document
 	}
 	sioArea struct {
@@ -71,7 +71,7 @@ type (
 		shown           string
 		capacity        int
 		accessible      bool
-		whole, pictured bool
+		whole, hasView  bool
 		center          position
 		look            *seatsioShape
 	}
@@ -81,11 +81,11 @@ type (
 // null, so its URL format is unknown.
 const sioView = "viewFromYourSeatImage"
 
-// sioPicture returns the field sioView of a T. It only sets the flag that pictured points to.
-func sioPicture[T any](pictured func(*T) *bool) jsonread.Field[T] {
+// sioPicture returns the JSON field sioView of a T. It skips the value, and only sets the flag that hasView points to.
+func sioPicture[T any](hasView func(*T) *bool) jsonread.Field[T] {
 	return jsonread.May(sioView, func(r *jsonread.Reader, v *T) {
 		r.Skip()
-		*pictured(v) = true
+		*hasView(v) = true
 	})
 }
 
@@ -118,7 +118,7 @@ var (
 		jsonread.Need("label", func(r *jsonread.Reader, w *sioRow) { w.label = readText(r) }),
 		jsonread.May("displayLabel", func(r *jsonread.Reader, w *sioRow) { w.shown = readText(r) }),
 		jsonread.May("sectionLabel", func(r *jsonread.Reader, w *sioRow) { w.section = readText(r) }),
-		jsonread.May("sectionDisplayedLabel", func(r *jsonread.Reader, w *sioRow) { w.within = readText(r) }),
+		jsonread.May("sectionDisplayedLabel", func(r *jsonread.Reader, w *sioRow) { w.shownSection = readText(r) }),
 		jsonread.May("categoryKey", func(r *jsonread.Reader, w *sioRow) { w.category = readText(r) }),
 		jsonread.May("accessible", func(r *jsonread.Reader, w *sioRow) { w.accessible = r.Bool() }),
 		jsonread.May("bookAsAWhole", func(r *jsonread.Reader, w *sioRow) { w.whole = r.Bool() }),
@@ -126,7 +126,7 @@ var (
 		jsonread.May("topLeft", func(r *jsonread.Reader, w *sioRow) { w.topLeft = readPosition(r) }),
 		jsonread.May("seats", func(r *jsonread.Reader, w *sioRow) { w.seats = jsonread.List(r, readSioSeat) }),
 		jsonread.May("displayObjectType", func(r *jsonread.Reader, w *sioRow) { w.kind = cmp.Or(sioKinds[readIfText(r)], w.kind) }),
-		sioPicture(func(w *sioRow) *bool { return &w.pictured }),
+		sioPicture(func(w *sioRow) *bool { return &w.hasView }),
 	}
 	sioSeatFields = append([]jsonread.Field[sioSeat]{
 		jsonread.Need("label", func(r *jsonread.Reader, s *sioSeat) { s.label = readText(r) }),
@@ -138,7 +138,7 @@ var (
 		jsonread.May("companionSeat", func(r *jsonread.Reader, s *sioSeat) { s.companion = r.Bool() }),
 		jsonread.May("restrictedView", func(r *jsonread.Reader, s *sioSeat) { s.obscured = r.Bool() }),
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSeat) { s.entrance = readText(r) }),
-		sioPicture(func(s *sioSeat) *bool { return &s.pictured }),
+		sioPicture(func(s *sioSeat) *bool { return &s.hasView }),
 	}, sioMarks("semiAmbulatorySeat", "liftUpArmrests", "hearingImpaired", "signLanguageInterpretation", "plusSize")...)
 	sioAreaFields = []jsonread.Field[sioArea]{
 		jsonread.Need("label", func(r *jsonread.Reader, a *sioArea) { a.label = readText(r) }),
@@ -148,7 +148,7 @@ var (
 		jsonread.May("accessible", func(r *jsonread.Reader, a *sioArea) { a.accessible = r.Bool() }),
 		jsonread.May("bookAsAWhole", func(r *jsonread.Reader, a *sioArea) { a.whole = r.Bool() }),
 		jsonread.May("center", func(r *jsonread.Reader, a *sioArea) { a.center = readPosition(r) }),
-		sioPicture(func(a *sioArea) *bool { return &a.pictured }),
+		sioPicture(func(a *sioArea) *bool { return &a.hasView }),
 	}
 )
 
@@ -187,7 +187,7 @@ func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 	})
 }
 
-// readIfText reads a text that only changes how the chart is shown. Anything else is not worth rejecting the chart for.
+// readIfText reads a string that only affects display. A value of the wrong type is ignored, and does not reject the chart.
 func readIfText(r *jsonread.Reader) (text string) {
 	r.Aside(func() { text = readText(r) })
 	r.Skip()
@@ -218,7 +218,7 @@ func readSioSub(r *jsonread.Reader, s *sioSub) {
 		jsonread.May("height", func(r *jsonread.Reader, s *sioSub) { s.height = orZero(r.Number()) }),
 		jsonread.May("rows", func(r *jsonread.Reader, s *sioSub) { s.rows = jsonread.List(r, readSioRow) }),
 		jsonread.May("tables", func(r *jsonread.Reader, s *sioSub) { s.tables = readSioFurniture(r, chart.RowTable) }),
-		jsonread.May("booths", func(r *jsonread.Reader, s *sioSub) { s.singles = readSioFurniture(r, chart.RowBooth) }),
+		jsonread.May("booths", func(r *jsonread.Reader, s *sioSub) { s.booths = readSioFurniture(r, chart.RowBooth) }),
 		jsonread.May("generalAdmissionAreas", func(r *jsonread.Reader, s *sioSub) { s.areas = jsonread.List(r, readSioArea) }),
 		jsonread.May("sections", func(r *jsonread.Reader, s *sioSub) { s.sections = jsonread.List(r, readSioSection) }),
 		jsonread.May("focalPoint", func(r *jsonread.Reader, s *sioSub) { s.focus = readPosition(r) }),
@@ -234,7 +234,7 @@ func readSioSection(r *jsonread.Reader, s *sioSection) {
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSection) { s.entrance = readText(r) }),
 		jsonread.May("categoryKey", func(r *jsonread.Reader, s *sioSection) { s.category = readText(r) }),
 		jsonread.May("topLeft", func(r *jsonread.Reader, s *sioSection) { s.topLeft = readPosition(r) }),
-		sioPicture(func(s *sioSection) *bool { return &s.pictured }),
+		sioPicture(func(s *sioSection) *bool { return &s.hasView }),
 		jsonread.May("subChart", func(r *jsonread.Reader, s *sioSection) { readSioSub(r, &s.sub) }),
 	}, s)
 }

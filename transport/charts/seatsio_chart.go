@@ -86,7 +86,7 @@ func (at sioPlace) frame() drawingFrame { return drawingFrame{Floor: at.floor, X
 
 // key identifies the section in sioBuilder.sections.
 func (at sioPlace) key() string {
-	return at.floor + "\x00" + at.path + "\x00" + cmp.Or(at.section, onlySection)
+	return at.floor + "\x00" + at.path + "\x00" + cmp.Or(at.section, defaultSection)
 }
 
 func newSioBuilder(doc *sioChart) *sioBuilder {
@@ -131,8 +131,8 @@ func (b *sioBuilder) sub(s *sioSub, at sioPlace) {
 	for i := range s.tables {
 		b.row(&s.tables[i], at)
 	}
-	for i := range s.singles {
-		b.booth(&s.singles[i], at)
+	for i := range s.booths {
+		b.booth(&s.booths[i], at)
 	}
 	for i := range s.areas {
 		b.area(&s.areas[i], at)
@@ -152,11 +152,11 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 		inner.section, inner.shown = within(at.section, inner.section), within(at.shown, inner.shown)
 	}
 	if s.entrance != "" {
-		b.left.note("entrance", s.path, noPlace)
+		b.left.note("entrance", s.path, noEquivalent)
 	}
-	b.notePicture(s.pictured, s.path)
+	b.notePicture(s.hasView, s.path)
 	s.sub.focus = position{} // only the focal point of the floor itself counts
-	hasSeats := len(s.sub.singles) > 0 || slices.ContainsFunc(slices.Concat(s.sub.rows, s.sub.tables), func(w sioRow) bool { return len(w.seats) > 0 })
+	hasSeats := len(s.sub.booths) > 0 || slices.ContainsFunc(slices.Concat(s.sub.rows, s.sub.tables), func(w sioRow) bool { return len(w.seats) > 0 })
 	if !hasSeats {
 		label := inner.shown
 		if len(s.sub.areas)+len(s.sub.sections) > 0 { // they have labels of their own
@@ -172,8 +172,8 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 
 const noView = `was ignored: Usher does not import seats.io images. In Usher's own JSON, "view" takes an image URL`
 
-func (b *sioBuilder) notePicture(pictured bool, path string) {
-	if pictured {
+func (b *sioBuilder) notePicture(hasView bool, path string) {
+	if hasView {
 		b.left.note(sioView, path, noView)
 	}
 }
@@ -197,7 +197,7 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 		return
 	}
 	at = at.ofRow(w)
-	b.notePicture(w.pictured, w.path)
+	b.notePicture(w.hasView, w.path)
 	seats := make([]chart.Seat, len(w.seats))
 	for k := range w.seats {
 		s := &w.seats[k]
@@ -212,13 +212,13 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 			return
 		}
 		for _, mark := range s.marks {
-			b.left.note(mark, element(w.path+".seats", k), noPlace)
+			b.left.note(mark, element(w.path+".seats", k), noEquivalent)
 		}
-		if s.pictured {
+		if s.hasView {
 			b.left.note(sioView, element(w.path+".seats", k), noView)
 		}
 		if s.entrance != "" {
-			b.left.note("entrance", element(w.path+".seats", k), noPlace)
+			b.left.note("entrance", element(w.path+".seats", k), noEquivalent)
 		}
 	}
 	b.addRow(at, w.look, chart.Row{Name: cmp.Or(w.shown, w.label), Kind: w.kind, Whole: w.whole, Seats: seats}, rowPart{path: w.path, list: "seats"})
@@ -229,7 +229,7 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 	if b.size.excess(b.chart) != "" {
 		return
 	}
-	b.notePicture(w.pictured, w.path)
+	b.notePicture(w.hasView, w.path)
 	name, category := cmp.Or(w.shown, w.label), b.category(w.category, at.category)
 	seat := chart.Seat{SeatID: seatID(at.section, w.label), Number: name, Category: category.label, Accessible: w.accessible || category.accessible}
 	for _, p := range []position{w.center, w.topLeft} {
@@ -245,14 +245,14 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 // section itself.
 func (at sioPlace) ofRow(w *sioRow) sioPlace {
 	if at.section == "" {
-		at.section, at.shown = w.section, cmp.Or(w.within, w.section)
+		at.section, at.shown = w.section, cmp.Or(w.shownSection, w.section)
 	}
 	at.category = cmp.Or(w.category, at.category)
 	return at
 }
 
 func (b *sioBuilder) addRow(at sioPlace, look *seatsioShape, row chart.Row, from rowPart) {
-	label, key := cmp.Or(at.section, onlySection), at.key()
+	label, key := cmp.Or(at.section, defaultSection), at.key()
 	b.size.row(at.floor+at.shown, row.Name)
 	i, known := b.sections[key]
 	if !known {
@@ -298,9 +298,9 @@ func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	}
 	category := b.category(a.category, at.category)
 	if a.accessible || category.accessible {
-		b.left.note("accessible", a.path, noPlace)
+		b.left.note("accessible", a.path, noEquivalent)
 	}
-	b.notePicture(a.pictured, a.path)
+	b.notePicture(a.hasView, a.path)
 	area := chart.Area{AreaID: seatID(at.section, a.label), Name: cmp.Or(a.shown, a.label), Capacity: a.capacity, Category: category.label, Floor: at.floor}
 	if a.center.given {
 		area.X, area.Y = pointers(a.center.x+at.x, a.center.y+at.y)

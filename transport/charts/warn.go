@@ -48,7 +48,7 @@ func (d *draft) allWarnings() []chart.Problem {
 		w.warn(w.first, "the seat has no number, so its ticket names the row only (seats without a number: %d)", w.unnumbered)
 	}
 	w.positions(d.chart)
-	if d.canvas == nil { // other formats have their own ways to a focal point
+	if d.canvas == nil { // not for pretix and seats.io, whose files have no focal_points field
 		w.stage(d.chart)
 	}
 	if w.list = Group(w.list); len(w.list) > maxWarnings {
@@ -178,7 +178,7 @@ func (w *warner) positions(c *chart.Chart) {
 	}
 }
 
-// An overlap counts the seats of one section that have the position of a seat of another, or of the same. above and below are the first two.
+// An overlap counts the seats that hide other seats, for one pair of sections. above and below are the first such pair of seats.
 type overlap struct {
 	above, below chart.Place
 	seats        int
@@ -256,7 +256,7 @@ type leftField struct {
 	times                 int
 }
 
-const noPlace = "was ignored: Usher's charts have no equivalent"
+const noEquivalent = "was ignored: Usher's charts have no equivalent"
 
 func (l *leftOut) note(field, path, problem string) {
 	i := slices.IndexFunc(*l, func(f leftField) bool { return f.field == field })

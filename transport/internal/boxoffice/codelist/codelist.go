@@ -19,10 +19,10 @@ import (
 // colCode is the field of codes. It must be the first of a Kind's layout.
 const colCode = 0
 
-// hasCode is the IsHeader of such a layout.
+// hasCode accepts any row that names a code column as the header. It is a Layout.IsHeader.
 func hasCode(has []bool, _ int) bool { return has[colCode] }
 
-// commonRisks are the extra columns that concern any code. Usher has no field for them, so lines that they exclude must be deleted.
+// commonRisks match unrecognized columns that may restrict a code. Usher has no field for them, so it asks the user.
 var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
@@ -67,10 +67,10 @@ type List[T any] struct {
 	Reading
 	Items    []T
 	Warnings []chart.Problem
-	place    func(i int) string // where item i is, for messages; nil: its index says that
+	place    func(i int) string // returns the line of item i, for messages; nil for JSON
 }
 
-// Read reads a list, whose format shows in its bytes. Reading ends with ctx.
+// Read reads a list, and detects from its content whether it is JSON or a spreadsheet. It stops when ctx ends.
 func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], err error) {
 	text := bytes.TrimLeft(bytes.TrimPrefix(data, []byte("\ufeff")), " \t\r\n")
 	if !bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("[")) {
@@ -137,26 +137,26 @@ func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (i
 	}
 }
 
-// parseCount reads a cell that is empty, or has a number from 1 to most.
-func parseCount(name, cell string, most int) (int, error) {
-	n, ok := spreadsheet.Count(cell, most)
+// parseCount reads a number from 1 to limit. It returns 0 for an empty cell.
+func parseCount(name, cell string, limit int) (int, error) {
+	n, ok := spreadsheet.Count(cell, limit)
 	if !ok && cell != "" {
-		return 0, fmt.Errorf("%s is %s, and must be a number from 1 to %d, or empty for no limit", name, spreadsheet.Quote(cell), most)
+		return 0, fmt.Errorf("%s is %s, and must be a number from 1 to %d, or empty for no limit", name, spreadsheet.Quote(cell), limit)
 	}
 	return n, nil
 }
 
 // Explain adds the line to the engine's error about an item, whose field is named like items[3].code.
 func (l *List[T]) Explain(err error) error {
-	wrong, ok := errors.AsType[*engine.InvalidError](err)
+	invalid, ok := errors.AsType[*engine.InvalidError](err)
 	if !ok || l.place == nil {
 		return err
 	}
 	i := 0
-	_, rest, _ := strings.Cut(wrong.Field, "[")
+	_, rest, _ := strings.Cut(invalid.Field, "[")
 	if n, _ := fmt.Sscanf(rest, "%d]", &i); n == 0 || i >= len(l.Items) {
 		return err
 	}
 	_, field, _ := strings.Cut(rest, ".")
-	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.place(i), field, wrong.Problem))
+	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.place(i), field, invalid.Problem))
 }

@@ -27,7 +27,7 @@ func readInvitationJSON(text []byte) ([]engine.Invitation, error) {
 		}
 		return list, body.Done()
 	}
-	// As an object with one field, the list gets messages that name the wrong element.
+	// Wrap the array in an object, so that error messages can name the invalid element.
 	body := request.ReadObject(`{"invitations":` + string(text) + "}")
 	if body.Len("invitations") > engine.MaxInvitations {
 		return nil, errTooManyInvitations
@@ -40,7 +40,7 @@ func readInvitationJSON(text []byte) ([]engine.Invitation, error) {
 
 const colSeats = 1
 
-// invitationHeader is that of the lists that Usher writes.
+// invitationHeader is the header row of exported invitations.
 var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
 var invitationLayout = &spreadsheet.Layout{

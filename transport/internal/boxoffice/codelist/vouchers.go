@@ -34,7 +34,7 @@ func Vouchers(d VoucherDefaults, currency func() string) Kind[engine.CodedVouche
 	return k
 }
 
-// VoucherCodes returns how lists are read of which only the codes count.
+// VoucherCodes is like Vouchers, but reads only the codes of a spreadsheet, and ignores discounts and limits.
 func VoucherCodes() Kind[engine.CodedVoucher] {
 	lines := func(*spreadsheet.Sheet) (Line[engine.CodedVoucher], func() spreadsheet.Guessed) {
 		return func(code string, _ spreadsheet.Row) (engine.CodedVoucher, error) {
@@ -68,7 +68,7 @@ func (d VoucherDefaults) readJSON(text []byte) (list []engine.CodedVoucher, _ er
 	return list, body.Done()
 }
 
-// voucherHeader is that of the lists that Usher writes. Add new columns at the end, because some applications read columns by position.
+// voucherHeader is the header row of exported vouchers. Add new columns at the end: some applications read them by position.
 var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "used", "valid_until", "tickets", "tickets_per_use", "tickets_used"}
 
 // NewVoucherWriter returns a writer of CSV that has written the header.
@@ -78,7 +78,7 @@ func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
 		switch {
 		case v.Amount != nil:
 			amount, currency, _ = strings.Cut(v.Amount.String(), " ")
-		case v.Percent <= 1_00:
+		case v.Percent <= 1_00: // up to 1%: without the sign, the import would reject the number as ambiguous
 			percent = v.Percent.String() + "%"
 		default:
 			percent = v.Percent.String()

@@ -51,7 +51,7 @@ var voucherLayout = &spreadsheet.Layout{
 		Matters: spreadsheet.Filled, Could: "change what a voucher is good for", Fields: "percent, amount, uses, tickets or tickets_per_use",
 	}, {
 		Header:  regexp.MustCompile(`\b(balance|remaining|remainder|left|spent|unused|rest|solde|restant|saldo|restante)\b|guthaben|restbetrag|verbleibend|verbraucht`),
-		Matters: func(string, string) bool { return true }, // 0 says the most
+		Matters: func(string, string) bool { return true }, // even 0 matters: the voucher is used up
 		Could:   "say how much of a voucher is left", Fields: "amount or uses",
 	}}, commonRisks...),
 }
@@ -101,15 +101,15 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
 	v.Code = code
 	for _, limit := range []struct {
-		field, most int
-		given       string
-		to          *int
+		field, maximum int
+		fallback       string
+		to             *int
 	}{
 		{colUses, request.MaxUses, r.defaults.Uses, &v.Uses},
 		{colTickets, request.MaxUses, r.defaults.Tickets, &v.Tickets},
 		{colTicketsPerUse, engine.MaxSeatsPerHold, r.defaults.TicketsPerUse, &v.TicketsPerUse},
 	} {
-		if *limit.to, err = parseCount(voucherLayout.Fields[limit.field].Name, cmp.Or(r.Text(row, limit.field), limit.given), limit.most); err != nil {
+		if *limit.to, err = parseCount(voucherLayout.Fields[limit.field].Name, cmp.Or(r.Text(row, limit.field), limit.fallback), limit.maximum); err != nil {
 			return v, err
 		}
 	}
@@ -119,10 +119,10 @@ func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVo
 	return v, r.discount(row, &v.Voucher)
 }
 
-// venue stands for the event's time zone, which the engine knows. No real zone has its offset.
+// venue is a placeholder for the event's time zone, which only the engine knows. No real zone has an offset of one second.
 var venue = time.FixedZone("venue", 1)
 
-// validUntil returns a line's end in one of the forms that the engine takes.
+// validUntil returns a line's expiry time in one of the formats that the engine accepts.
 func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 	text := r.Text(row, colValidUntil)
 	if text == "" {
@@ -166,20 +166,20 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 	default:
 		return nil
 	}
-	if own := r.known.Event; err == nil && own != "" && m.Currency != own {
-		return fmt.Errorf("the amount is %v, but the event's currency is %s", m, own)
+	if eventCurrency := r.known.Event; err == nil && eventCurrency != "" && m.Currency != eventCurrency {
+		return fmt.Errorf("the amount is %v, but the event's currency is %s", m, eventCurrency)
 	}
 	v.Amount = &m
 	return err
 }
 
 func parsePercent(text string) (pricing.Percent, error) {
-	number, signed := strings.CutSuffix(strings.Replace(text, ",", ".", 1), "%")
+	number, hasPercentSign := strings.CutSuffix(strings.Replace(text, ",", ".", 1), "%")
 	p, err := pricing.ParsePercent(strings.TrimSpace(number))
 	if err != nil {
 		return 0, fmt.Errorf("percent: %w", err)
 	}
-	if p <= 1_00 && !signed { // a spreadsheet may save a cell that shows 10 % as 0.1
+	if p <= 1_00 && !hasPercentSign { // up to 1%: a spreadsheet may save a cell that shows 10% as 0.1
 		return 0, fmt.Errorf("percent is %s, which is ambiguous: write 10 for a tenth of the price, or add %%", spreadsheet.Quote(text))
 	}
 	return p, nil

@@ -74,11 +74,12 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 	}
 }
 
-// moneyCells returns the cells from the totals on. The booking's fee is what a booking has paid for no ticket.
+// moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher. The fee is computed as the part of the
+// payments that tickets, resale, refunds and kept money do not account for.
 func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []any {
 	fee, voucher := l.Paid-l.ForResale, ""
 	for _, e := range l.Entries {
-		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Kept || e.Type == ledger.Refund && e.Reason != ledger.Waived { // also cancelled entries
+		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Kept || e.Type == ledger.Refund && e.Reason != ledger.Waived { // in any state
 			fee -= e.Amount
 		}
 	}
@@ -93,8 +94,8 @@ func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []
 	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: fee, Currency: l.Currency}, voucher)
 }
 
-// metadataCell returns a booking's metadata as JSON. It may have any characters, so it escapes those that a terminal would
-// obey, which encoding/json does only below U+0020.
+// metadataCell returns a booking's metadata as JSON. It escapes all control and bidirectional characters, which could manipulate a
+// terminal. encoding/json escapes control characters only below U+0020.
 func metadataCell(fields map[string]any) string {
 	if len(fields) == 0 {
 		return ""

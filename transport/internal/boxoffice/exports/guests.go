@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Guests writes the head of an event's list for the door, and returns a writer for its tickets.
+// Guests writes the header of an event's guest list, and returns a writer for its tickets.
 func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
@@ -37,7 +37,7 @@ func guestRows(g *engine.Guest, event *engine.Event) [][]any {
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
 type page struct{ to io.Writer }
 
-// GuestsPolicy allows the page its own style, and nothing else.
+// GuestsPolicy is the Content-Security-Policy of the HTML guest list. It allows only inline styles.
 const GuestsPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
@@ -60,7 +60,7 @@ var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .Checked
 
 type row struct{ *engine.Guest }
 
-// Tail returns the end of the ticket's id, which is enough to tell the tickets of a seat apart. The whole id admits people.
+// Tail returns the end of the ticket's id, enough to tell a seat's tickets apart. The full id is secret, since it grants entry.
 func (r row) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
 
 func (p page) Write(guests []engine.Guest) error {

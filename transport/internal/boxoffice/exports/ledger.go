@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// totalColumns name the totals of a ledger, in the order of totals.
+// totalColumns names the cells that the function totals returns.
 var totalColumns = []string{"paid", "refunded", "charged_back", "net", "owed", "kept"}
 
 func totals(l *ledger.Ledger) (cells []any) {

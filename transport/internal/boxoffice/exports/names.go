@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Names looks up what a readable sheet shows in place of ids. It serves one file. It keeps its first error, which ends the file.
+// Names looks up and caches the names that one human-readable export shows in place of ids. Its first error aborts the export.
 type Names struct {
 	ctx     context.Context
 	backend *backend.Backend
@@ -23,7 +23,7 @@ type Names struct {
 	err     error
 }
 
-// NewNames returns the names for a request. It reads locally, since the list itself has waited for the leader.
+// NewNames returns the Names for a request. It reads the local replica: reading the exported list has waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	n := &Names{
 		ctx: engine.WithConsistency(ctx, engine.Local), backend: e,
@@ -35,7 +35,7 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return n
 }
 
-// found reports whether a lookup has succeeded. What the caller may no longer see, such as an unpublished event, has no name.
+// found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.
 func (n *Names) found(err error) bool {
 	if !errors.Is(err, engine.ErrUnknownEvent) && !errors.Is(err, engine.ErrUnknownBooking) {
 		n.err = cmp.Or(n.err, err)

@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// moneyHeadings name the cells of readableMoney. Net is Paid less the next three. Package bookinglist knows a readable sheet by them.
+// moneyHeadings name the cells of readableMoney. Net is Paid − Refunded − To pay out − Charged back. Package bookinglist detects a
+// human-readable export (Format.Readable) by these headings.
 var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Net", "Of which kept"}
 
 // readableMoney shows what is still owed apart from what is refunded. Without a currency, the cells are empty.
@@ -68,7 +69,7 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 			voucher, strings.Join(methods, " and "), b.Seller,
 			localCell(&b.BookedAt, e.zone), localCell(b.CancelledAt, e.zone), localCell(t.CheckedInAt, e.zone), e.zone.String(), b.OrderReference, details,
 		}))
-		clear(money[1:]) // the currency is also that of the price
+		clear(money[1:]) // keep the currency, which also applies to each ticket's price
 	}
 	for i := range b.Tickets {
 		if t := &b.Tickets[i]; t.EventID == eventID {
@@ -81,7 +82,7 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 	return all
 }
 
-// detailsCell lists a booking's metadata, without the characters that a terminal would obey.
+// detailsCell lists a booking's metadata, with spaces in place of control and bidirectional characters.
 func detailsCell(fields map[string]any) string {
 	var list []string
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
@@ -125,7 +126,7 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 var guestHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Guests is the readable form of the function Guests. It has no ticket ids, since those admit people.
+// Guests is the readable form of the function Guests. It omits ticket ids, since they grant entry.
 func (n *Names) Guests(f Format, to io.Writer) (Writer[engine.Guest], error) {
 	return newRows(f, to, guestHeadings, func(g *engine.Guest) ([][]any, error) {
 		zone := n.event(g.EventID).zone

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
+// itemName returns the first cell of a row in a human-readable report (Format.Readable): the name of what the row is about.
 func itemName(by report.By, key, name string) any {
 	switch {
 	case key == "":

@@ -43,7 +43,7 @@ func Report(f Format, to io.Writer, r *report.Report) error {
 	}, rows)
 }
 
-// Attendance is Report for attendance.
+// Attendance writes a row for each item of an attendance report, or one for the total if the report is not grouped.
 func Attendance(f Format, to io.Writer, a *report.Attendance) error {
 	items := a.Items
 	if a.By == "" {
@@ -65,7 +65,7 @@ func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
 }
 
 // rowsOf writes a whole sheet, with the rows of each item.
-func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, of func(*T) ([][]any, error)) error {
-	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, of) }
+func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*T) ([][]any, error)) error {
+	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, itemRows) }
 	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })
 }

@@ -15,7 +15,7 @@ import (
 
 // Format says in which form a list is written.
 type Format struct {
-	Media string
+	Media string // the media type, such as response.TypeCSV
 	// BOM starts CSV with a byte order mark, without which Excel does not read it as UTF-8. It is optional, because many
 	// programs take the mark for part of the first column's name.
 	BOM bool
@@ -88,17 +88,17 @@ func (s csvSheet) Close() error {
 // rowWriter is a Writer that turns each item into rows of a sheet.
 type rowWriter[T any] struct {
 	sheet
-	of func(*T) ([][]any, error)
+	itemRows func(*T) ([][]any, error)
 }
 
-func newRows[T any](f Format, to io.Writer, columns []string, of func(*T) ([][]any, error)) (Writer[T], error) {
+func newRows[T any](f Format, to io.Writer, columns []string, itemRows func(*T) ([][]any, error)) (Writer[T], error) {
 	s, err := newSheet(f, to, columns)
-	return rowWriter[T]{s, of}, err
+	return rowWriter[T]{s, itemRows}, err
 }
 
 func (r rowWriter[T]) Write(page []T) error {
 	for i := range page {
-		rows, err := r.of(&page[i])
+		rows, err := r.itemRows(&page[i])
 		if err != nil {
 			return err
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// spanCells has the end of a span to the millisecond, so that it can be asked for again.
+// spanCells returns the cells seller, from and to. The times have full precision, so that the same period can be queried again.
 func spanCells(s till.Span) []any {
 	cells := []any{s.Seller, nil, s.To.Format(time.RFC3339Nano)}
 	if !s.From.IsZero() {
@@ -43,7 +43,7 @@ func TillEntries(f Format, to io.Writer, r *till.Report) error {
 	return Rows(f, to, []string{"seller", "at", "type", "booking_id", "event_id", "method", "tickets", "currency", "amount"}, rows)
 }
 
-// TillClosings writes a row for each count of each closing.
+// TillClosings writes a row for each payment method and currency of each closing of a till.
 func TillClosings(f Format, to io.Writer, all []till.Closing) error {
 	var rows [][]any
 	for _, c := range all {

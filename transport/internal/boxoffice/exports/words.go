@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// The words of readable sheets are those of the console's screens.
+// This file has the labels of human-readable exports (Format.Readable). They match those in the console.
 
-const standardType = "Standard"
+const standardType = "Standard" // the label of a ticket without a ticket type
 
 var methodNames = map[string]string{
 	"cash": "Cash", "card": "Card", "external": "Collected by the shop", "imported": "Paid in another system", "sandbox": "Test payment", "stripe": "Card, online",

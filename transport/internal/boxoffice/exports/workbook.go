@@ -19,7 +19,7 @@ type workbook struct {
 	zip   *zip.Writer
 	sheet io.Writer
 	rows  int
-	bold  bool // the first row is
+	bold  bool // whether the header row is bold
 	buf   bytes.Buffer
 }
 

@@ -8,11 +8,11 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// How the countries of currencies write amounts. That settles numbers such as 1.200 if the file does not.
+// Currencies by how their countries write amounts. That decides an ambiguous number such as 1.200 if the file has no other hint.
 const (
-	// inThousands have decimals in ISO 4217, but prices do not use them.
-	inThousands = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
-	withComma   = "AOA AZN BAM BOB BRL BYN CVE CZK DKK DZD GEL KGS MAD MDL MKD MZN NOK PLN RON RUB SEK SRD STN TJS TMT TRY UAH UYU VED VES"
+	// pricedWithoutDecimals have decimals in ISO 4217, but prices do not use them.
+	pricedWithoutDecimals = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
+	withDecimalComma      = "AOA AZN BAM BOB BRL BYN CVE CZK DKK DZD GEL KGS MAD MDL MKD MZN NOK PLN RON RUB SEK SRD STN TJS TMT TRY UAH UYU VED VES"
 )
 
 var markNames = map[byte]string{'.': "point", ',': "comma"}
@@ -22,19 +22,19 @@ type Amounts struct {
 	Decimal string // the decimal mark as the user has chosen it: "point", "comma" or empty
 
 	styles           map[string]style // by currency, since a file of several events may have several
-	currencies       []string         // those that were assumed
-	marks            []string         // those that were detected
+	currencies       []string         // the currencies that were assumed, for Guesses
+	marks            []string         // the decimal marks that were detected, for Guesses
 	guessed, rounded Repeated
 }
 
 // style is how a file writes the amounts of one currency.
 type style struct {
 	mark   byte // the decimal mark; 0 if all amounts are ambiguous
-	mixed  bool // they have both
-	padded bool // one is like 7500.000, as from a database
+	mixed  bool // some amounts have a decimal point, and others a decimal comma
+	padded bool // some amount has three zero decimals, such as 7500.000 from a database
 }
 
-// Learn looks at a cell for how the file writes amounts. A workbook's numbers say nothing about its texts.
+// Learn records the decimal mark of a cell, if it is unambiguous. It skips a workbook's numeric cells, which always have a point.
 func (a *Amounts) Learn(row Row, at int, c Currencies) {
 	if !strings.ContainsAny(row.Cell(at), ".,") || row.Type(at).Number {
 		return
@@ -55,14 +55,14 @@ func (a *Amounts) Learn(row Row, at int, c Currencies) {
 // markFor returns the decimal mark of a number such as 1.200 that has this separator, 0 if the user must choose it.
 func (s style) markFor(separator byte, currency string) byte {
 	switch decimals := payment.Decimals(currency); {
-	case !s.padded && (decimals == 0 || strings.Contains(inThousands, currency)):
-		return otherMark(separator)
+	case !s.padded && (decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)):
+		return otherMark(separator) // prices have no decimals, so it separates thousands
 	case s.mark != 0 && !s.mixed:
 		return s.mark
 	case decimals == 3 && (separator == '.' || currency == "TND"):
 		return separator
-	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && strings.Contains(withComma, currency) == (separator == '.'):
-		return otherMark(separator)
+	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && strings.Contains(withDecimalComma, currency) == (separator == '.'):
+		return otherMark(separator) // it is the thousands separator of the currency's country
 	}
 	return 0
 }
@@ -73,7 +73,7 @@ func (a *Amounts) Read(row Row, at int, c Currencies) (payment.Money, error) {
 	return a.read(row.Number, strings.TrimSpace(row.Cell(at)+" "+t.Unit), t.Number, c)
 }
 
-// ParseAmount reads an amount that has no other amounts beside it. It never rounds.
+// ParseAmount reads a single amount, without the context of a file. It returns an error instead of rounding.
 func ParseAmount(text string, c Currencies) (payment.Money, error) {
 	var a Amounts
 	m, err := a.read(0, text, false, c)
@@ -99,11 +99,11 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 		return payment.Money{}, notAmount(text)
 	}
 	w.exact = w.exact || isNumber
-	code, open, err := c.resolve(w)
+	code, assumed, err := c.resolve(w)
 	if err != nil {
 		return payment.Money{}, err
 	}
-	if open && !slices.Contains(a.currencies, code) {
+	if assumed && !slices.Contains(a.currencies, code) {
 		a.currencies = append(a.currencies, code)
 	}
 	mark, guessed, err := a.markOf(w, code)
@@ -119,14 +119,14 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 		return payment.Money{}, tooPrecise(text, code)
 	case excess > 0:
 		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
-	case guessed || open && code != c.Event:
+	case guessed || assumed && code != c.Event:
 		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
 	}
 	return m, nil
 }
 
 // markOf returns the decimal mark of an amount, and whether it could also be the other one.
-func (a *Amounts) markOf(w written, currency string) (mark byte, guessed bool, _ error) {
+func (a *Amounts) markOf(w amountText, currency string) (mark byte, guessed bool, _ error) {
 	at := strings.IndexAny(w.number, ".,")
 	switch mark = decimalMark(w.number); {
 	case w.exact || at < 0:

@@ -29,7 +29,7 @@ func (c *Column) Unit() string {
 	return ""
 }
 
-// Use returns what becomes of a column, as a value of a mapping.
+// Use returns how a column is read: the name of its field, Metadata or Ignore.
 func (s *Sheet) Use(at int) string {
 	switch c := &s.Columns[at]; {
 	case c.Field >= 0 && slices.Contains(s.at[c.Field], at):
@@ -55,7 +55,7 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	for i, m := range l.meanings(headers, mapped) {
 		if m.Field >= 0 && m.rank >= 0 && firsts[i] != "" {
 			if fits := l.Fields[m.Field].Fits; fits != nil && !fits(firsts[i]) {
-				m = Meaning{Field: unknown}
+				m = Meaning{Field: unknownField}
 			}
 		}
 		s.Columns = append(s.Columns, Column{Meaning: m, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && m.Field != ignored})
@@ -90,8 +90,7 @@ func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	return firsts, hasLines
 }
 
-// assign finds the columns of a field. Empty columns must not hide others, unless the sheet has no lines: then problems
-// are about its header.
+// assign finds the columns of field f. It prefers columns that have text, unless the sheet has no lines below the header.
 func (s *Sheet) assign(f int, hasLines bool) {
 	field := &s.layout.Fields[f]
 	var strong, weak, empty []int
@@ -119,7 +118,7 @@ func (s *Sheet) assign(f int, hasLines bool) {
 	}
 }
 
-// settle returns those of the columns with a field that count.
+// settle chooses which of several columns with the same field are read, by the field's Twice rule.
 func (s *Sheet) settle(field *Field, all []int) []int {
 	if field.Twice == Join || len(all) == 1 {
 		return all
@@ -226,7 +225,7 @@ func (s *Sheet) checkExtras() {
 		}
 		phrase := Phrase(c.Header[:min(len(c.Header), maxHeader)])
 		isSurvey := strings.Contains(c.Header, "?") && strings.Count(phrase, " ") >= 3 // a question that buyers were asked
-		// A column that has lost its field to another was compared with it, unless its header is weak.
+		// settle has already dealt with a second column for a field, unless its header is weak.
 		isKnown := c.Field == harmless || s.layout.harmless[Word(c.Header)] || c.Field >= 0 && !c.Weak
 		for i := range s.layout.Risks {
 			if r := &s.layout.Risks[i]; !s.Has(r.Unless...) && (r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)) {

@@ -19,27 +19,28 @@ type Currencies struct {
 	Event        string // a code
 }
 
-// usual has the meaning of shared signs where nothing else decides.
-var usual = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "¥": "JPY"}
+// defaultBySign has the default currency of signs that several currencies share.
+var defaultBySign = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "¥": "JPY"}
 
-// resolve returns the currency of an amount, and whether the file leaves a choice.
-func (c Currencies) resolve(w written) (code string, open bool, _ error) {
-	var can []string
+// resolve returns the currency of an amount, and whether it had to be assumed. The cell, the line and the header narrow down the
+// candidates. The user's choice, and then the event's currency, decide among the rest.
+func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
+	var candidates []string
 	sign := ""
 	for i, unit := range []string{w.after, w.before, c.Line, c.Header} {
-		if unit == "" || i >= 2 && payment.IsCurrency(sign) { // a code overrides what is said farther away
+		if unit == "" || i >= 2 && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
 			continue
 		}
 		meant := currenciesOfSign(unit)
 		if meant == nil {
 			return "", false, fmt.Errorf("%s is not a currency such as EUR", Quote(unit))
 		}
-		if can != nil {
-			if meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(can, code) }); len(meant) == 0 {
+		if candidates != nil {
+			if meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) }); len(meant) == 0 {
 				return "", false, w.notIn(unit)
 			}
 		}
-		if can, unit = meant, plainSign(unit); sign == "" || payment.IsCurrency(unit) {
+		if candidates, unit = meant, plainSign(unit); sign == "" || payment.IsCurrency(unit) {
 			sign = unit
 		}
 	}
@@ -47,27 +48,27 @@ func (c Currencies) resolve(w written) (code string, open bool, _ error) {
 	switch {
 	case payment.IsCurrency(sign):
 		return sign, false, nil
-	case can == nil && c.Chosen != "":
+	case candidates == nil && c.Chosen != "":
 		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(w)
-	case can == nil && c.Event == "":
+	case candidates == nil && c.Event == "":
 		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(w.text))
-	case len(chosen) == 1 && slices.Contains(can, chosen[0]):
+	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]):
 		return chosen[0], false, nil
-	case can == nil || slices.Contains(can, c.Event):
-		return c.Event, len(can) != 1, nil
+	case candidates == nil || slices.Contains(candidates, c.Event):
+		return c.Event, len(candidates) != 1, nil
 	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign:
 		return "", false, w.notIn(c.Chosen)
-	case len(can) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
-		return can[0], false, nil
-	case slices.Contains(can, usual[sign]) && (sign != "¥" || c.Event == ""): // abroad, yuan are as likely as yen
-		return usual[sign], true, nil
+	case len(candidates) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
+		return candidates[0], false, nil
+	case slices.Contains(candidates, defaultBySign[sign]) && (sign != "¥" || c.Event == ""): // for an event in a third currency, ¥ may be yuan
+		return defaultBySign[sign], true, nil
 	case c.Event != "":
 		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(w.text), c.Event)
 	}
 	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(w.text))
 }
 
-func (w written) notIn(currency string) error {
+func (w amountText) notIn(currency string) error {
 	return fmt.Errorf("the amount %s is not in %s: replace the currency symbol with its code", Quote(w.text), Quote(currency))
 }
 

@@ -25,7 +25,7 @@ const standardSigns = "AED دإ, AFN ؋, ALL Lekë, AMD ֏, AOA Kz, ARS $, AUD A
 	"USD $ US$, UYU $, UYW UP, UZS soʻm, VES BsS, VND ₫, VUV VT, WST WS$, XAF FCFA, XCD EC$ $, XCG Cg, XOF FCFA, XPF CFPF FCFP, YER ري, ZAR R, " +
 	"ZMW ZK K"
 
-// informalSigns has what people write besides.
+// informalSigns has common symbols and abbreviations that are not in CLDR.
 const informalSigns = "AED Dh Dhs درهم, AFN Af Afs, ALL L Lek, AMD դր, AWG ƒ, AZN man, BAM КМ, BBD Bds$, BDT Tk, BHD BD دينار, BND B$, BRL $ reais, BSD B$, " +
 	"BYN р руб, CAD C$ Can$, CHF Fr SFr, CNY 元 圆 RMB yuan 人民币, COP Col$, CVE $ Esc, CZK Kc, DKK Dkr, EGP £ LE جنيه, ETB Br birr, EUR euro euros, " +
 	"GHS ₵ GH¢, HKD 元 港元, HTG G, HUF forint, IDR rupiah, ILS NIS שח, INR Rs Re रु रू, IQD ID دينار, ISK Ikr, JMD J$, JOD JD دا دينار, JPY 円 yen, " +

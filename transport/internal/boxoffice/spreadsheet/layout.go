@@ -7,14 +7,14 @@ import (
 	"sync"
 )
 
-// A Layout describes one kind of file. Lists of words are separated by commas, and compared as Word returns them.
+// A Layout describes the columns of one kind of file. Lists of words are separated by commas, and normalized by Word.
 type Layout struct {
 	Fields []Field // a field is known by its index
 	// IsHeader reports whether a row can be the header. It names n fields, those for which has is true.
 	IsHeader func(has []bool, n int) bool
 	// Keys are the fields that identify a line. They tell lines from totals.
 	Keys []int
-	// Group, if set, reports whether a row stands for many places at once. It may then be a total although it has a key.
+	// Group, if set, reports whether a row has a count in place of a single item. Such a row may be a total even if it has a key.
 	Group    func(s *Sheet, row Row) bool
 	Harmless string // headers of extra columns that only look like a Risk
 	Risks    []Risk
@@ -22,14 +22,14 @@ type Layout struct {
 
 	Metadata   bool // the caller keeps extra columns; otherwise they are ignored
 	FirstSheet bool // a workbook's first sheet with a header is read, whatever the others have
-	Ragged     bool // cells beyond the header get a warning, because a separator in a cell cannot go unnoticed
+	Ragged     bool // a row with more cells than the header gets a warning instead of an error
 
 	once     sync.Once
 	words    map[string]Meaning
 	harmless map[string]bool
 }
 
-// A Field is something that a column can say.
+// A Field is a meaning that a column can have, such as the seat or the price.
 type Field struct {
 	Name  string // as users write it in a mapping; it is a header for the field too
 	Words string // other headers, the most certain first
@@ -62,7 +62,7 @@ type Risk struct {
 	Unless  []int                         // fields that settle the matter, if the file has one of them
 	Could   string                        // completes "the column could …"
 	Fields  string                        // what the user may want to map it to; empty if no field can take it
-	// Warn, if set, is the advice of a warning that replaces the question, because a release has accepted such files.
+	// Warn, if set, turns the question into a warning with this advice. It is for files that earlier releases accept.
 	Warn string
 }
 
@@ -86,17 +86,17 @@ const (
 
 // The values of Meaning.Field for columns without a field.
 const (
-	unknown = -1 - iota
-	harmless
-	ignored
-	kept
+	unknownField = -1 - iota
+	harmless     // listed in Layout.Harmless
+	ignored      // mapped to Ignore
+	kept         // mapped to Metadata
 )
 
 // A Meaning is what a header says.
 type Meaning struct {
-	Field int
-	Weak  bool
-	rank  int // lower is more certain
+	Field int  // an index in Layout.Fields, or one of the negative values above
+	Weak  bool // the header is one of Field.Weak
+	rank  int  // lower is more certain
 }
 
 // maxHeader is how many bytes a header can have and still be recognized.
@@ -132,7 +132,7 @@ func (l *Layout) Meaning(text string) (m Meaning, known bool) {
 func (l *Layout) meaning(header string) Meaning {
 	l.once.Do(l.index)
 	if len(header) > maxHeader {
-		return Meaning{Field: unknown}
+		return Meaning{Field: unknownField}
 	}
 	w := Word(header)
 	if m, ok := l.words[w+"no"]; ok && w != "" && strings.Contains(header, "#") { // "Attendee #" is not the attendee
@@ -154,7 +154,7 @@ func (l *Layout) meaning(header string) Meaning {
 			return m
 		}
 	}
-	return Meaning{Field: unknown}
+	return Meaning{Field: unknownField}
 }
 
 // target returns what a value of a mapping stands for.
@@ -165,7 +165,7 @@ func (l *Layout) target(name string) int {
 	case name == Metadata && l.Metadata:
 		return kept
 	}
-	return slices.IndexFunc(l.Fields, func(f Field) bool { return Key(f.Name) == name }) // −1 is unknown
+	return slices.IndexFunc(l.Fields, func(f Field) bool { return Key(f.Name) == name }) // −1 is unknownField
 }
 
 // Targets returns the values that a mapping can have.

@@ -19,8 +19,8 @@ func (s *Sheet) Below() iter.Seq[Row] {
 	}
 }
 
-// Lines returns the rows below the header, without those that Skips and the remarks at the end. A row with too many cells
-// has a Flaw. The rows can be walked more than once; Finish reports what the last walk has left out.
+// Lines returns the rows below the header, except those for which Skips is true, and remarks at the end. A row with too many cells
+// has a Flaw. The rows can be iterated more than once; Finish reports what the last iteration has left out.
 func (s *Sheet) Lines() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
 		s.Totals, s.remarks, s.ragged = Repeated{}, Repeated{}, Repeated{}
@@ -60,7 +60,7 @@ func (s *Sheet) lastLine() int {
 	return s.end
 }
 
-// isRemark reports whether a row is a sentence in a single cell. With one column it takes a colon, because a code may have spaces.
+// isRemark reports whether a row is a sentence in a single cell. A one-column sheet needs a colon, since codes may have spaces.
 func (s *Sheet) isRemark(row Row) bool {
 	cell := Only(row)
 	return strings.Contains(cell, ": ") || len(s.Columns) > 1 && strings.Count(cell, " ") >= 2 && strings.ToUpper(cell) != cell
@@ -78,7 +78,7 @@ func Only(row Row) (text string) {
 	return text
 }
 
-// Skips reports whether a row is a rule, the header again, or a total. It counts totals.
+// Skips reports whether a row is a line of dashes, a repeated header, or a total. It counts totals.
 func (s *Sheet) Skips(row Row) bool {
 	switch {
 	case isRule(row):
@@ -137,8 +137,8 @@ func (s *Sheet) labelsTotal(at int, cell string) bool {
 	if IsTotal(cell) {
 		return true
 	}
-	of := TotalOf(cell)
-	if of == "" {
+	subject := TotalOf(cell)
+	if subject == "" {
 		return false
 	}
 	if s.texts == nil {
@@ -152,13 +152,13 @@ func (s *Sheet) labelsTotal(at int, cell string) bool {
 			}
 		}
 	}
-	return counted[Word(of)] || s.texts[at][of]
+	return totalSubjects[Word(subject)] || s.texts[at][subject]
 }
 
 // maxSubtotalColumns bounds the work for subtotals, since each of their columns takes a walk through the sheet.
 const maxSubtotalColumns = 4
 
-// TotalOf returns the rest of a cell whose first or last word is one for totals, otherwise "". The cell may also be a name.
+// TotalOf returns "Stalls" for "Total Stalls" or "Stalls total", and "" without such a word. A match may be an ordinary name.
 func TotalOf(cell string) string {
 	first, last := strings.IndexByte(cell, ' '), strings.LastIndexByte(cell, ' ')
 	switch {
@@ -167,7 +167,7 @@ func TotalOf(cell string) string {
 	case IsTotal(cell[last+1:]):
 		return cell[:last]
 	case IsTotal(cell[:first]):
-		return figure.ReplaceAllString(cell[first+1:], "")
+		return trailingNumber.ReplaceAllString(cell[first+1:], "")
 	}
 	return ""
 }
@@ -175,19 +175,19 @@ func TotalOf(cell string) string {
 var (
 	totals = WordSet("total, totals, grand total, subtotal, sum, Summe, Gesamt, Gesamtsumme, insgesamt, Zwischensumme, Endsumme, Ergebnis, Gesamtergebnis, Teilergebnis, " +
 		"somme, sous-total, suma, total général, total general")
-	// counted has what a total is of, as in "Total tickets".
-	counted = WordSet("tickets, tickets sold, seats, places, capacity, orders, bookings, sales, amount, codes, vouchers, invitations, Karten, Plätze, Bestellungen, Buchungen, billets, entradas")
-	// figure matches the number in "Total: 1,200". TOTAL10 and TOTAL-10 are codes.
-	figure = regexp.MustCompile(`[: ][^\pL]*$`)
+	// totalSubjects has the nouns of labels such as "Total tickets".
+	totalSubjects = WordSet("tickets, tickets sold, seats, places, capacity, orders, bookings, sales, amount, codes, vouchers, invitations, Karten, Plätze, Bestellungen, Buchungen, billets, entradas")
+	// trailingNumber matches the number in "Total: 1,200". TOTAL10 and TOTAL-10 are codes.
+	trailingNumber = regexp.MustCompile(`[: ][^\pL]*$`)
 )
 
 // IsTotal reports whether a cell labels a total.
 func IsTotal(cell string) bool {
 	if len(cell) < 3 || len(cell) > 40 || cell[0] < 0x80 && cell[0]|0x20 >= 'a' && !strings.Contains("egistz", string(cell[0]|0x20)) {
-		return false // saves the work for most cells
+		return false // fast path: every word in totals begins with one of these letters
 	}
 	if strings.ContainsAny(cell, ": ") {
-		cell = figure.ReplaceAllString(cell, "")
+		cell = trailingNumber.ReplaceAllString(cell, "")
 	}
 	return totals[Word(cell)]
 }

@@ -21,15 +21,15 @@ var (
 	noWhole = regexp.MustCompile(`^(\pL*[$€£] ?|.+ |)(\.[0-9]+(?:[^0-9.,]|$))`)
 )
 
-// written is an amount as a cell has it.
-type written struct {
+// amountText is a cell's text, split into the number and the currency signs before and after it.
+type amountText struct {
 	text, before, number, after string
 	exact                       bool // a point in number is a decimal point
 }
 
 // splitAmount splits an amount such as "1.234,50 €".
-func splitAmount(text string) (w written, ok bool) {
-	w = written{text: text, exact: strings.Contains(text, "٫")}
+func splitAmount(text string) (w amountText, ok bool) {
+	w = amountText{text: text, exact: strings.Contains(text, "٫")}
 	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
 		text, w.exact = strconv.FormatFloat(n, 'f', -1, 64), true
 	}
@@ -74,16 +74,16 @@ func IsAmount(cell string) bool {
 	return ok && (w.before+w.after == "" || currenciesOfSign(w.before) != nil || currenciesOfSign(w.after) != nil)
 }
 
-// Count reads a whole number from 1 to most, which a spreadsheet may have given decimals.
-func Count(cell string, most int) (n int, ok bool) {
+// Count reads a whole number from 1 to limit. It accepts zero decimals, as in 2.00.
+func Count(cell string, limit int) (n int, ok bool) {
 	if i := strings.IndexAny(cell, ".,"); i > 0 && len(cell)-i <= 3 && strings.Trim(cell[i+1:], "0") == "" {
 		cell = cell[:i]
 	}
 	n, err := strconv.Atoi(norm.NFKC.String(cell))
-	return n, err == nil && 1 <= n && n <= most
+	return n, err == nil && 1 <= n && n <= limit
 }
 
-func otherMark(mark byte) byte { return '.' + ',' - mark }
+func otherMark(mark byte) byte { return '.' + ',' - mark } // swaps point and comma
 
 // decimalMark returns a number's decimal mark, inferring it from the thousands separator if necessary. It returns
 // 0 if the number is ambiguous, like "42" and "1.234".

@@ -7,7 +7,7 @@ import (
 
 const (
 	maxSamples = 3
-	sampleRows = 100 // how many rows are searched for them, or for a likely header
+	sampleRows = 100 // how many rows are searched for samples, or for a likely header
 )
 
 // Samples returns the first few different values of each column, by which a person can tell what it is.
@@ -34,14 +34,14 @@ func (s *Sheet) Samples() [][]string {
 	return samples
 }
 
-// Likely returns a sheet without a header as if it had one: its first row that is about as full as any. That is only for showing the
-// columns to whoever can map them. mapping is Options.Columns.
+// Likely is for a sheet in which no header was recognized. It returns a copy whose header is the first row that is about as full as
+// any, so that the user can see the columns and map them. mapping is Options.Columns.
 func (s *Sheet) Likely(mapping map[string]string) *Sheet {
-	t, most, seen := *s.Table, 0, 0
+	t, headerCells, seen := *s.Table, 0, 0
 	for row := range s.Rows() {
 		filled := len(slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" }))
-		if 2*filled > 3*most { // a header may lack a name or two, but a title lacks most
-			t.Header, most = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}, filled
+		if 2*filled > 3*headerCells { // a header may lack a name or two, but a title lacks most
+			t.Header, headerCells = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}, filled
 		}
 		if seen++; seen == sampleRows {
 			break

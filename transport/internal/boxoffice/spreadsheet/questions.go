@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// These types are public, since package bookinglist returns them.
+// A Question tells the user what is unclear in a file. Package bookinglist returns these types, so package unclear defines them.
 type (
 	Question     = unclear.Question
 	UnclearError = unclear.Error
@@ -73,22 +73,22 @@ func (s *Sheet) Err() error {
 	return &UnclearError{Questions: all[:min(len(all), maxQuestions)]}
 }
 
-// optionError is an error that an option can settle.
+// optionError is an error that the user can fix by setting an import option, such as the currency.
 type optionError struct{ Question }
 
 func (e *optionError) Error() string { return e.Problem }
 
-// Needs returns an error that an option can settle.
+// Needs returns an error that the user can fix by setting the named option.
 func Needs(option, format string, args ...any) error {
 	return &optionError{newQuestion(option, "", format, args...)}
 }
 
-// NeedsMapping returns an error that the mapping of a column can settle.
+// NeedsMapping returns an error that the user can fix by mapping the column with this header.
 func NeedsMapping(header, format string, args ...any) error {
 	return &optionError{newQuestion("column", header, format, args...)}
 }
 
-// About returns the error of a row with its place, and with the option that settles it, if there is one.
+// About converts a row's error to a Question, with its location and the option that fixes it, if there is one.
 func (s *Sheet) About(row int, err error) (q Question) {
 	if e, ok := errors.AsType[*optionError](err); ok {
 		q = e.Question

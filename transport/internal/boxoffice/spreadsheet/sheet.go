@@ -36,8 +36,8 @@ type Sheet struct {
 	Totals    Repeated   // the lines with totals that Skips has seen
 
 	layout *Layout
-	at     [][]int // the columns of each field, the most certain first
-	asked  map[[2]string]bool
+	at     [][]int                 // the columns of each field, the most certain first
+	asked  map[[2]string]bool      // the option and key of each question, so that none is asked twice
 	named  map[string]bool         // the headers of all fields
 	end    int                     // see lastLine
 	texts  map[int]map[string]bool // the cells of each column that may have subtotals
@@ -49,7 +49,7 @@ type Sheet struct {
 // Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
 func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
 	for _, header := range slices.Sorted(maps.Keys(o.Columns)) {
-		if name := o.Columns[header]; l.target(name) == unknown {
+		if name := o.Columns[header]; l.target(name) == unknownField {
 			problem := fmt.Sprintf("%s is not one of %s", Quote(name), strings.Join(l.Targets(), ", "))
 			return nil, &chart.BadChart{Problems: []chart.Problem{{Where: "column " + Quote(header), Problem: problem}}}
 		}

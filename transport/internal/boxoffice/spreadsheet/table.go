@@ -90,10 +90,10 @@ func (t *Table) Rows() iter.Seq[Row] {
 	}
 }
 
-// Discard frees the rows, which for a workbook can take hundreds of megabytes. The header and the places stay valid.
+// Discard frees the rows, which for a workbook can take hundreds of megabytes. Header, Place and Cell still work.
 func (t *Table) Discard() { t.rows = func(func(Row) bool) {} }
 
-// Prepend adds a row above the first, to serve as the header of a table that has none. Its number is −1, and its place the first row.
+// Prepend adds a header row to a table that has none. The row's Number is −1, and Place reports it as row 1.
 func (t *Table) Prepend(cells []string) {
 	rows := t.rows
 	t.rows = func(yield func(Row) bool) {
@@ -153,6 +153,6 @@ func (t *Table) findHeader(named func([]string) int) int {
 	return best
 }
 
-func checkRefused(where, format string, args ...any) error {
+func fileError(where, format string, args ...any) error {
 	return &chart.BadChart{Problems: []chart.Problem{{Where: where, Problem: fmt.Sprintf(format, args...)}}}
 }

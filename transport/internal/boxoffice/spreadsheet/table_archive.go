@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// Unzip opens a ZIP archive. It counts the files first, because archive/zip keeps five times the bytes that list them.
+// Unzip opens a ZIP archive. It limits the number of files first, because archive/zip needs five times the directory's size.
 func Unzip(data []byte) (*zip.Reader, error) {
-	if bytes.Count(data, []byte("PK\x01\x02")) > maxFiles {
+	if bytes.Count(data, []byte("PK\x01\x02")) > maxFiles { // the signature of a central directory entry
 		return nil, exceeds(maxFiles, "files in a ZIP archive")
 	}
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
@@ -22,7 +22,7 @@ func Unzip(data []byte) (*zip.Reader, error) {
 	return r, nil
 }
 
-// An archive has the XML files of a ZIP.
+// An archive has the XML files of a workbook's ZIP, which are called parts. Each can be read only once.
 type archive struct {
 	*budget
 	files map[string]*zip.File // by their names in lower case; nil once they have been read

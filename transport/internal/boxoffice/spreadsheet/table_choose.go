@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// unread is a sheet of a workbook that has not been read yet.
-type unread struct {
+// unreadSheet is a sheet of a workbook that has not been read yet.
+type unreadSheet struct {
 	name   string
 	hidden bool
 	read   func() (*grid, error)
@@ -20,7 +20,7 @@ type unread struct {
 func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	a, err := openArchive(data, b)
 	if err != nil {
-		return nil, checkRefused("workbook", "%v", err)
+		return nil, fileError("workbook", "%v", err)
 	}
 	open := openWorkbook
 	if WorkbookFormat(data) == "ods" {
@@ -28,12 +28,12 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	}
 	sheets, err := open(a)
 	if err != nil {
-		return nil, checkRefused("workbook", "%v", err)
+		return nil, fileError("workbook", "%v", err)
 	}
 	if len(sheets) == 0 {
-		return nil, checkRefused("workbook", "has no sheet")
+		return nil, fileError("workbook", "has no sheet")
 	}
-	var visible, hidden, named []unread
+	var visible, hidden, named []unreadSheet
 	var names []string
 	for _, s := range sheets {
 		if len(s.name) > maxName {
@@ -41,7 +41,7 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 		}
 		switch names = append(names, s.name); {
 		case o.Sheet != "" && named == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
-			named = []unread{s}
+			named = []unreadSheet{s}
 		case s.hidden:
 			hidden = append(hidden, s)
 		default:
@@ -51,7 +51,7 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	if sheets = append(visible, hidden...); named != nil {
 		sheets = named
 	} else if o.Sheet != "" {
-		return nil, checkRefused("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
+		return nil, fileError("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
 	}
 	t, err := choose(sheets, o)
 	if err == nil {
@@ -61,14 +61,14 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 }
 
 // choose reads the first sheet that has a header, or with tableOptions.Compare the best. If none has one, it returns the first.
-func choose(sheets []unread, o tableOptions) (*Table, error) {
+func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	var first *Table
 	var found []*Table
 	named := map[*Table]int{}
 	for ; len(sheets) > 0 && (len(found) == 0 || o.Compare && !sheets[0].hidden); sheets = sheets[1:] {
 		g, err := sheets[0].read()
 		if err != nil {
-			return nil, checkRefused("sheet "+sheets[0].name, "%v", err)
+			return nil, fileError("sheet "+sheets[0].name, "%v", err)
 		}
 		t := g.table(sheets[0].name)
 		if t.findHeader(o.Header) == 0 {
@@ -89,7 +89,7 @@ func choose(sheets []unread, o tableOptions) (*Table, error) {
 	return t, nil
 }
 
-func namesOf(sheets []unread) string {
+func namesOf(sheets []unreadSheet) string {
 	names := make([]string, len(sheets))
 	for i, s := range sheets {
 		names[i] = fmt.Sprintf("%q", s.name)

@@ -34,7 +34,7 @@ func toUTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 		name, guessed = "Mac OS Roman", charmap.Macintosh // only old Mac applications end lines with CR alone
 	}
 	if at := foreignWord(data); at >= 0 {
-		return nil, nil, checkRefused(lineOf(data, at), "the text is neither UTF-8 nor in a Western encoding: save it as \"CSV UTF-8\" or .xlsx, or name its charset in the content type")
+		return nil, nil, fileError(lineOf(data, at), "the text is neither UTF-8 nor in a Western encoding: save it as \"CSV UTF-8\" or .xlsx, or name its charset in the content type")
 	}
 	at := bytes.IndexFunc(data, func(r rune) bool { return r == utf8.RuneError })
 	return decode(data, guessed), []chart.Problem{{

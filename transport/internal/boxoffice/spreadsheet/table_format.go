@@ -77,14 +77,14 @@ func formatOf(id int, code string) cellFormat {
 // show returns a cell's text and type. Numbers have a decimal point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
 func (w *workbook) show(value, kind, style string) (string, CellType) {
 	switch kind {
-	case "s":
+	case "s": // an index in the shared strings
 		if i, err := strconv.Atoi(value); err == nil && i >= 0 && i < len(w.strings) {
 			return w.strings[i], CellType{}
 		}
 		return "", CellType{}
-	case "b":
+	case "b": // a boolean
 		return strconv.FormatBool(value == "1"), CellType{}
-	case "", "n":
+	case "", "n": // a number
 	default:
 		return value, CellType{}
 	}

@@ -28,7 +28,7 @@ type run struct {
 	typed        []typedCell
 }
 
-// merged is a cell that covers others, down to row bottom.
+// merged is a cell that is merged vertically, from row top to row bottom.
 type merged struct{ column, top, bottom int }
 
 // begin starts a row. If number is 0, the row's number is one more than the last one's.
@@ -45,7 +45,7 @@ func (g *grid) begin(number int, hidden bool) error {
 	return nil
 }
 
-// end stores the current row, which stands for so many equal ones. An empty row costs nothing.
+// end stores the current row as a run of this many equal rows. An empty row is neither stored nor charged to the budget.
 func (g *grid) end(rows int) error {
 	if cells := g.row.Cells; len(cells) > 0 {
 		text := 0

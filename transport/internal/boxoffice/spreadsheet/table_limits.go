@@ -11,7 +11,7 @@ const (
 	maxFiles    = 10_000 // in the archive
 	maxSheets   = 1000
 	maxUnpacked = 256 << 20 // bytes of the files that are read
-	maxIndex    = 8 << 20   // bytes of one file that says where things are and how they look
+	maxIndex    = 8 << 20   // bytes of one XML file that lists sheets, relationships or styles
 	maxToken    = 1 << 20   // bytes of one XML tag or text
 	maxDepth    = 64        // of XML elements
 	maxRows     = 2_000_000 // or lines of text; twice the seats of the largest chart
@@ -46,7 +46,7 @@ func (q *quota) take(n int) error {
 	return nil
 }
 
-// A budget is what one workbook may still cost.
+// A budget has the quotas of one workbook.
 type budget struct {
 	ctx                                         context.Context
 	sheets, unpacked, rows, cells, text, shared quota
@@ -72,7 +72,7 @@ func appendText(text, more []byte) ([]byte, error) {
 	return append(text, more...), nil
 }
 
-// grow is append for long lists. Doubling allocates twice a list's final capacity in all, and append five times.
+// grow is like append, but doubles the capacity. In total that allocates 2 times a long list's final size, and append 5 times.
 func grow[T any](list []T, v T) []T {
 	if len(list) == cap(list) {
 		list = append(make([]T, 0, 2*len(list)+1), list...)

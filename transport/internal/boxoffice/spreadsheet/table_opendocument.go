@@ -12,12 +12,12 @@ import (
 type document struct {
 	cost     *budget
 	grid     *grid // of the sheet being read
-	sheets   []unread
+	sheets   []unreadSheet
 	text     []byte // of the cell being read
 	date1904 bool
 }
 
-func openDocument(a archive) ([]unread, error) {
+func openDocument(a archive) ([]unreadSheet, error) {
 	d := &document{cost: a.budget}
 	if err := a.eachElement("content.xml", d.element); err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func (d *document) element(x *decoder, start xml.StartElement) error {
 	case "table":
 		g := &grid{cost: d.cost, date1904: d.date1904}
 		d.grid = g
-		d.sheets = append(d.sheets, unread{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
+		d.sheets = append(d.sheets, unreadSheet{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
 		return d.cost.sheets.take(1)
 	case "table-row":
 		if d.grid == nil {
@@ -96,14 +96,14 @@ func (d *document) row(x *decoder, e xml.StartElement) error {
 func repeated(e xml.StartElement, name string) int {
 	text := attribute(e, name)
 	if text == "" {
-		return 1 // as for most elements, and the error of Atoi would be allocated
+		return 1 // the usual case; avoids allocating Atoi's error
 	}
 	n, _ := strconv.Atoi(text)
 	return max(1, min(n, maxRows))
 }
 
-// filledUp matches a number such as 007.
-var filledUp = regexp.MustCompile(`^0\d+$`)
+// zeroPadded matches a number such as 007.
+var zeroPadded = regexp.MustCompile(`^0\d+$`)
 
 // cell returns a cell's type and text: its paragraphs or, for a number or date, its value as cellFormat writes it.
 func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error) {
@@ -140,7 +140,7 @@ func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error
 	switch kind := attribute(e, "value-type"); kind {
 	case "float", "percentage", "currency":
 		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
-		if err == nil && !strings.Contains(text, "E+") && !filledUp.MatchString(text) {
+		if err == nil && !strings.Contains(text, "E+") && !zeroPadded.MatchString(text) {
 			text, unit := cellFormat{}.number(v, 0), attribute(e, "currency")
 			if kind == "percentage" {
 				unit = "%"

@@ -36,7 +36,7 @@ type splitter struct {
 func newSplitter(separator rune) *splitter {
 	s := new(splitter)
 	s.buffer = bufio.NewReader(&s.text)
-	s.csv = newReader(s.buffer, separator) // which uses a bufio.Reader as it is
+	s.csv = newReader(s.buffer, separator) // csv.NewReader reuses a bufio.Reader, so resetting s.buffer resets its input
 	s.csv.LazyQuotes = true
 	return s
 }

@@ -28,13 +28,13 @@ func readText(ctx context.Context, data []byte, o tableOptions) (*Table, error) 
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
 	if line, ok := overlong(text); ok {
-		return nil, checkRefused(fmt.Sprintf("line %d", line), "is longer than %d KiB: this is not a table", maxLine>>10)
+		return nil, fileError(fmt.Sprintf("line %d", line), "is longer than %d KiB: this is not a table", maxLine>>10)
 	}
 	if bytes.Count(text, []byte("\n")) > maxRows {
-		return nil, checkRefused("file", "%v", exceeds(maxRows, "lines"))
+		return nil, fileError("file", "%v", exceeds(maxRows, "lines"))
 	}
 	t := &Table{Warnings: warnings, ctx: ctx}
-	if separator, rest, said := excelSeparator(text); said {
+	if separator, rest, found := excelSeparator(text); found {
 		t.rows = separated(rest, separator, 1)
 		t.findHeader(o.Header)
 	} else {
@@ -56,7 +56,7 @@ func overlong(text []byte) (line int, found bool) {
 }
 
 // excelSeparator reads the line "sep=;", which tells Excel the separator.
-func excelSeparator(text []byte) (separator rune, rest []byte, said bool) {
+func excelSeparator(text []byte) (separator rune, rest []byte, found bool) {
 	first, rest, _ := bytes.Cut(text, []byte("\n"))
 	first = bytes.Trim(first, "\"\r ")
 	if len(first) != len("sep=;") || !strings.EqualFold(string(first[:4]), "sep=") || strings.ContainsRune("\"\r\n", rune(first[4])) || first[4] >= 0x80 {
@@ -65,17 +65,17 @@ func excelSeparator(text []byte) (separator rune, rest []byte, said bool) {
 	return rune(first[4]), rest, true
 }
 
-// guessSeparator chooses the separator with which a row names most columns, and of several the one that splits it most. If no row names any, it chooses the most
-// frequent separator, so that problems quote the cells as they were meant.
+// guessSeparator chooses the separator that gives the header the most recognized columns, and in a tie the most cells. Without a
+// header it chooses the most frequent separator, so that error messages quote the cells as they were meant.
 func (t *Table) guessSeparator(text []byte, o tableOptions) {
-	most, best := -1, 0
+	bestCount, bestNamed := -1, 0
 	head := text[:min(len(text), 4096)]
 	for _, separator := range ",;\t|" {
 		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
 		named, count := try.findHeader(o.Header), bytes.Count(head, []byte(string(separator)))
-		if named > best || named == best && len(try.Header.Cells) > len(t.Header.Cells) || best == 0 && count > most {
+		if named > bestNamed || named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells) || bestNamed == 0 && count > bestCount {
 			t.rows, t.Header = try.rows, try.Header
-			best, most = named, count
+			bestNamed, bestCount = named, count
 		}
 	}
 }
@@ -89,7 +89,7 @@ func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 			start := r.InputOffset()
 			in.bytes, in.separators = 0, 0
 			cells, err := r.Read()
-			parse, wrong := errors.AsType[*csv.ParseError](err)
+			parse, isParseErr := errors.AsType[*csv.ParseError](err)
 			switch {
 			case in.tooLong:
 				yield(Row{Number: skipped + 1 + bytes.Count(text[:start], []byte("\n")), Flaw: longRow})
@@ -99,7 +99,7 @@ func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 				if !yield(cleaned(line+skipped, lax.unpacked(cells))) {
 					return
 				}
-			case wrong:
+			case isParseErr:
 				if !yield(reparse(text[start:r.InputOffset()], lax, parse, skipped)) {
 					return
 				}

@@ -5,8 +5,8 @@ import (
 	"unicode"
 )
 
-// A CellType is what a workbook says about a number, and the text of its cell does not. It is zero for text, and for whole
-// numbers without a unit.
+// A CellType is what a workbook records about a numeric cell besides its text. It is zero for text cells, and for whole numbers
+// without a unit.
 type CellType struct {
 	Number bool   // a point in the cell is a decimal point
 	Unit   string // "%" if the cell shows a hundred times its value, or a currency's code or symbol; may be empty
@@ -31,7 +31,7 @@ func (r Row) Type(at int) CellType {
 // typeOf returns the type of a number that has this text and unit.
 func typeOf(text, unit string) CellType {
 	if len(unit) > len(typedCell{}.unit) {
-		unit = "?" // no currency, so the amount is rejected
+		unit = "?" // too long to store; "?" is not a currency, so the amount is rejected
 	}
 	return CellType{unit != "" || strings.Contains(text, "."), unit}
 }
@@ -47,7 +47,7 @@ func withType(cells []typedCell, column int, t CellType) []typedCell {
 
 // unitOf returns the unit that a format code of Excel shows: [$€-407], [$USD], "CHF", £ or %.
 func unitOf(code string) string {
-	code, _, _ = strings.Cut(code, ";") // that of positive numbers
+	code, _, _ = strings.Cut(code, ";") // the first section is the format of positive numbers
 	literal := ""
 	for _, part := range quotedInFormat.FindAllString(code, -1) {
 		if unit, named := strings.CutPrefix(part, "[$"); named {

@@ -17,7 +17,7 @@ type workbook struct {
 	archive
 	strings []string
 	formats []cellFormat // by the cells' style numbers
-	date0   int          // days between the workbook's day 0 and that of 1900
+	date0   int          // days from 1899-12-30 to the workbook's day 0: 1462 in the 1904 date system, otherwise 0
 	buffer  []byte       // of the text being read
 }
 
@@ -27,7 +27,7 @@ type sheetRef struct {
 	Rel   string `xml:"id,attr"`
 }
 
-func openWorkbook(a archive) ([]unread, error) {
+func openWorkbook(a archive) ([]unreadSheet, error) {
 	w := &workbook{archive: a}
 	main := ""
 	relations, err := w.relations("")
@@ -64,7 +64,7 @@ func openWorkbook(a archive) ([]unread, error) {
 }
 
 // link finds the parts to which the workbook's relationships lead, and reads those that all sheets share.
-func (w *workbook) link(main string, sheets []sheetRef) ([]unread, error) {
+func (w *workbook) link(main string, sheets []sheetRef) ([]unreadSheet, error) {
 	targets := map[string]string{}
 	relations, err := w.relations(main)
 	if err != nil {
@@ -82,10 +82,10 @@ func (w *workbook) link(main string, sheets []sheetRef) ([]unread, error) {
 			return nil, err
 		}
 	}
-	var all []unread
+	var all []unreadSheet
 	for _, s := range sheets {
 		if part := targets[s.Rel]; strings.Contains(part, "worksheets/") { // leaves out sheets that are diagrams
-			all = append(all, unread{name: s.Name, hidden: s.State != "" && s.State != "visible", read: func() (*grid, error) { return w.read(part) }})
+			all = append(all, unreadSheet{name: s.Name, hidden: s.State != "" && s.State != "visible", read: func() (*grid, error) { return w.read(part) }})
 		}
 	}
 	return all, nil
@@ -108,7 +108,7 @@ func (w *workbook) relations(part string) ([]relation, error) {
 	if _, limited := errors.AsType[limitError](err); limited {
 		return nil, err
 	}
-	if err != nil || len(folder) > maxName { // each target repeats the folder
+	if err != nil || len(folder) > maxName { // a long folder name would be copied into every target
 		return nil, nil // the code that needs a missing part reports it
 	}
 	for i, r := range doc.All {

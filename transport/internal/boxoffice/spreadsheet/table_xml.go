@@ -21,7 +21,7 @@ func newDecoder(ctx context.Context, from io.Reader) *decoder {
 	return d
 }
 
-// Read is for d.raw.
+// Read feeds d.raw. It fails once the context ends or the current token exceeds maxToken.
 func (d *decoder) Read(p []byte) (int, error) {
 	if err := d.ctx.Err(); err != nil {
 		return 0, err
