@@ -39,9 +39,9 @@ const day = 24 * time.Hour
 
 // validity converts --days into the time for which a certificate is valid.
 func validity(days int) (time.Duration, error) {
-	const most = 36500
-	if days < 1 || days > most {
-		return 0, fmt.Errorf("--days %d: want 1 to %d", days, most)
+	const maxDays = 36500
+	if days < 1 || days > maxDays {
+		return 0, fmt.Errorf("--days %d: want 1 to %d", days, maxDays)
 	}
 	return time.Duration(days) * day, nil
 }
@@ -56,11 +56,11 @@ type issuedCert struct {
 }
 
 func (m *issuedCert) print(t *cli.Term) {
-	said := "written"
+	outcome := "written"
 	if m.Kept {
-		said = "already exists"
+		outcome = "already exists"
 	}
-	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, cli.Time(m.NotAfter))
+	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, outcome, cli.Time(m.NotAfter))
 }
 
 // makeDir creates the directory, readable for everybody. The key files have modes of their own.
@@ -68,12 +68,12 @@ func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 
 // keptPair reports whether both files of a pair exist and --keep keeps them. One file without the other is an error.
 func (c *certFlags) keptPair(cert, key string) (bool, error) {
-	taken := peertls.Absent(c.Force, cert, key)
-	if taken == nil {
+	existsErr := peertls.Absent(c.Force, cert, key)
+	if existsErr == nil {
 		return false, nil
 	}
 	if !c.Keep {
-		return false, fmt.Errorf("%w: --force replaces it, --keep leaves it", taken)
+		return false, fmt.Errorf("%w: --force replaces it, --keep leaves it", existsErr)
 	}
 	for _, path := range []string{cert, key} {
 		if _, err := os.Lstat(path); err != nil {
@@ -92,7 +92,7 @@ type certCACmd struct {
 
 // Run writes ca.pem and ca-key.pem.
 func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
-	lasts, err := validity(c.Days)
+	lifetime, err := validity(c.Days)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	if m.Kept {
 		err = c.keep(m)
 	} else {
-		err = c.write(m, lasts)
+		err = c.write(m, lifetime)
 	}
 	if err != nil {
 		return err
@@ -124,8 +124,8 @@ func (c *certCACmd) keep(m *issuedCert) error {
 	return nil
 }
 
-func (c *certCACmd) write(m *issuedCert, lasts time.Duration) error {
-	_, pair, err := peertls.NewCA(c.Name, lasts)
+func (c *certCACmd) write(m *issuedCert, lifetime time.Duration) error {
+	_, pair, err := peertls.NewCA(c.Name, lifetime)
 	if err != nil {
 		return fmt.Errorf("--name: %w", err)
 	}

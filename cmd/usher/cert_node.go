@@ -34,7 +34,7 @@ type certNodes struct {
 
 // Run writes NODE_ID.pem and NODE_ID-key.pem for each node.
 func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
-	lasts, err := c.check()
+	lifetime, err := c.check()
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 		return err
 	}
 	for _, m := range report.Nodes {
-		if err := c.one(ca, m, report.CA, lasts); err != nil {
+		if err := c.issueOrKeep(ca, m, report.CA, lifetime); err != nil {
 			return fmt.Errorf("node %s: %w", m.NodeID, err)
 		}
 	}
@@ -98,8 +98,8 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 	for _, id := range c.NodeID {
 		m := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
 		for _, path := range []string{m.Certificate, m.Key} {
-			if whose, ok := taken[system.FileKey(path)]; ok {
-				return nil, fmt.Errorf("node id %q: its file %s would overwrite that of %s", id, path, whose)
+			if owner, ok := taken[system.FileKey(path)]; ok {
+				return nil, fmt.Errorf("node id %q: its file %s would overwrite that of %s", id, path, owner)
 			}
 			taken[system.FileKey(path)] = "node " + id
 		}
@@ -112,17 +112,17 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 	return report, nil
 }
 
-func (c *certNodeCmd) one(ca *peertls.CA, m *issuedCert, caFile string, lasts time.Duration) error {
+func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, m *issuedCert, caFile string, lifetime time.Duration) error {
 	force := c.Force
 	if m.Kept {
 		err := c.keep(m, caFile)
-		ends := err == nil && time.Until(m.NotAfter) < min(renewBefore, lasts/3)
-		if !ends && !errors.Is(err, peertls.ErrExpired) {
+		expiresSoon := err == nil && time.Until(m.NotAfter) < min(renewBefore, lifetime/3)
+		if !expiresSoon && !errors.Is(err, peertls.ErrExpired) {
 			return err
 		}
 		m.Kept, force = false, true
 	}
-	pair, err := ca.Issue(peertls.Request{NodeID: m.NodeID, Hosts: c.Host, Life: lasts})
+	pair, err := ca.Issue(peertls.Request{NodeID: m.NodeID, Hosts: c.Host, Life: lifetime})
 	if err != nil {
 		return err
 	}

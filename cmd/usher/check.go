@@ -32,11 +32,11 @@ func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 		if err := disk.CheckReadable(data); err != nil {
 			return err
 		}
-		some, err := replicaDirs(data)
+		replicas, err := replicaDirs(data)
 		if err != nil {
 			return err
 		}
-		dirs = append(dirs, some...)
+		dirs = append(dirs, replicas...)
 	}
 	rep, err := inspect.Folders(ctx, dirs...)
 	if err != nil {

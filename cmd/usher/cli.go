@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// clusterCmd is usher cluster. Unlike the others, recover calls no server.
+// clusterCmd is usher cluster. Its subcommand recover is added here, because it works on local files and calls no server.
 type clusterCmd struct {
 	commands.ClusterCmd
 	Recover recoverCmd `cmd:"" help:"Create a data directory from one node's data, after the majority is lost permanently."`

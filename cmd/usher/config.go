@@ -73,7 +73,7 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := n.engine.Validate(); err != nil {
 		return server.InFlags(err)
 	}
-	// Validate wants an engine, and for these three an open one.
+	// Validate needs an engine. A zero one is enough once the three settings that need an open engine are turned off.
 	n.server.Engine = transport.View(new(engine.Engine))
 	n.server.People.Join, n.server.People.Hold, n.server.ClosedWithoutKeys = false, false, false
 	if err := n.server.Validate(); err != nil {

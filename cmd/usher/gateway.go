@@ -40,14 +40,14 @@ func (c *gatewayCmd) Help() string {
 Create its key on a node's machine: usher key create --name gateways --role gateway --out gateway.key`
 }
 
-// gatewayConfig is what the flags make of a gateway, before it opens a port.
+// gatewayConfig is a gateway's configuration, built from the flags before any port is opened.
 type gatewayConfig struct {
 	gateway      gateway.Config
 	certificates https.Certificates // nil for plain HTTP
 	stopTraces   func()
 }
 
-// configure checks the flags, and reads the files that they name. It writes nothing, and calls nobody.
+// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls.
 func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gatewayConfig, err error) {
 	if err := c.checkTrust(log); err != nil {
 		return g, err
@@ -83,19 +83,19 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 		return server.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	var aside sync.WaitGroup
-	aside.Go(func() { announceGateway(ctx, t, g) })
+	var background sync.WaitGroup
+	background.Go(func() { announceGateway(ctx, t, g) })
 	err = g.Serve(ctx)
 	cancel()
-	aside.Wait()
+	background.Wait()
 	return err
 }
 
-// announceGateway prints the gateway's addresses once whoever reads them can call it.
+// announceGateway prints the gateway's addresses once it is ready for requests.
 func announceGateway(ctx context.Context, t *cli.Term, g server.Gateway) {
-	late := time.AfterFunc(time.Second, func() { g.Log.Info("usher: waiting for an upstream", "listening", g.Addresses()) })
+	slowStart := time.AfterFunc(time.Second, func() { g.Log.Info("usher: waiting for an upstream", "listening", g.Addresses()) })
 	err := g.WaitReady(ctx)
-	late.Stop()
+	slowStart.Stop()
 	if err != nil {
 		return
 	}

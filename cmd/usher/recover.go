@@ -27,17 +27,17 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	if len(dirs) > 1 {
 		return fmt.Errorf("--data %s has %d replicas: choose one, e.g. %s", c.Data, len(dirs), dirs[0])
 	}
-	later, err := c.source(ctx, "", t.In)
+	erasureSource, err := c.source(ctx, "", t.In)
 	if err != nil {
 		return err
 	}
-	rep, err := engine.RecoverWith(ctx, dirs[0], c.Into, c.options(), later)
+	rep, err := engine.RecoverWith(ctx, dirs[0], c.Into, c.options(), erasureSource)
 	if err != nil {
 		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
-	left := aftermath{readStores: later.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace}
+	advice := aftermath{readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace}
 	if c.JSON {
-		return left.printJSON(t, rep)
+		return advice.printJSON(t, rep)
 	}
 	t.Printf("%s: the data of %s, for one node in a new cluster.\n", c.Into, rep.From)
 	totals := make([]engine.GroupTotals, len(rep.Groups))
@@ -48,6 +48,6 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	for _, w := range rep.Warnings {
 		t.Printf("WARNING: %s\n", w)
 	}
-	left.print(t)
+	advice.print(t)
 	return nil
 }

@@ -78,9 +78,9 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
-	left := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify}
+	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify}
 	if c.JSON {
-		return left.printJSON(t, rep)
+		return advice.printJSON(t, rep)
 	}
 	made := cli.Time(rep.Manifest.MadeAt)
 	if c.Verify {
@@ -89,7 +89,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 		t.Printf("%s: restored the state of %s. Nothing that was sold later is in it.\n", c.Data, made)
 	}
 	printTotals(t, rep.Groups)
-	left.print(t)
+	advice.print(t)
 	return nil
 }
 
@@ -111,8 +111,8 @@ func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 		return nil, err
 	}
 	_, err = io.Copy(f, pipe)
-	_, back := f.Seek(0, io.SeekStart)
-	if err = errors.Join(err, back); err != nil {
+	_, seekErr := f.Seek(0, io.SeekStart)
+	if err = errors.Join(err, seekErr); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil

@@ -11,7 +11,7 @@ import (
 
 // aftermath is what an operator must know after a restore or a recovery. docs/operations/backup.md has the details.
 type aftermath struct {
-	cut                 time.Time // zero if it is unknown
+	cut                 time.Time // the moment whose state was restored; zero if it is unknown
 	readStores          bool      // erasures and revocations came from a continuous backup
 	erasures            int
 	revokedKeys         []string
@@ -19,8 +19,8 @@ type aftermath struct {
 	replaces, rehearsal bool
 }
 
-// unknown says which erasures and revocations the restore cannot know of.
-func (a *aftermath) unknown() string {
+// erasureCaveat says which erasures and revocations the restore cannot know of.
+func (a *aftermath) erasureCaveat() string {
 	if a.readStores {
 		return "Only the erasures and key revocations that reached these backups are known. If a restored cluster has run since, add its location with --erasures-from."
 	}
@@ -28,10 +28,10 @@ func (a *aftermath) unknown() string {
 		"Repeat them (usher erase, usher key revoke), or take them from a continuous backup with --erasures-from."
 }
 
-// printJSON prints a report, which has no field for what is unknown.
+// printJSON prints a report as JSON. The report has no field for erasureCaveat, so that goes to standard error.
 func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	if !a.rehearsal {
-		t.Notef("%s", a.unknown())
+		t.Notef("%s", a.erasureCaveat())
 	}
 	return t.JSON(report)
 }
@@ -46,7 +46,7 @@ func (a *aftermath) print(t *cli.Term) {
 	if a.rehearsal {
 		return
 	}
-	t.Line("%s", a.unknown())
+	t.Line("%s", a.erasureCaveat())
 	if len(a.unfinished) > 0 {
 		t.Printf("These sales were in flight. The server completes them under other IDs, or refunds them. Send their buyers new tickets:\n")
 		table := cli.Table{Indent: "  ", Header: "hold or booking\tevent\tholder\te-mail\treference"}

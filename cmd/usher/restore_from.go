@@ -26,7 +26,8 @@ type storeFlags struct {
 	AllowPartial bool     `help:"If an object of a continuous backup is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
 }
 
-// fromStore restores a continuous backup, or rehearses that. If file is not nil, it restores that with the store's erasures.
+// fromStore restores a continuous backup, or with --verify only checks it. If file is not nil, it restores that backup file instead,
+// and takes only the later erasures and key revocations from the continuous backups.
 func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader) error {
 	source, err := c.source(ctx, c.From, t.In)
 	if err != nil {
@@ -45,14 +46,14 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	if err != nil {
 		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
-	left := aftermath{
+	advice := aftermath{
 		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify,
 	}
 	if c.JSON {
-		return left.printJSON(t, rep)
+		return advice.printJSON(t, rep)
 	}
 	c.printCut(t, rep)
-	left.print(t)
+	advice.print(t)
 	return nil
 }
 
@@ -74,7 +75,7 @@ func openStore(ctx context.Context, location string) (objectstore.Store, error) 
 	return at.Open(ctx)
 }
 
-// source opens the location from, unless that is empty, and those of the flags. The first one becomes the Store.
+// source opens the backups of --from (from, which may be empty) and --erasures-from. The first one becomes source.Store.
 func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (source engine.BackupSource, err error) {
 	source.AllowPartial = c.AllowPartial
 	if from != "" {

@@ -39,7 +39,7 @@ type serveCmd struct {
 	public bool // other machines can reach the API, and are not trusted; set by checkTrust
 }
 
-// nodeConfig is what the flags make of a node, before it opens a port or its data directory.
+// nodeConfig is a node's configuration, built from the flags before any port or the data directory is opened.
 type nodeConfig struct {
 	engine       engine.Config
 	server       transport.Config
@@ -48,7 +48,7 @@ type nodeConfig struct {
 	stopTraces   func()
 }
 
-// configure checks the flags, and reads the files that they name. It writes nothing, and calls nobody.
+// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls.
 func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfig, err error) {
 	if err := c.checkTrust(log); err != nil {
 		return n, err
@@ -109,10 +109,10 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return server.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	var aside sync.WaitGroup
-	aside.Go(func() { n.secrets.Watch(ctx, s.Engine) })
-	aside.Go(func() {
-		// Whoever reads the line can call the node at once. One of a cluster may have to wait for others, so it does not.
+	var background sync.WaitGroup
+	background.Go(func() { n.secrets.Watch(ctx, s.Engine) })
+	background.Go(func() {
+		// A single node prints "serving" once it is ready. A cluster node does not wait, since that may need the other nodes.
 		if cluster == nil && s.Engine.WaitReady(ctx) != nil {
 			return
 		}
@@ -130,7 +130,7 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 	err = s.Serve(ctx)
 	cancel()
-	aside.Wait()
+	background.Wait()
 	return errors.Join(err, s.Close())
 }
 
@@ -139,7 +139,7 @@ func explainFirstKey(ctx context.Context, t *cli.Term, s *server.Node) {
 	if s.Engine.WaitReady(ctx) != nil {
 		return
 	}
-	if has, err := s.Engine.Access().HasKeys(); has || err != nil {
+	if hasKeys, err := s.Engine.Access().HasKeys(); hasKeys || err != nil {
 		return
 	}
 	if s.Operators == nil {

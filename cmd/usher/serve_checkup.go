@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// checkup returns what usher doctor asks the node s.
+// checkup returns the function that runs the checks of usher doctor on the node s.
 func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
 	n := server.Doctor{Started: time.Now(), DoctorSettings: server.DoctorSettings{
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
@@ -43,15 +43,15 @@ func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config) func(context.Cont
 	}
 	slices.Sort(n.CallsOut)
 	return func(ctx context.Context) transport.Checkup {
-		now := n
-		now.Engine, now.Metrics = s.Engine, s.Registry
-		return now.Examine(ctx)
+		doctor := n
+		doctor.Engine, doctor.Metrics = s.Engine, s.Registry
+		return doctor.Examine(ctx)
 	}
 }
 
 func isHTTPS(url string) bool { return strings.HasPrefix(strings.ToLower(url), "https:") }
 
-// isLocal reports whether only this machine reaches an address that has been checked before.
+// isLocal reports whether a listener's address is loopback, empty or "off".
 func isLocal(addr string) bool {
 	local, err := server.IsLoopback(addr)
 	return addr == "" || addr == "off" || err == nil && local

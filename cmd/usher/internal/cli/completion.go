@@ -66,8 +66,8 @@ func Complete(app *kong.Node, before []string, typed string) Candidates {
 	}
 	c := Candidates{kind: completeWords}
 	switch name, value, joined := strings.Cut(typed, "="); {
-	case at.open != nil:
-		return valuesOf(at.open.Value, typed)
+	case at.pendingFlag != nil:
+		return valuesOf(at.pendingFlag.Value, typed)
 	case at.isFlag(typed) && joined:
 		if flag := at.flag(name); flag != nil {
 			return valuesOf(flag.Value, value)
@@ -90,22 +90,22 @@ func Complete(app *kong.Node, before []string, typed string) Candidates {
 
 // completionPosition is a place in a command line.
 type completionPosition struct {
-	command   *kong.Node
-	open      *kong.Flag // its value comes next
-	arguments int        // how many words were neither commands nor flags
-	flagsEnd  bool       // after --
+	command     *kong.Node
+	pendingFlag *kong.Flag // its value comes next
+	arguments   int        // how many words were neither commands nor flags
+	flagsEnd    bool       // after --
 }
 
 func (p *completionPosition) pass(word string) {
 	child := slices.IndexFunc(p.command.Children, func(n *kong.Node) bool { return n.Name == word })
 	switch {
-	case p.open != nil:
-		p.open = nil
+	case p.pendingFlag != nil:
+		p.pendingFlag = nil
 	case word == "--":
 		p.flagsEnd = true
 	case p.isFlag(word) && word != "-":
 		if flag := p.flag(word); flag != nil && !flag.IsBool() {
-			p.open = flag
+			p.pendingFlag = flag
 		}
 	case child >= 0 && p.arguments == 0:
 		p.command = p.command.Children[child]
@@ -150,19 +150,19 @@ func (p *completionPosition) argument() *kong.Value {
 // choices matches a placeholder that lists all values, such as wal|bolt.
 var choices = regexp.MustCompile(`^[a-z]+(\|[a-z]+)+$`)
 
-// valuesOf returns the candidates for a flag's value or an argument, which its type, enum or placeholder tells.
+// valuesOf returns the candidates for a flag's value or an argument, based on its enum, placeholder or type.
 func valuesOf(v *kong.Value, typed string) Candidates {
 	var all []string
-	switch holder := v.Tag.PlaceHolder; {
+	switch placeholder := v.Tag.PlaceHolder; {
 	case v.Enum != "":
 		all = v.EnumSlice()
-	case choices.MatchString(holder):
-		all = strings.Split(holder, "|")
+	case choices.MatchString(placeholder):
+		all = strings.Split(placeholder, "|")
 	case v.IsBool():
 		all = []string{"true", "false"}
-	case holder == "DIR":
+	case placeholder == "DIR":
 		return Candidates{kind: completeDirs}
-	case strings.HasPrefix(holder, "FILE"), v.Target.Type() == reflect.TypeFor[File]():
+	case strings.HasPrefix(placeholder, "FILE"), v.Target.Type() == reflect.TypeFor[File]():
 		return Candidates{kind: completeFiles}
 	}
 	c := Candidates{kind: completeWords}

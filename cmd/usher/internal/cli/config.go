@@ -87,7 +87,7 @@ func ConfigKeys(command *kong.Node) []*kong.Flag {
 // maxConfigProblems is how many problems one message lists. A file that is meant for another program has one in every line.
 const maxConfigProblems = 5
 
-// load reads the file and checks all its values, also those that are overridden today.
+// load reads the file and checks all its values, even those that a flag or a variable overrides.
 func (c *Config) load() error {
 	doc, err := readDocument(c.file)
 	if err != nil {
@@ -131,7 +131,7 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	return nil
 }
 
-// resolve is called by kong, which would let it win over the environment.
+// resolve is the kong resolver. kong prefers a resolver's value to the environment, so it returns nil for overridden flags.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }

@@ -142,7 +142,7 @@ func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag(
 // syntaxError matches an error of the YAML library. It leaves out the line if that is the first one.
 var syntaxError = regexp.MustCompile(`^(?:yaml: )?(?:line (\d+): )?((?s).*)$`)
 
-// syntaxSuspects are what people write, and YAML does not take. The library's messages name neither the cause nor, often, the right line.
+// syntaxSuspects match common YAML errors. The library's own messages name neither the cause nor, often, the right line.
 var syntaxSuspects = []struct {
 	line   *regexp.Regexp
 	advice string

@@ -67,7 +67,7 @@ func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 	return texts
 }
 
-// parsed returns what the command has made of a flag's texts. Sizes and times stay as they were written: 30d, not 720h0m0s.
+// parsed returns a flag's value as the command has parsed it. Sizes and durations stay as they were written: 30d, not 720h0m0s.
 func parsed(flag *kong.Flag, texts []string) []string {
 	value := reflect.Indirect(flag.Target)
 	if list, ok := value.Interface().([]string); ok {

@@ -17,7 +17,7 @@ func isRedacted(text string) bool { return strings.Contains(text, redacted) }
 
 func isSecret(flag *kong.Flag) bool { return flag.Tag.Has("secret") }
 
-// secretForm matches the secrets that say what they are: those of Stripe, Standard Webhooks, Usher, age, and PEM files.
+// secretForm matches secrets with a known prefix: those of Stripe, Standard Webhooks, Usher, age, and PEM files.
 var secretForm = regexp.MustCompile(`\b((sk|rk)_(test|live)_\S|whsec_\S|(usk|usig)_\w{16})|AGE-SECRET-KEY-|-----BEGIN `)
 
 // tokenForm matches what the secrets of identity providers and CAPTCHA services look like, and names of files rarely do: a long
@@ -78,7 +78,7 @@ func redactURL(text string, secretPath bool) string {
 	switch {
 	case strings.EqualFold(scheme, "file://") || filepath.IsAbs(text):
 		return text
-	case strings.ContainsAny(user, "/?#"): // the @ may as well be in the path or the query, and then so is the host
+	case strings.ContainsAny(user, "/?#"): // the @ may be in the path or query, so what looks like the host may be secret
 		return scheme + redacted
 	case user != "":
 		user = redacted + "@"

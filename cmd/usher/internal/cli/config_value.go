@@ -183,7 +183,7 @@ func plainType(flag *kong.Flag) reflect.Type {
 	return kind
 }
 
-// wanted says what a type takes, given its decoder's error about a text. The text may be a secret in the wrong line.
+// wanted rewrites a decoder's error to say what the type accepts. It never quotes text, which may be a misplaced secret.
 func wanted(kind reflect.Type, text string, err error) error {
 	switch zero := reflect.Zero(kind); {
 	case kind == reflect.TypeFor[time.Duration]():

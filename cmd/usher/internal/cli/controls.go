@@ -16,8 +16,8 @@ func isControl(r rune) bool {
 	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r)
 }
 
-// harmless replaces a control character, except for those that lay out lines.
-func harmless(r rune) rune {
+// replaceControl maps each control character except newline and tab to U+FFFD, so that untrusted text is safe to print.
+func replaceControl(r rune) rune {
 	if isControl(r) && r != '\n' && r != '\t' {
 		return unicode.ReplacementChar
 	}
@@ -32,13 +32,13 @@ func (t *Term) Copy(from io.Reader, mediaType string) error {
 	}
 	if t.Out.terminal {
 		withoutCR := runes.Remove(runes.Predicate(func(r rune) bool { return r == '\r' }))
-		from = transform.NewReader(from, transform.Chain(withoutCR, runes.Map(harmless)))
+		from = transform.NewReader(from, transform.Chain(withoutCR, runes.Map(replaceControl)))
 	}
 	_, err := io.Copy(t.Out, from)
 	return err
 }
 
-// copyJSON needs no parser: outside of strings, JSON has no control characters but white space.
+// copyJSON copies JSON with its control characters escaped. It needs no parser: outside strings, they can only be white space.
 func (t *Term) copyJSON(from io.RuneReader) error {
 	to := bufio.NewWriter(t.Out)
 	for {
@@ -49,7 +49,7 @@ func (t *Term) copyJSON(from io.RuneReader) error {
 		case err != nil:
 			_ = to.Flush() // t.Out remembers its error
 		case r == '\r':
-		case harmless(r) != r:
+		case replaceControl(r) != r:
 			_, err = fmt.Fprintf(to, `\u%04x`, r)
 		default:
 			_, err = to.WriteRune(r)

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/transport/bookinglist"
 )
 
-// InCurrency rewrites amounts such as $25.00 or 25.00 with the code that it returns, so that ParseAmount can read them.
+// InCurrency returns a currency code, such as an event's, or "". Its methods add it to amounts such as $25.00, for ParseAmount.
 type InCurrency func() string
 
 // Amount rewrites an amount. A bare whole number stays, since it may be meant in minor units.

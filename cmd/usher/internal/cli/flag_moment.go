@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Moment is a time that belongs to no event, so it must name its zone: an operator's guess at the default would be hours off.
+// Moment is a flag's value for a point in time. It must include a time zone, because no event provides a default.
 type Moment struct{ time.Time }
 
 // UnmarshalText reads RFC 3339 in any letter case, also with a space for the T, and times as the commands print them.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Period is a time that may be given in days.
+// Period is a flag's value for a duration, which may also be given in days.
 type Period time.Duration
 
 // UnmarshalText reads a number of days such as 14d, or a time as time.ParseDuration does.

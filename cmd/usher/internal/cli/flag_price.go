@@ -45,7 +45,8 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 	code := strings.TrimSpace(before + behind)
 	parts := numberForm.FindStringSubmatch(digits)
 	if parts == nil || !payment.IsCurrency(strings.ToUpper(code)) {
-		// Not ¥, which a file takes for yen with a note. Nor a whole number directly before letters, which may be meant as minor units.
+		// Accept local notations, as in spreadsheets. Exceptions: ¥, which may be yen or yuan, and a whole number directly before
+		// letters, which may be meant as minor units.
 		local, err := bookinglist.ParseAmount(typed, "")
 		if err == nil && !strings.ContainsAny(typed, "¥￥") && (!strings.HasSuffix(text, digits+code) || code == "" || strings.ContainsAny(digits, ".,")) {
 			return local, ""

@@ -47,7 +47,7 @@ type AmountFlags struct {
 	Decimal  string `env:"-" enum:",point,comma" default:"" placeholder:"point|comma" help:"The decimal mark of the file's amounts. Default: inferred from them and their currency."`
 }
 
-// placeholders has the values of the options that are no mappings.
+// placeholders has the value to show in a hint, for each flag that is not of the form KEY=VALUE.
 var placeholders = map[string]string{
 	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
 }

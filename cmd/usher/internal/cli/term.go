@@ -69,7 +69,7 @@ func (s *Output) Failed() bool {
 
 // Printf writes to the report. It replaces control characters other than newlines and tabs.
 func (t *Term) Printf(format string, args ...any) {
-	fmt.Fprint(t.Out, strings.Map(harmless, fmt.Sprintf(format, args...)))
+	fmt.Fprint(t.Out, strings.Map(replaceControl, fmt.Sprintf(format, args...)))
 }
 
 // Line writes a line to the report. Its arguments may have untrusted text.

@@ -19,7 +19,7 @@ func Time(at time.Time) string {
 // Time formats a time in the time zone of an event, or in UTC if the event cannot be read. It returns "" for the zero time.
 func (t *Term) Time(eventID string, at time.Time) string {
 	if at.IsZero() {
-		return "" // without a request
+		return "" // avoids fetching the event
 	}
 	return Time(t.event(eventID).Local(at))
 }
@@ -42,7 +42,7 @@ func (t *Term) event(id string) *engine.Event {
 	if t.events[id] == nil {
 		t.events[id] = new(engine.Event)
 		if t.ReadEvent != nil && id != "" {
-			_ = t.ReadEvent(id, t.events[id]) // the command has done its work, and times name their zone
+			_ = t.ReadEvent(id, t.events[id]) // not worth failing for: times are then printed as UTC
 		}
 	}
 	return t.events[id]

@@ -20,9 +20,8 @@ import (
 // Release is the version that the builder set. main copies it here before anything calls ThisBuild.
 var Release string
 
-// archived has a line with commit and tag, because the archive of a release has no repository beside
-// it. git archive fills the line in (see .gitattributes); in a repository it has only placeholders. The
-// placeholder leaves out the tags of the module transport/client.
+// archived has the commit and tag for builds from a source archive, which has no .git directory. git archive fills them in (see
+// .gitattributes); in a checkout the file has only placeholders. Tags of the module transport/client are excluded.
 //
 //go:embed archived.txt
 var archived string

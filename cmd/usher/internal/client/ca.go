@@ -21,7 +21,7 @@ func (f CAFlag) Trust() error {
 		return err
 	}
 	for _, t := range []http.RoundTripper{http.DefaultTransport, Streaming.Transport} {
-		t.(*http.Transport).TLSClientConfig = trusting.Clone() // each adds the protocols that it speaks
+		t.(*http.Transport).TLSClientConfig = trusting.Clone() // cloned, because each transport modifies NextProtos
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ const (
 	startTimeout  = 10 * time.Second // as long as a server waits for a leader
 	retryInterval = 100 * time.Millisecond
 
-	// listenTimeout is how long a server on this machine, which was started just before, may take until it listens.
+	// listenTimeout is how long a refused connection to this machine is retried, since the server may just have been started.
 	listenTimeout = 2 * time.Second
 )
 
@@ -118,7 +118,7 @@ func (p *Problem) Error() string {
 		text = p.Title
 	}
 	text = fmt.Sprintf("%s (%d %s)", text, p.Status, p.Code)
-	if p.Status >= http.StatusInternalServerError && p.RequestID != "" { // the server's log has these
+	if p.Status >= http.StatusInternalServerError && p.RequestID != "" { // the server logs 5xx errors with this id
 		text += "; request id " + p.RequestID
 	}
 	if p.Outcome == "unknown" {
@@ -209,11 +209,11 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 
 // retryFor returns for how long a request that failed with err is retried.
 func (a *API) retryFor(err error) time.Duration {
-	here := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
+	isLocal := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
 	switch {
 	case isStarting(err):
 		return startTimeout
-	case here && syserr.ConnRefused(err):
+	case isLocal && syserr.ConnRefused(err):
 		return listenTimeout
 	}
 	return -1

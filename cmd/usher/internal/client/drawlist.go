@@ -27,16 +27,16 @@ type DrawList struct {
 
 var drawColumns = []string{"entrant", "tier", "place"}
 
-// ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants, which has about that many entrants.
-func ReadDrawList(r io.Reader, about int) (*DrawList, error) {
+// ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants. sizeHint is the expected number of entrants.
+func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 	in := csv.NewReader(r)
 	in.ReuseRecord, in.FieldsPerRecord = true, len(drawColumns)
 	head, err := in.Read()
 	if err != nil || !slices.Equal(head, drawColumns) {
 		return nil, fmt.Errorf("line 1 is not %q: this is not the list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
 	}
-	about = min(max(about, 0), 1<<24) // the number may come from a server: limit the memory for it
-	d := &DrawList{Entrants: make([]waitroom.DrawEntry, 0, about), places: make([]uint32, 0, about)}
+	sizeHint = min(max(sizeHint, 0), 1<<24) // the number may come from a server: limit the memory for it
+	d := &DrawList{Entrants: make([]waitroom.DrawEntry, 0, sizeHint), places: make([]uint32, 0, sizeHint)}
 	for {
 		fields, err := in.Read()
 		if errors.Is(err, io.EOF) {

@@ -34,7 +34,7 @@ type ListFlags struct {
 
 // WriteFlags are the flags of a command that makes one change through the API.
 type WriteFlags struct {
-	// It has no variable, because one key for all commands of a shell would make the second one fail.
+	// It has no environment variable, because reusing one key for all commands of a shell would make the second one fail.
 	IdempotencyKey string `env:"-" placeholder:"KEY" help:"Any text that makes the command safe to retry: with the same key, it takes effect only once."`
 	cli.JSONFlag
 	ServerChange

@@ -84,7 +84,7 @@ type refusal struct {
 func (r *refusal) Error() string { return r.text }
 func (r *refusal) Unwrap() error { return r.Problem }
 
-// explained adds to a refused key what to do.
+// explained adds advice to an authentication or authorization error. It returns other errors unchanged.
 func (a *API) explained(err error) error {
 	var p *Problem
 	if !errors.As(err, &p) || p.Code != "unauthenticated" && p.Code != "forbidden" {

@@ -134,18 +134,18 @@ func Decode(raw []byte, into any) error {
 	return d.Decode(into)
 }
 
-// InCurrencyOf uses the currency of the event or booking at a path. It asks the server only if an amount needs that. If that
-// fails, the amount stays as it is.
+// InCurrencyOf returns a lazy lookup of the currency of the event or booking at a path. If the lookup fails, amounts stay as they
+// were typed.
 func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrency {
 	return sync.OnceValue(func() string {
-		var of struct {
+		var resource struct {
 			Amount engine.Money
 			Prices map[string]engine.Money
 			engine.PriceSettings
 		}
-		if _, err := Send(ctx, server, Get(path), &of); err != nil || of.Amount.Currency != "" {
-			return of.Amount.Currency
+		if _, err := Send(ctx, server, Get(path), &resource); err != nil || resource.Amount.Currency != "" {
+			return resource.Amount.Currency
 		}
-		return (&engine.Event{Prices: of.Prices, PriceSettings: of.PriceSettings}).Currency()
+		return (&engine.Event{Prices: resource.Prices, PriceSettings: resource.PriceSettings}).Currency()
 	})
 }

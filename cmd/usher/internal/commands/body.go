@@ -37,9 +37,9 @@ func addAmount(body object, flag, text string) error {
 	return nil
 }
 
-// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
-// --settings, not all of them.
-func within(settings object, name string) object {
+// nestedObject returns the object settings[name], and creates it if necessary. Writing into it lets a flag replace one price or
+// limit of --settings, and keep the others.
+func nestedObject(settings object, name string) object {
 	inner, ok := settings[name].(object)
 	if !ok {
 		inner = object{}

@@ -63,7 +63,7 @@ func (f *paymentFlags) addPayment(body object) error {
 	return nil
 }
 
-// orderFlags have what a shop stores with a booking. They have no variables, which would put one buyer on all bookings.
+// orderFlags have what a shop stores with a booking. They ignore the environment, which would put one buyer on all bookings.
 type orderFlags struct {
 	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
@@ -86,17 +86,17 @@ func (f *orderFlags) order() (object, error) {
 			body[field] = orNull(*text)
 		}
 	}
-	for _, of := range []struct {
+	for _, flag := range []struct {
 		field, want string
 		texts       []string
 	}{{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name}, {"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field}} {
-		given, err := cli.Pairs(of.texts, of.want)
+		given, err := cli.Pairs(flag.texts, flag.want)
 		if err != nil {
 			return nil, err
 		}
 		inner := object{}
 		for key, text := range given {
-			inner[key], body[of.field] = orNull(text), inner
+			inner[key], body[flag.field] = orNull(text), inner
 		}
 	}
 	return body, nil

@@ -159,7 +159,7 @@ func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Even
 
 func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
 	path := client.Query{"sha256": e.ChartSHA256}.On(client.ChartPath(e.ChartID))
-	body, err := server.Open(ctx, path, "application/json") // a stadium's is longer than Call takes
+	body, err := server.Open(ctx, path, "application/json") // a stadium's chart can exceed client.MaxResponse
 	if err != nil {
 		return nil, err
 	}
@@ -172,9 +172,9 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 }
 
 // send imports some of the bookings, and collects those that were refused.
-func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, some []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
-	items := make([]importItem, len(some))
-	for i, b := range some {
+func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, batch []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
+	items := make([]importItem, len(batch))
+	for i, b := range batch {
 		items[i] = importItem{
 			EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, HolderID: b.HolderID, Amount: b.Amount, PaymentID: b.PaymentID, OrderDetails: b.OrderDetails,
 		}
@@ -189,12 +189,12 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", object{"items": items, "dry_run": c.DryRun}), &response); err != nil {
 		return err
 	}
-	if len(response.Items) != len(some) {
-		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(response.Items), len(some)))
+	if len(response.Items) != len(batch) {
+		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(response.Items), len(batch)))
 	}
 	for i := range response.Items {
 		it := &response.Items[i]
-		it.Where = some[i].Where
+		it.Where = batch[i].Where
 		counts[it.Status]++
 		switch {
 		case c.JSON:

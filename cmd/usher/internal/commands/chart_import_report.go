@@ -45,12 +45,12 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 		t.Printf("%s can be used%s; nothing was stored. To store it:\n\n  %s\n", c.File.Name(), warned(len(a.Warnings)), c.importCommand())
 		return nil
 	}
-	said := "stored"
+	outcome := "stored"
 	if status == http.StatusOK {
-		said = "already exists"
+		outcome = "already exists"
 	}
 	t.Printf("chart %s %s: %d seats in %d sections, %d categories, %d areas, sha256 %s\n",
-		a.ChartID, said, a.Seats, a.Sections, a.ChartInfo.Categories, a.ChartInfo.Areas, a.SHA256)
+		a.ChartID, outcome, a.Seats, a.Sections, a.ChartInfo.Categories, a.ChartInfo.Areas, a.SHA256)
 	if len(a.Contents.Categories) > 0 {
 		c.printNext(t, &a)
 	}
@@ -66,21 +66,21 @@ func warned(n int) string {
 
 func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
 	in := &a.Contents
-	var there []string
+	var parts []string
 	if a.Seats > 0 {
-		there = append(there, fmt.Sprintf("%s in %s, %s", countedWithCommas(a.Seats, "seat"), countedWithCommas(a.Rows, "row"), countedWithCommas(a.Sections, "section")))
+		parts = append(parts, fmt.Sprintf("%s in %s, %s", countedWithCommas(a.Seats, "seat"), countedWithCommas(a.Rows, "row"), countedWithCommas(a.Sections, "section")))
 	}
 	standing := 0
 	for _, area := range in.Areas {
 		standing += area.Capacity
 	}
 	if standing > 0 {
-		there = append(there, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
+		parts = append(parts, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
 	}
 	if in.Drawings > 0 {
-		there = append(there, countedWithCommas(in.Drawings, "drawing"))
+		parts = append(parts, countedWithCommas(in.Drawings, "drawing"))
 	}
-	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(there, "; "))
+	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(parts, "; "))
 
 	categories := cli.NewGrid("CATEGORY", "SEATS", "STANDING", "ACCESSIBLE", "COMPANION", "RESTRICTED VIEW")
 	for i := range in.Categories {
@@ -97,14 +97,14 @@ func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
 	}
 	for _, g := range []struct {
 		*cli.Grid
-		of   int
-		what string
+		total int
+		what  string
 	}{{categories, a.ChartInfo.Categories, "categories"}, {sections, a.Sections, "sections"}, {areas, a.ChartInfo.Areas, "areas"}} {
 		if len(g.Names) == 0 {
 			continue
 		}
 		t.Printf("%s\n", strings.Join(g.Lines(), "\n"))
-		if more := g.of - len(g.Names); more > 0 {
+		if more := g.total - len(g.Names); more > 0 {
 			t.Printf("… and %s more %s; --json lists them\n", humanize.Comma(int64(more)), g.what)
 		}
 		t.Printf("\n")

@@ -188,7 +188,7 @@ func (c *checkinCountCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCheckinCounts)
 }
 
-// checkinCounts tells a server that does not count who is inside from one that counts nobody.
+// checkinCounts makes Inside a pointer, to distinguish a server that does not send it from a count of 0.
 type checkinCounts struct {
 	engine.CheckinCounts
 	Inside *int `json:"inside,omitempty"`

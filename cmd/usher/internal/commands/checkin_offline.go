@@ -19,8 +19,8 @@ import (
 	"github.com/usherhq/usher/engine/keyboard"
 )
 
-// This file checks tickets without a network, with an event's public keys and its list of valid tickets. It remembers who
-// came in, in a file, until the server can be told.
+// This file checks tickets without a network, with an event's public keys and its list of valid tickets. It appends each scan to a
+// file, which usher checkin send uploads later.
 
 // The files in a scanner's directory.
 const (
@@ -45,13 +45,13 @@ type offlineScan struct {
 type offlineScanner struct {
 	keys    map[string]ed25519.PublicKey
 	tickets map[string]*engine.Guest
-	lost    []engine.TicketRange
+	lost    []engine.TicketRange // tickets whose sale was lost when a backup was restored
 	scans   *os.File
 	local   func(time.Time) time.Time
 	now     func() time.Time
 }
 
-// openScanner reads a directory. It must have been downloaded.
+// openScanner reads a directory that usher tickets download has written.
 func openScanner(folder string) (*offlineScanner, error) {
 	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now, local: venueTime(folder)}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, keysFile)), s.readList(filepath.Join(folder, listFile))); err != nil {
@@ -145,13 +145,13 @@ type refusedScanError struct{ Why string }
 
 func (e *refusedScanError) Error() string { return e.Why }
 
-// idIn returns the id in a ticket that one of the event's keys has signed, or that somebody has typed.
+// idIn returns the ticket id in a scanned JWT, after verifying its signature. Text without a dot is taken for a typed id.
 func (s *offlineScanner) idIn(text string) (string, error) {
 	if !strings.Contains(text, ".") {
 		return strings.ToLower(text), nil
 	}
-	var said jwt.RegisteredClaims
-	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &said, func(t *jwt.Token) (any, error) {
+	var claims jwt.RegisteredClaims
+	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &claims, func(t *jwt.Token) (any, error) {
 		id, _ := t.Header["kid"].(string)
 		if key := s.keys[id]; key != nil {
 			return key, nil
@@ -159,12 +159,12 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 		return nil, errors.New("unknown key")
 	})
 	switch {
-	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(said.Audience) == 1:
-		return "", &refusedScanError{"the ticket is for another event: " + said.Audience[0]}
+	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(claims.Audience) == 1:
+		return "", &refusedScanError{"the ticket is for another event: " + claims.Audience[0]}
 	case err != nil:
 		return "", &refusedScanError{"this is not a ticket for the event"}
 	}
-	return said.ID, nil
+	return claims.ID, nil
 }
 
 // CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.

@@ -37,12 +37,12 @@ func countRequired(c *transport.Checkup) (n int) {
 func printCheckup(t *cli.Term, c *transport.Checkup) {
 	title := ""
 	for _, f := range c.Findings {
-		if now := titleOf(&f); now != title {
+		if next := titleOf(&f); next != title {
 			if title != "" {
 				t.Printf("\n")
 			}
-			t.Printf("%s\n", now)
-			title = now
+			t.Printf("%s\n", next)
+			title = next
 		}
 		t.Printf("  %s\n", f.Text)
 		if f.Do != "" && f.State != transport.FindingDone {

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// EraseCmd is usher erase. Its subjects have no variables, because one that is left in a shell would erase the wrong data.
+// EraseCmd is usher erase. Its own flags ignore the environment, because a leftover variable would erase the wrong data.
 type EraseCmd struct {
 	Holder string `env:"-" xor:"subject" required:"" placeholder:"ID" help:"Erase everything of this holder."`
 	Email  string `env:"-" xor:"subject" required:"" placeholder:"ADDRESS" help:"Erase the bookings with this e-mail address, and everything of a holder whose id it is."`

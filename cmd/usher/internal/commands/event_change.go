@@ -48,7 +48,7 @@ func (c *eventChangeCmd) change() (object, error) {
 	for _, text := range c.Remove {
 		name, entry, nested := strings.Cut(text, ".")
 		if name = strings.ReplaceAll(name, "-", "_"); nested {
-			within(change, name)[entry] = nil
+			nestedObject(change, name)[entry] = nil
 		} else {
 			change[name] = nil
 		}

@@ -47,7 +47,7 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// body returns the body of the request: the settings, and what flags say over them.
+// body returns the body of the request: --settings, overridden by the other flags.
 func (c *eventCreateCmd) body() (object, error) {
 	body, err := parseSettings(c.Settings)
 	if err != nil {
@@ -71,5 +71,5 @@ func (c *eventCreateCmd) addRoom(body object) error {
 		return err
 	}
 	flags, err := json.Marshal(room)
-	return cmp.Or(err, client.Decode(flags, new(within(body, "waiting_room"))))
+	return cmp.Or(err, client.Decode(flags, new(nestedObject(body, "waiting_room"))))
 }

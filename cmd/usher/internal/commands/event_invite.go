@@ -111,7 +111,7 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 			return err
 		}
 		if made == 0 {
-			_ = out.Write([]string{"code", "seats"}) // Error has it
+			_ = out.Write([]string{"code", "seats"}) // out.Error reports a failure below
 		}
 		for _, v := range got.Made {
 			seats := ""
@@ -134,14 +134,14 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 	return nil
 }
 
-// checkRoomFor refuses too many codes before the first part of them is made.
+// checkRoomFor fails if --count would exceed the waiting room's limit of invitations, before any code is generated.
 func (c *eventInviteCmd) checkRoomFor(ctx context.Context, server *client.API) error {
 	var room engine.Room
 	if _, err := server.Do(ctx, client.Get(client.EventPath(c.Event)+"/room"), &room); err != nil {
 		return err
 	}
-	if has := room.Invitations; has != nil && has.Total+c.Count > engine.MaxInvitations {
-		return fmt.Errorf("--count %d: the waiting room has %s, and can have %d", c.Count, cli.Counted(has.Total, "invitation"), engine.MaxInvitations)
+	if existing := room.Invitations; existing != nil && existing.Total+c.Count > engine.MaxInvitations {
+		return fmt.Errorf("--count %d: the waiting room has %s, and can have %d", c.Count, cli.Counted(existing.Total, "invitation"), engine.MaxInvitations)
 	}
 	return nil
 }

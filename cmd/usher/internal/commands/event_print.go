@@ -24,8 +24,8 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 func printWarnings(t *cli.Term, e *engine.Event, prices []string) {
 	t.Warn(e.Warnings)
 	for _, text := range cli.SplitPrices(prices) {
-		if doubt := cli.DoubtfulPrice(text); doubt != "" {
-			t.Notef("warning: %s", doubt)
+		if warning := cli.DoubtfulPrice(text); warning != "" {
+			t.Notef("warning: %s", warning)
 		}
 	}
 }
@@ -47,13 +47,13 @@ func saleWords(e *engine.Event, now time.Time) string {
 
 // printSale prints in the venue's time zone when sales begin and end. The weekday shows a mistyped date.
 func printSale(t *cli.Term, e *engine.Event) {
-	for _, of := range []struct {
+	for _, bound := range []struct {
 		what string
 		at   *time.Time
 	}{{"begin", e.OnsaleAt}, {"end", e.OffsaleAt}} {
-		if of.at != nil {
-			at := e.Local(*of.at)
-			t.Printf("sales %s %s, %s\n", of.what, at.Weekday(), cli.Time(at))
+		if bound.at != nil {
+			at := e.Local(*bound.at)
+			t.Printf("sales %s %s, %s\n", bound.what, at.Weekday(), cli.Time(at))
 		}
 	}
 }

@@ -50,7 +50,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	addGiven(body, object{"hold_seconds": f.HoldSeconds})
 	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
 		if n != 0 {
-			within(body, "limits")[name] = n
+			nestedObject(body, "limits")[name] = n
 		}
 	}
 	prices, err := parsePrices(f.Price)
@@ -58,11 +58,11 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 		return err
 	}
 	for category, price := range prices {
-		within(body, "prices")[category] = price
+		nestedObject(body, "prices")[category] = price
 	}
 	for name, text := range map[string]string{"email": f.AskEmail, "name": f.AskName, "ticket_names": f.AskTicketNames, "terms_url": f.TermsURL} {
 		if text != "" {
-			within(body, "checkout")[name] = text
+			nestedObject(body, "checkout")[name] = text
 		}
 	}
 	return cmp.Or(
@@ -76,7 +76,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 func addDisplayNames(body object, setting string, texts []string, want string) error {
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
-		entry := within(within(body, setting), key)
+		entry := nestedObject(nestedObject(body, setting), key)
 		if entry["display_name"] = name; name == "" {
 			entry["display_name"] = nil
 		}
@@ -122,14 +122,14 @@ func (f *settingFlags) addChannels(body object) error {
 			return fmt.Errorf("%q: want --channel NAME=SECTION, e.g. fanclub=Balcony", text)
 		}
 		sections[name] = append(sections[name], section)
-		within(within(body, "channels"), name)["sections"] = sections[name]
+		nestedObject(nestedObject(body, "channels"), name)["sections"] = sections[name]
 	}
 	for _, text := range f.ChannelKey {
 		name, key, ok := strings.Cut(text, "=")
 		if !ok {
 			return errors.New("want --channel-key NAME=KEY, with the channel's name before the key")
 		}
-		within(within(body, "channels"), name)["key"] = key
+		nestedObject(nestedObject(body, "channels"), name)["key"] = key
 	}
 	return nil
 }

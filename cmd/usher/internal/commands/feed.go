@@ -110,14 +110,14 @@ func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 	if err := client.Decode(raw, &it); err != nil {
 		return err
 	}
-	var of struct {
+	var subjectIDs struct {
 		EventID string `json:"event_id"`
 	}
 	about, err := aboutChange(it.Type, it.Data)
-	if err := cmp.Or(err, client.Decode(it.Data, &of)); err != nil {
+	if err := cmp.Or(err, client.Decode(it.Data, &subjectIDs)); err != nil {
 		return err
 	}
-	t.Line("%s  %-23s %s", t.Time(of.EventID, it.At), it.Type, about)
+	t.Line("%s  %-23s %s", t.Time(subjectIDs.EventID, it.At), it.Type, about)
 	return nil
 }
 

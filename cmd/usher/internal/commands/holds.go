@@ -34,13 +34,13 @@ type selectionFlags struct {
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for its seats."`
 }
 
-// counterFlags choose the counter's routes.
+// counterFlags select the routes below /v1/counter, which are for sales by box office staff.
 type counterFlags struct {
 	Counter bool   `env:"-" help:"For a customer at the counter, who need not pass the waiting room."`
 	Channel string `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
 }
 
-// path returns the path of a route that the counter has too. rest follows /v1.
+// path returns /v1 or /v1/counter, as the flags say, followed by rest.
 func (c *counterFlags) path(rest string) string {
 	switch {
 	case c.Channel != "":

@@ -87,40 +87,40 @@ func (c *holdsChangeCmd) request() (object, error) {
 	return body, nil
 }
 
-// keepTypes completes a request that only gives places back and names no ticket type, so that the others keep theirs.
+// keepTypes rewrites a request that only removes seats or places, so that the remaining ones keep their ticket types.
 func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 	areas, _ := c.areas()                                                        // request has checked them
-	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also with =TYPE
+	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also true for SEAT=TYPE
 	if len(c.TicketType) > 0 || c.Best != 0 || slices.ContainsFunc(c.Seats, isNew) {
 		return nil
 	}
-	fewer := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
+	shrinks := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
 	var typed []object
 	for _, a := range areas {
-		types, has := map[string]int{}, 0
+		types, held := map[string]int{}, 0
 		for _, p := range h.Parts.Places {
 			if p.AreaID == a.AreaID {
-				types[p.TicketType], has = min(types[p.TicketType]+1, a.Quantity), has+1
+				types[p.TicketType], held = min(types[p.TicketType]+1, a.Quantity), held+1
 			}
 		}
-		switch fewer = fewer || a.Quantity < has; {
-		case a.Quantity > has:
+		switch shrinks = shrinks || a.Quantity < held; {
+		case a.Quantity > held:
 			return nil
-		case a.Quantity < has && types[""] == a.Quantity: // the places without a type stay
+		case a.Quantity < held && types[""] == a.Quantity: // the places without a type stay
 			clear(types)
-		case a.Quantity < has && len(types) > 1:
+		case a.Quantity < held && len(types) > 1:
 			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", a.AreaID)
 		}
-		one := object{"area_id": a.AreaID, "quantity": a.Quantity}
+		area := object{"area_id": a.AreaID, "quantity": a.Quantity}
 		if delete(types, ""); len(types) > 0 {
-			one["ticket_types"] = types
+			area["ticket_types"] = types
 		}
-		typed = append(typed, one)
+		typed = append(typed, area)
 	}
-	if fewer && len(typed) > 0 {
+	if shrinks && len(typed) > 0 {
 		body["areas"] = typed
 	}
-	if fewer && len(c.Seats) > 0 {
+	if shrinks && len(c.Seats) > 0 {
 		delete(body, "seats")
 		body["seat_ids"] = c.Seats
 	}

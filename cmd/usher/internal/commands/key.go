@@ -110,7 +110,7 @@ func (c *keyCreateCmd) report(t *cli.Term, k *access.Created) error {
 	return nil
 }
 
-// isFirst reports whether the server has one key. An error counts as no, since the key is made.
+// isFirst reports whether the new key is the server's only one. It ignores errors, because the key has been created anyway.
 func (c *keyCreateCmd) isFirst(ctx context.Context, a *client.API) bool {
 	var keys keyList
 	_, err := a.Do(ctx, client.Get("/v1/keys"), &keys)

@@ -29,7 +29,7 @@ type tillSheet struct {
 	Readable bool `env:"-" help:"Write the spreadsheet for people: with the console's headings, names, amounts such as 208.33, and the venue's times."`
 }
 
-// format returns that of the spreadsheet, or "" if none is wanted.
+// format returns the spreadsheet format that the flags ask for, or "" for none.
 func (s tillSheet) format(csv bool) string {
 	switch {
 	case s.XLSX:
@@ -90,7 +90,7 @@ type tillCloseCmd struct {
 	client.WriteFlags
 }
 
-// Run closes the span that is open now.
+// Run closes the till for the period since its last closing.
 func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 	counts, err := c.counts()
 	if err != nil {

@@ -67,10 +67,10 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	wrong := list.Verify(draw)
-	v := &drawVerdict{OK: wrong == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
-	if wrong != nil {
-		v.Problem = wrong.Error()
+	mismatch := list.Verify(draw)
+	v := &drawVerdict{OK: mismatch == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
+	if mismatch != nil {
+		v.Problem = mismatch.Error()
 	} else if c.Entrant != "" {
 		at := list.Find(id)
 		if at < 0 {
@@ -80,10 +80,10 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 		v.Entrant = &drawEntrant{c.Entrant, list.Tiers[e.Lane], e.Place}
 	}
 	if c.JSON {
-		return errors.Join(t.JSON(v), wrong)
+		return errors.Join(t.JSON(v), mismatch)
 	}
 	v.print(t)
-	return wrong
+	return mismatch
 }
 
 // locate checks the flags, fills in the addresses of draw and list, and parses the entrant's id.

@@ -33,13 +33,13 @@ type Authority struct {
 	Folder    string // where certificates are kept
 }
 
-// ACME has certificates that an authority issues. It proves on the node's own HTTPS port that the domains lead there.
+// ACME obtains certificates from an ACME authority, with the TLS-ALPN-01 challenge on the node's own HTTPS port.
 type ACME struct {
 	log      *slog.Logger
 	manager  *autocert.Manager
 	recorder *problemRecorder
 	domains  []string
-	have     map[string]*issued // by domain
+	byDomain map[string]*issued // by domain
 	tried    chan struct{}      // closed when each domain has a certificate, or its first order has failed
 }
 
@@ -71,26 +71,26 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	}
 	// Certificates of a test authority must not be used when another one is named.
 	kept := autocert.DirCache(filepath.Join(a.Folder, strings.ReplaceAll(directory.Host, ":", "_")))
-	m := &ACME{log: log, recorder: recorder, domains: domains, have: map[string]*issued{}, tried: make(chan struct{})}
+	m := &ACME{log: log, recorder: recorder, domains: domains, byDomain: map[string]*issued{}, tried: make(chan struct{})}
 	m.manager = &autocert.Manager{
 		Prompt: autocert.AcceptTOS, Cache: kept, HostPolicy: autocert.HostWhitelist(domains...), Email: a.Email,
 		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: recorder, Timeout: time.Minute}},
 	}
 	for _, d := range domains {
-		m.have[d] = &issued{}
+		m.byDomain[d] = &issued{}
 		if text, err := kept.Get(context.Background(), d); err == nil {
-			if pair, err := parsePair(d, text, d, text); err == nil && isOn(pair.Leaf, time.Now()) {
-				m.have[d].cert.Store(pair)
+			if pair, err := parsePair(d, text, d, text); err == nil && isValidAt(pair.Leaf, time.Now()) {
+				m.byDomain[d].cert.Store(pair)
 			}
 		}
 	}
 	return m, nil
 }
 
-// privateNames end names for which no public authority issues certificates (RFC 6761, RFC 6762, RFC 8375).
+// privateNames are the suffixes for which no public authority issues certificates (RFC 6761, RFC 6762, RFC 8375).
 var privateNames = []string{".example", ".home.arpa", ".internal", ".invalid", ".lan", ".local", ".localhost", ".test"}
 
-// domains returns the names as authorities know them.
+// domains validates the domains, and returns them in ASCII (IDNA) form without duplicates.
 func (a *Authority) domains() (all []string, err error) {
 	for _, given := range a.Domains {
 		name := strings.TrimSpace(given)
@@ -119,13 +119,13 @@ func (m *ACME) TLS() *tls.Config {
 		if slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
 			return m.manager.GetCertificate(hello)
 		}
-		// Clients never cause an order: a crowd would use up what the authority allows. One that asks for another name sees
-		// which names there are.
-		of := m.have[strings.ToLower(strings.TrimSuffix(hello.ServerName, "."))]
-		if of == nil {
-			of = m.have[m.domains[0]]
+		// A handshake never orders a certificate, since a crowd would exhaust the authority's rate limit. An unknown server name
+		// gets the first domain's certificate.
+		state := m.byDomain[strings.ToLower(strings.TrimSuffix(hello.ServerName, "."))]
+		if state == nil {
+			state = m.byDomain[m.domains[0]]
 		}
-		if cert := of.cert.Load(); cert != nil {
+		if cert := state.cert.Load(); cert != nil {
 			return cert, nil
 		}
 		return nil, errors.New("the authority has issued no certificate yet")
@@ -135,7 +135,7 @@ func (m *ACME) TLS() *tls.Config {
 // InUse returns the certificate that expires first, nil if one is missing.
 func (m *ACME) InUse() (first *x509.Certificate) {
 	for _, d := range m.domains {
-		cert := m.have[d].cert.Load()
+		cert := m.byDomain[d].cert.Load()
 		if cert == nil {
 			return nil
 		}
@@ -177,11 +177,11 @@ func (m *ACME) Run(ctx context.Context, warn func(text string)) {
 	every(ctx, func() { t.tell(m.warning(time.Now())) })
 }
 
-// keep gets the certificate of one domain, and then the ones that follow it. It may go on for a while after ctx has ended.
+// keep obtains and renews the certificate of one domain. It may go on for a while after ctx has ended.
 func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	defer tried()
-	of := m.have[domain]
-	if of.cert.Load() == nil {
+	state := m.byDomain[domain]
+	if state.cert.Load() == nil {
 		m.log.Info("usher: requesting an HTTPS certificate. The certificate authority must reach this node on port 443 of the domain", "domain", domain, "authority", m.manager.Client.DirectoryURL)
 	}
 	failed, next := 0, time.Time{}
@@ -189,8 +189,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		if time.Now().Before(next) {
 			return
 		}
-		// Package autocert has this certificate ready and renews it, or orders it now. It takes a client without lists of what it
-		// can do for one that cannot do ECDSA.
+		// autocert returns its cached certificate, which it renews itself, or orders one now. Without an ECDSA cipher suite in the
+		// hello, it would choose RSA.
 		cert, err := m.manager.GetCertificate(&tls.ClientHelloInfo{ServerName: domain, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256}})
 		if ctx.Err() != nil {
 			return
@@ -200,12 +200,12 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 			pause := backoff[min(failed, len(backoff)-1)]
 			failed, next = failed+1, time.Now().Add(pause)
 			why := cmp.Or(m.recorder.problem(), err.Error())
-			of.problem.Store(&why)
+			state.problem.Store(&why)
 			m.log.Warn("usher: no HTTPS certificate was issued", "domain", domain, "cause", why, "next_try_in", pause)
 			return
 		}
 		failed = 0
-		if old := of.cert.Swap(cert); old == nil || !bytes.Equal(old.Certificate[0], cert.Certificate[0]) {
+		if old := state.cert.Swap(cert); old == nil || !bytes.Equal(old.Certificate[0], cert.Certificate[0]) {
 			m.log.Info("usher: a new HTTPS certificate is in use", "certificate", domain, "not_after", cert.Leaf.NotAfter.UTC())
 		}
 	})
@@ -214,13 +214,13 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 // warning returns what operators should know, "" for nothing.
 func (m *ACME) warning(now time.Time) string {
 	for _, d := range m.domains {
-		of := m.have[d]
-		cert, problem := of.cert.Load(), of.problem.Load()
+		state := m.byDomain[d]
+		cert, problem := state.cert.Load(), state.problem.Load()
 		switch {
 		case cert == nil && problem != nil:
 			return fmt.Sprintf("There is no HTTPS certificate for %s: %s", d, *problem)
 		case cert != nil:
-			if text := ending(cert.Leaf, now); text != "" {
+			if text := expiryWarning(cert.Leaf, now); text != "" {
 				return text + ", and was not renewed: " + cmp.Or(m.recorder.problem(), "the certificate authority gave no reason")
 			}
 		}

@@ -40,7 +40,7 @@ func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	return f, nil
 }
 
-// read returns the files' text and what it means. The text is "" if the error is about a file that cannot be read.
+// read returns the files' text and the parsed certificate. The text is "" if a file cannot be read.
 func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 	cert, err := readFile("--tls-cert", f.cert)
 	if err != nil {
@@ -92,7 +92,7 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	every(ctx, func() {
 		now := time.Now()
 		f.poll(now)
-		text := ending(f.InUse(), now)
+		text := expiryWarning(f.InUse(), now)
 		switch {
 		case f.problem != nil:
 			text = fmt.Sprintf("The files of the HTTPS certificate cannot be used, so the old one stays in use, and the node will not restart: %v", f.problem)
@@ -116,7 +116,7 @@ func (f *Files) poll(now time.Time) {
 		return
 	}
 	if err == nil && text != f.used {
-		if !isOn(pair.Leaf, now) && isOn(f.InUse(), now) {
+		if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {
 			err = fmt.Errorf("--tls-cert: %s: %s", f.cert, fault(pair, now))
 		} else {
 			f.use(text, pair)
@@ -126,7 +126,7 @@ func (f *Files) poll(now time.Time) {
 	f.problem = err
 }
 
-// isOn reports whether a certificate has begun and not ended.
-func isOn(c *x509.Certificate, now time.Time) bool {
+// isValidAt reports whether now is within a certificate's validity period.
+func isValidAt(c *x509.Certificate, now time.Time) bool {
 	return !now.Before(c.NotBefore) && !now.After(c.NotAfter)
 }

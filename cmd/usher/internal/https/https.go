@@ -29,7 +29,7 @@ type Certificates interface {
 // pollInterval is the time between two polls for new certificates.
 const pollInterval = time.Second
 
-// every calls f until ctx ends.
+// every calls f at once, and then every pollInterval until ctx ends.
 func every(ctx context.Context, f func()) {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -45,16 +45,16 @@ func every(ctx context.Context, f func()) {
 
 // warner passes each warning on to operators once.
 type warner struct {
-	log  *slog.Logger
-	warn func(text string)
-	told string
+	log         *slog.Logger
+	warn        func(text string)
+	lastWarning string
 }
 
 func (t *warner) tell(text string) {
-	if text == t.told {
+	if text == t.lastWarning {
 		return
 	}
-	t.told = text
+	t.lastWarning = text
 	t.warn(text)
 	if text != "" {
 		t.log.Warn("usher: " + text)
@@ -83,8 +83,8 @@ func Overdue(c *x509.Certificate) time.Duration {
 	return min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5)
 }
 
-// ending returns what to tell operators if a certificate has expired or is overdue, "" if it is neither.
-func ending(c *x509.Certificate, now time.Time) string {
+// expiryWarning returns what to tell operators if a certificate has expired or is overdue, "" if it is neither.
+func expiryWarning(c *x509.Certificate, now time.Time) string {
 	switch left := c.NotAfter.Sub(now); {
 	case left < 0:
 		return fmt.Sprintf("The HTTPS certificate of %s expired on %s, so browsers refuse it", nameOf(c), c.NotAfter.UTC().Format(time.RFC3339))

@@ -263,7 +263,7 @@ func TestEnding(t *testing.T) {
 		{24 * time.Hour, 4 * time.Hour, "expires on"},
 		{24 * time.Hour, -time.Hour, "expired on"},
 	} {
-		got := ending(&x509.Certificate{DNSNames: []string{"shop.example"}, NotBefore: now.Add(c.left - c.life), NotAfter: now.Add(c.left)}, now)
+		got := expiryWarning(&x509.Certificate{DNSNames: []string{"shop.example"}, NotBefore: now.Add(c.left - c.life), NotAfter: now.Add(c.left)}, now)
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {
 			t.Errorf("%v left of %v: %q", c.left, c.life, got)
 		}

@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// problemRecorder carries requests to an authority, and remembers what went wrong with them. Package autocert does not report it when
-// the check of a domain or a renewal fails.
+// problemRecorder is the http.RoundTripper for requests to an ACME authority. It records the last error, because package autocert
+// does not report why a challenge or a renewal has failed.
 type problemRecorder struct {
 	next  *http.Transport
 	until context.Context // ends all requests, since those of autocert go on for minutes

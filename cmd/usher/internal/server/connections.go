@@ -36,8 +36,8 @@ func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
 	return l
 }
 
-// limitsWithin leaves room for HTTP requests beside the websockets, which are never closed to make room, and room for other
-// websockets beside those of one address.
+// limitsWithin derives the connection limits from the limit on open files. Websockets are never evicted, so they get at most 7/8 of
+// the sockets, which leaves room for HTTP. By default, one address gets at most half of the websockets.
 func limitsWithin(files int, l transport.Limits) transport.Limits {
 	l.OpenFiles = files - min(files/2, filesKept)
 	l.Connections = min(transport.DefaultLimits().Connections, l.OpenFiles-l.OpenFiles/8)

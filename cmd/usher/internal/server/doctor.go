@@ -81,8 +81,8 @@ var checks = []check{
 // examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.
 func examine(f *nodeFacts) transport.Checkup {
 	c := transport.Checkup{Fit: true, Findings: []transport.Finding{}}
-	for _, look := range checks {
-		found := look(f)
+	for _, runCheck := range checks {
+		found := runCheck(f)
 		if found.State == "" {
 			continue // it does not concern this node
 		}

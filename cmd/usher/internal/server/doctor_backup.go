@@ -62,7 +62,7 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("%s Any moment since %s can be restored.", behind, when(b.Oldest)))
 }
 
-// listGaps rounds outwards to seconds, so that usher restore --at takes each time.
+// listGaps formats the gaps, rounded outwards to seconds, so that each printed time is valid for usher restore --at.
 func listGaps(gaps []engine.BackupGap) string {
 	var all []string
 	for _, g := range gaps {

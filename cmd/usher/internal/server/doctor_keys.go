@@ -121,7 +121,7 @@ func checkUnusedKeys(f *nodeFacts) transport.Finding {
 	return shouldDo(id, fmt.Sprintf("Keys were not used since %s: %s.", when(f.Started), namedKeys(unused)), "usher key revoke "+unused[0].KeyID)
 }
 
-// active returns the keys that are good now.
+// active returns the keys that are neither expired nor revoked.
 func (f *nodeFacts) active() (all []access.Key) {
 	for _, k := range f.Keys {
 		if k.Status == access.Active {
@@ -131,16 +131,16 @@ func (f *nodeFacts) active() (all []access.Key) {
 	return all
 }
 
-// mostNamed is how many keys a finding names.
-const mostNamed = 5
+// maxNamedKeys is how many keys a finding names.
+const maxNamedKeys = 5
 
 func namedKeys(keys []access.Key) string {
 	var names []string
 	for _, k := range keys {
 		names = append(names, fmt.Sprintf("%s (%s)", k.Name, k.Role))
 	}
-	if more := len(names) - mostNamed; more > 0 {
-		names = append(names[:mostNamed], fmt.Sprintf("%d more", more))
+	if more := len(names) - maxNamedKeys; more > 0 {
+		names = append(names[:maxNamedKeys], fmt.Sprintf("%d more", more))
 	}
 	return strings.Join(names, ", ")
 }

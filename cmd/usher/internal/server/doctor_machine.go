@@ -30,10 +30,10 @@ func checkCluster(f *nodeFacts) transport.Finding {
 		return cannotTell(id, fmt.Sprintf("The cluster's state could not be read: %v", f.Unknown[id]), "usher cluster status")
 	}
 	nodes := f.voters()
-	silent := slices.DeleteFunc(slices.Clone(nodes), func(n engine.ClusterNode) bool { return n.Health == "ready" })
+	notReady := slices.DeleteFunc(slices.Clone(nodes), func(n engine.ClusterNode) bool { return n.Health == "ready" })
 	switch {
-	case len(silent) > 0:
-		return shouldDo(id, fmt.Sprintf("Node %s is not ready: %s.", silent[0].NodeID, silent[0].Health), "usher cluster status")
+	case len(notReady) > 0:
+		return shouldDo(id, fmt.Sprintf("Node %s is not ready: %s.", notReady[0].NodeID, notReady[0].Health), "usher cluster status")
 	case len(nodes) == 1:
 		return shouldDo(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of everything since the last backup.",
 			more+" This node keeps its data: run it with --raft-listen, and let the others --join it.")

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// Doctor is a running node.
+// Doctor collects the facts about a running node for the checks of usher doctor.
 type Doctor struct {
 	DoctorSettings
 	Engine      *engine.Engine
@@ -92,7 +92,7 @@ func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
 
 // metric returns the value of a counter or a gauge.
 func (n *Doctor) metric(name string) (sum int) {
-	families, _ := n.Metrics.Gather() // what it could gather counts
+	families, _ := n.Metrics.Gather() // a partial result is good enough
 	for _, f := range families {
 		if f.GetName() == name {
 			for _, m := range f.GetMetric() {

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// DiskFlags set how much of the disk has to stay free, and what is on the disk alone.
+// DiskFlags set the free disk space to keep, when events are evicted from memory, and the deadline of erasures.
 type DiskFlags struct {
 	DiskReserve  reserve    `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
 	ArchiveAfter period     `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
@@ -37,7 +37,7 @@ func (r *reserve) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// period is the value of engine.Config.ArchiveAfter: a time, or -1 forever.
+// period is the value of engine.Config.ArchiveAfter: a duration, or -1 to never archive.
 type period time.Duration
 
 // UnmarshalText reads a cli.Period, or "off".
@@ -51,6 +51,6 @@ func (p *period) UnmarshalText(text []byte) error {
 	if d.UnmarshalText(text) != nil {
 		return fmt.Errorf("%q is not a duration: want e.g. 30d, 12h or off", strings.TrimSpace(string(text)))
 	}
-	*p = period(max(d, 1)) // 0 is the default in engine.Config
+	*p = period(max(d, 1)) // at least 1 ns, because 0 selects the default in engine.Config
 	return nil
 }

@@ -66,7 +66,7 @@ func networks(flag string, values []string, whyNotAll string) (all []netip.Prefi
 			continue
 		}
 		p, err := netip.ParsePrefix(text)
-		if addr, notPrefix := netip.ParseAddr(text); notPrefix == nil {
+		if addr, addrErr := netip.ParseAddr(text); addrErr == nil {
 			addr = addr.Unmap().WithZone("")
 			p, err = addr.Prefix(addr.BitLen())
 		}

@@ -33,7 +33,7 @@ func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 	return l, nil
 }
 
-// LimitsOff returns the names of the limits that are turned off. [LimitFlags.Limits] has accepted them.
+// LimitsOff returns the names of the limits that are turned off. Call it after [LimitFlags.Limits] has validated the flags.
 func (f *LimitFlags) LimitsOff() (names []string) {
 	for _, given := range f.Limit {
 		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {

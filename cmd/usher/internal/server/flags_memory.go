@@ -16,7 +16,7 @@ type MemoryFlags struct {
 // memory is a number of bytes; 0 for the default.
 type memory int
 
-// UnmarshalText reads a size. One below 1 MiB is more likely a forgotten unit than meant.
+// UnmarshalText reads a size. It rejects less than 1 MiB, which suggests a forgotten unit.
 func (m *memory) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(string(text))
 	if err != nil || n < 1<<20 || n > math.MaxInt>>8 {

@@ -47,11 +47,10 @@ type PaymentFlags struct {
 	HookSetAsideAfter         time.Duration `group:"Webhooks" default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is dead-lettered (10m); 0: forever. Later messages wait until then. See usher hooks."`
 }
 
-// Fill copies the flags into an engine's configuration. It reads the files of secrets with secrets, which can then bring
-// new ones into use.
+// Fill copies the flags into an engine's configuration. It reads secret files through secrets, which reloads them on a change.
 func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	if cfg.PaymentGrace = f.PaymentGrace; f.PaymentGrace == 0 {
-		cfg.PaymentGrace = -1
+		cfg.PaymentGrace = -1 // no grace; 0 would select the engine's default
 	}
 	if f.PaymentGrace < 0 {
 		return fmt.Errorf("--payment-grace %v is negative", f.PaymentGrace)
@@ -77,7 +76,7 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 	if f.StripeRate != 0 {
 		rate = strconv.Itoa(f.StripeRate)
 	}
-	for _, of := range []struct{ flag, value, method string }{
+	for _, option := range []struct{ flag, value, method string }{
 		{"--stripe-key-file", f.StripeKeyFile, methodStripe},
 		{"--stripe-webhook-secret-file", f.StripeWebhookSecretFile, methodStripe},
 		{"--stripe-publishable-key", f.StripePublishableKey, methodStripe},
@@ -86,8 +85,8 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 		{"--external-webhook-secret-file", f.ExternalWebhookSecretFile, methodExternal},
 		{"--sandbox-webhook-secret-file", f.SandboxWebhookSecretFile, methodSandbox},
 	} {
-		if of.value != "" && !slices.Contains(names, of.method) {
-			return nil, fmt.Errorf("%s needs --payments %s", of.flag, of.method)
+		if option.value != "" && !slices.Contains(names, option.method) {
+			return nil, fmt.Errorf("%s needs --payments %s", option.flag, option.method)
 		}
 	}
 	all := make(map[string]payment.Provider)
@@ -186,12 +185,12 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	if n := len(files); n != len(urls) && (n != 1 || len(urls) == 0) {
 		return nil, fmt.Errorf("--hook and --hook-secret-file do not match (%d and %d): give one file for each --hook, or one for all", len(urls), n)
 	}
-	for _, of := range []struct {
+	for _, option := range []struct {
 		flag string
 		set  bool
 	}{{"--hook-private", f.HookPrivate}, {"--hook-news", f.HookNews}, {"--hook-imported", f.HookImported}, {"--hook-venue", len(f.HookVenue) > 0}} {
-		if of.set && len(urls) == 0 {
-			return nil, fmt.Errorf("%s needs --hook", of.flag)
+		if option.set && len(urls) == 0 {
+			return nil, fmt.Errorf("%s needs --hook", option.flag)
 		}
 	}
 	if f.HookSetAsideAfter < 0 {
@@ -212,7 +211,7 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 		}
 		h := engine.Hook{URL: u, Secrets: read[path], Private: f.HookPrivate, SetAsideAfter: f.HookSetAsideAfter, News: f.HookNews, Imported: f.HookImported, Venues: f.HookVenue}
 		if f.HookSetAsideAfter == 0 {
-			h.SetAsideAfter = -1
+			h.SetAsideAfter = -1 // retry forever; 0 would select the engine's default
 		}
 		if err := h.Check(); err != nil {
 			return nil, fmt.Errorf("--hook number %d: %w", i+1, err)

@@ -23,8 +23,7 @@ type PeopleFlags struct {
 	CheckHostname   []string `placeholder:"HOST" help:"A host whose pages may show its widget, such as shop.example. Repeatable. Default: any."`
 }
 
-// People returns the settings of bot protection. It reads the service's secret with secrets, which can bring a new one
-// into use.
+// People returns the settings of bot protection. It reads the CAPTCHA secret through secrets, which reloads it on a change.
 func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err error) {
 	for _, given := range f.CheckPeople {
 		switch strings.ToLower(strings.TrimSpace(given)) {
@@ -49,7 +48,7 @@ func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err err
 		if !(*score >= 0 && *score <= 1) {
 			return p, fmt.Errorf("--check-min-score %g: want a number from 0 to 1", *score)
 		}
-		p.Verifier.MinScore = cmp.Or(*score, -1) // there, 0 is the default
+		p.Verifier.MinScore = cmp.Or(*score, -1) // -1 accepts any score; 0 would select the default
 	}
 	for _, given := range f.CheckHostname {
 		host := strings.TrimSpace(given)

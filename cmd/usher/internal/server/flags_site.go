@@ -31,7 +31,7 @@ func (f *SiteFlags) Server(stripeKey string) (cfg transport.Config, err error) {
 	if f.SlowRequest < 0 {
 		return cfg, fmt.Errorf("--slow-request %v is negative: give 0 to log no slow requests", f.SlowRequest)
 	}
-	cfg.SlowRequest = cmp.Or(f.SlowRequest, -1)
+	cfg.SlowRequest = cmp.Or(f.SlowRequest, -1) // -1 means never; 0 would select the default
 	for _, given := range f.AllowedOrigin {
 		cfg.AllowedOrigins = append(cfg.AllowedOrigins, OriginOf(given))
 	}

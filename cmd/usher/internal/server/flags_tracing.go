@@ -57,7 +57,7 @@ func (f *TraceFlags) ratio() (float64, error) {
 	return ratio, nil
 }
 
-// url returns the address for traces. Vendors document it with and without its last part.
+// url returns the address for traces. It accepts an endpoint with or without /v1/traces, since vendors document both.
 func (f *TraceFlags) url() (string, error) {
 	collector, err := client.At("--otlp-endpoint", f.OTLPEndpoint, "http://localhost:4318")
 	if err != nil {

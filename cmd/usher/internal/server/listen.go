@@ -62,11 +62,11 @@ func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 // defaultAdmin is the default of --admin-listen.
 const defaultAdmin = "127.0.0.1:9090"
 
-// ListenNear opens addr. If addr is the default, usual, and taken, it chooses any free port and says so: a demo may run
-// beside a server.
-func ListenNear(what, addr, usual string, say func(string)) (net.Listener, error) {
+// ListenNear opens addr. If that fails and addr is defaultAddr, it chooses any free port and says so: a demo may run beside a
+// server.
+func ListenNear(what, addr, defaultAddr string, say func(string)) (net.Listener, error) {
 	ln, err := listen(what, addr, 0)
-	if err == nil || addr != usual {
+	if err == nil || addr != defaultAddr {
 		return ln, err
 	}
 	say(addr + " is taken, so another port was chosen")

@@ -15,10 +15,10 @@ import (
 
 const maxSecretFile = 4 << 10
 
-// flagFile is a file of 1 to most secrets, one a line, that a flag names.
+// flagFile is a secret file that a flag names. It has 1 to maxSecrets secrets, one per line.
 type flagFile struct {
 	flag, path string
-	most       int
+	maxSecrets int
 	use        func(lines []string, e *engine.Engine) error // replaces the secrets in use
 
 	inUse   []string
@@ -64,13 +64,13 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 			lines = append(lines, line)
 		}
 	}
-	if len(lines) < 1 || len(lines) > f.most {
-		return nil, 0, fmt.Errorf("%s: %s has %d secrets: %w", f.flag, f.path, len(lines), errSecretCount(f.most))
+	if len(lines) < 1 || len(lines) > f.maxSecrets {
+		return nil, 0, fmt.Errorf("%s: %s has %d secrets: %w", f.flag, f.path, len(lines), errSecretCount(f.maxSecrets))
 	}
 	return lines, mode, nil
 }
 
-// linesAgain is lines for a file that was a regular one. It does not open a pipe, on which it might wait forever.
+// linesAgain rereads the file. It fails if the file has become a pipe or a device, since opening that might block forever.
 func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
 	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, 0, fmt.Errorf("%s: %s is not a regular file any more", f.flag, f.path)
@@ -78,8 +78,8 @@ func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
 	return f.lines()
 }
 
-func errSecretCount(most int) error {
-	if most == 1 {
+func errSecretCount(maxSecrets int) error {
+	if maxSecrets == 1 {
 		return errors.New("want one line")
 	}
 	return errors.New("want one line, or two while the secret is being rotated")

@@ -13,20 +13,19 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Secrets reads the files of secrets that flags name. [Secrets.Watch] reads them again and again, and brings new content
-// into use without a restart.
+// Secrets reads the secret files that flags name. [Secrets.Watch] polls them, and applies changes without a restart.
 type Secrets struct {
 	log   *slog.Logger
-	every time.Duration // between two polls at the files
+	every time.Duration // the polling interval
 	files []*flagFile
 }
 
 // NewSecrets returns a Secrets that logs to log, but never what is in a file.
 func NewSecrets(log *slog.Logger) *Secrets { return &Secrets{log: log, every: time.Second} }
 
-// read reads a file for the first time. use brings later content of the file into use.
-func (s *Secrets) read(flag, path string, most int, use func(lines []string, e *engine.Engine) error) ([]string, error) {
-	f := &flagFile{flag: flag, path: path, most: most, use: use}
+// read reads a file for the first time, and registers it for Watch, which calls use whenever its content changes.
+func (s *Secrets) read(flag, path string, maxSecrets int, use func(lines []string, e *engine.Engine) error) ([]string, error) {
+	f := &flagFile{flag: flag, path: path, maxSecrets: maxSecrets, use: use}
 	lines, mode, err := f.lines()
 	if err != nil {
 		return nil, err

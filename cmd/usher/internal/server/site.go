@@ -22,8 +22,8 @@ import (
 type Site struct {
 	Log       *slog.Logger
 	Listener  net.Listener       // of the API and the page; closed by Open on an error, else by Serve
-	API       net.Listener       // a faster one for the API alone; nil: none; closed likewise
-	Operators net.Listener       // nil: none; closed likewise
+	API       net.Listener       // the API-only listener, or nil; closed with Listener
+	Operators net.Listener       // the operations listener, or nil; closed with Listener
 	HTTPS     https.Certificates // of Listener and API; nil: they serve plain HTTP
 	// Config is completed by Open, with the engine, the logger, TLS, the registry and the limits on connections. Without a
 	// Page, buyers get one on which they pay in the sandbox.
@@ -97,7 +97,7 @@ func (s *Site) serve(ctx context.Context, warn func(text string)) error {
 	var api errgroup.Group
 	if s.API != nil {
 		api.Go(func() error {
-			defer cancel() // the server does not go on without
+			defer cancel() // if this listener fails, the whole server stops
 			return s.server.ServeAPI(ctx, s.API)
 		})
 	}

@@ -99,7 +99,7 @@ func (l *lentListener) deadline(t time.Time) error {
 
 func (l *lentListener) giveBack() {
 	l.given.Store(true)
-	_ = l.deadline(time.Unix(1, 0)) // no error for a TCP listener
+	_ = l.deadline(time.Unix(1, 0)) // a past deadline unblocks Accept; it cannot fail for a TCP listener
 }
 
 func (l *lentListener) rearm() error { return l.deadline(time.Time{}) }

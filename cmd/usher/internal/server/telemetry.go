@@ -25,7 +25,7 @@ const (
 	maxFollowed = 2000
 	// maxQueued is how many spans wait for the collector. Further ones are dropped.
 	maxQueued = 16384
-	// exportEvery is the longest time that a span waits for others.
+	// exportEvery is the longest time that a span waits for its batch to fill.
 	exportEvery = time.Second
 	// exportCloseTimeout is how long the last spans may delay the end of the process.
 	exportCloseTimeout = 2 * time.Second
@@ -43,7 +43,7 @@ type exportConfig struct {
 // startExport returns a provider, and a function that sends the remaining spans. It does not contact the collector, and no request
 // ever waits for it. The standard variables OTEL_EXPORTER_OTLP_HEADERS, OTEL_SERVICE_NAME and so on apply.
 func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, stop func(), _ error) {
-	host, _ := os.Hostname() // the name is only a help
+	host, _ := os.Hostname() // only a label, so it may be empty
 	process, err := resource.New(ctx, resource.WithAttributes(
 		attribute.String("service.name", c.Service), attribute.String("service.version", c.Version),
 		attribute.String("service.instance.id", cmp.Or(c.Instance, fmt.Sprintf("%s:%d", host, os.Getpid()))),

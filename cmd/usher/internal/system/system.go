@@ -21,7 +21,7 @@ func FileLimit() (uint64, error) { return fileLimit() }
 
 // Clock says whether the system clock is synchronized.
 type Clock struct {
-	Kept  bool
+	Kept  bool          // a time service keeps it synchronized
 	Error time.Duration // the greatest error that the kernel expects
 }
 
@@ -48,7 +48,7 @@ func nearestDevice(path string) (uint64, error) {
 	}
 }
 
-// FileKey returns the same text for paths that differ only in case, unless the system's usual file systems tell them apart.
+// FileKey returns a map key for a path. It ignores case on systems whose file systems usually do.
 func FileKey(path string) string {
 	if ignoresCase {
 		return strings.ToLower(path)

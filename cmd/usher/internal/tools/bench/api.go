@@ -45,7 +45,7 @@ type apiReport struct {
 	APIPort   *apiSpeed `json:"api_port,omitempty"`
 	Batch     *apiSpeed `json:"batch,omitempty"`
 	Websocket *apiSpeed `json:"websocket,omitempty"`
-	Attempts  int64     `json:"attempts"` // of all
+	Attempts  int64     `json:"attempts"` // over all the ways in --over
 	faults
 	APICmd
 	SoldOut bool `json:"sold_out"` // before the time was up
@@ -58,7 +58,7 @@ type apiSpeed struct {
 	CPUPerClaim float64 `json:"cpu_us_per_claim"` // of the whole process
 	Claims      int64   `json:"claims"`
 	Duration    float64 `json:"duration_s"`
-	// Limit is how many requests a second the same clients make of an empty handler of net/http, for plain claims over HTTP only.
+	// Limit is a baseline: the same clients' requests per second to an empty net/http handler. Only for plain claims over HTTP.
 	Limit float64 `json:"limit_per_second,omitempty"`
 }
 

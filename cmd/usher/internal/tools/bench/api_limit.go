@@ -14,8 +14,8 @@ import (
 // responseBytes is about as long as the body of a claim's response.
 const responseBytes = 300
 
-// httpLimit returns how many requests a second the same clients make of net/http alone: of a handler that reads a claim,
-// does nothing, and sends a response of the same size.
+// httpLimit measures the upper bound that net/http sets: the requests per second that the same clients make to a handler which only
+// reads the claim and sends a response of the usual size.
 func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (float64, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -32,7 +32,7 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()
 	alone := &apiLoad{stage: l.stage, address: listener.Addr().String(), dry: true}
-	speed, _ := alone.run(ctx, d, clients, httpCaller{}) // only admitting can fail
+	speed, _ := alone.run(ctx, d, clients, httpCaller{}) // run returns an error only from admitting buyers, and there are none
 	err = errors.Join(alone.Err(), server.Close())
 	<-served
 	return speed.ClaimsPerSecond, err

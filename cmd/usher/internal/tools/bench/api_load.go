@@ -18,18 +18,18 @@ import (
 // and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
 type apiLoad struct {
 	*stage
-	*load   // of the way that is being measured
+	*load   // the load of the current apiCaller
 	address string
 	headers string      // of each HTTP request that is not a buyer's own, with their line ends
 	tls     *tls.Config // nil: plain HTTP
 	resume  bool        // clients resume their TLS sessions
 
-	sale *apiSale   // nil unless claims are real
-	wave []apiBuyer // who claims next
+	sale *apiSale   // nil without --real
+	wave []apiBuyer // with --real: the admitted buyers of the current event
 
-	dry bool // the server sells nothing, so the ledger is left alone
+	dry bool // set by httpLimit, whose server sells nothing: grants are not recorded
 
-	// Sums of all ways.
+	// Sums over all apiCallers.
 	claims  int64
 	faults  faults
 	soldOut bool
@@ -253,11 +253,11 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		}
 		responses := res.Body
 		for i, claim := range claims {
-			id, one, rest, ok := readResponse(responses)
+			id, status, rest, ok := readResponse(responses)
 			if !ok || id != i {
 				return fmt.Errorf("%d: %.300s", res.Status, responses)
 			}
-			if err := l.granted(claim, one, rest); err != nil {
+			if err := l.granted(claim, status, rest); err != nil {
 				return err
 			}
 			responses = rest
@@ -327,7 +327,7 @@ func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	return err
 }
 
-// appendFrame appends a text frame. A client must mask its frames; the mask of zeros leaves them as they are.
+// appendFrame appends a final text frame (0x81). RFC 6455 requires a client to mask it (0x80); a zero mask changes nothing.
 func appendFrame(to, text []byte) []byte {
 	if len(text) < 126 {
 		to = append(to, 0x81, 0x80|byte(len(text)))

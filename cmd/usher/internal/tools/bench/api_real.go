@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// apiSale has the buyers of real claims through the API.
+// apiSale prepares the buyers of usher bench api --real, and checks the seats that they get.
 type apiSale struct {
 	*realStage
 	shop access.Created // signs the buyers' tokens, and sends batches and frames for them
@@ -23,7 +23,7 @@ type apiBuyer struct {
 	realBuyer
 	body    string
 	headers string // of its own HTTP request, with their line ends
-	fields  string // what a call in a batch or a frame has in their place, each with its comma
+	fields  string // the JSON fields that replace headers in a batch or frame, each with a leading comma
 	got     string // the response's seat_ids, without brackets
 }
 

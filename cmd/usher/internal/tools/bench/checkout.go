@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// CheckoutCmd measures sales from the hold to the money, each step in the log.
+// CheckoutCmd measures complete sales: hold, authorization, booking and capture, each through the log.
 type CheckoutCmd struct {
 	engineFlags
 

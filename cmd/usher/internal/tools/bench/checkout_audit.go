@@ -49,7 +49,7 @@ type moneyAudit struct {
 	WrongMoney    int64 `json:"wrong_money"`   // bookings without exactly their payment, and charges without a booking
 	CapturedTwice int64 `json:"captured_twice"`
 
-	charges map[string]payment.Payment // by hold; those without a booking so far
+	charges map[string]payment.Payment // by hold id; the charges not yet matched to a booking
 }
 
 func newMoneyAudit(t *provider) moneyAudit {

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// provider is the sandbox with a delay for each call. It keeps a record of its own of the captured
-// money, which does not depend on bookings.
+// provider is the sandbox payment provider with a delay for each call. It records the captured money independently of the engine,
+// for the audit.
 type provider struct {
 	*payment.Sandbox
 	delay time.Duration

@@ -46,7 +46,7 @@ type claimsReport struct {
 	Events    int     `json:"events"`
 	SoldOut   bool    `json:"sold_out"`               // before the time was up
 	CPUPerWin float64 `json:"cpu_us_per_win"`         // of the whole process
-	LimitP50  float64 `json:"limit_p50_ms,omitempty"` // with one client: see diskLimit
+	LimitP50  float64 `json:"limit_p50_ms,omitempty"` // with one client: the lowest latency that the disk allows
 	Unsold    int     `json:"unsold_seats,omitempty"` // of Chart, in all events: no party could get them
 	Admitting float64 `json:"admitting_s,omitempty"`  // joining and admitting; not part of the duration
 }

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	limitWrite = 200     // bytes that a claim of one seat takes in the log, about
-	limitFile  = 8 << 20 // bytes of a log file, allocated before use like a segment of the Raft log
-	limitTurn  = 50      // claims, and then as many measurements of the limit
+	limitWrite   = 200     // bytes that a claim of one seat takes in the log, about
+	limitFile    = 8 << 20 // bytes of a log file, allocated before use like a segment of the Raft log
+	limitSamples = 50      // this many claims alternate with as many samples of the limit
 )
 
-// diskLimit measures what a durable claim takes at least on this disk: one append with fsync for one node; for several,
-// two of them, one after the other, and a round trip over loopback.
+// diskLimit measures a lower bound for the latency of a durable claim on this disk. For one node, that is one append with fsync. For
+// several, it is two sequential appends, the leader's and a follower's, and a round trip over loopback.
 type diskLimit struct {
 	logs    [2]*os.File
 	at      int64 // where the next append goes
@@ -28,7 +28,7 @@ type diskLimit struct {
 	spent, cpu time.Duration // on measuring
 }
 
-// limitMeans says what the limit is.
+// limitMeans describes the limit for the report.
 func limitMeans(nodes int) string {
 	if nodes == 1 {
 		return "one write to this disk"
@@ -36,7 +36,7 @@ func limitMeans(nodes int) string {
 	return "two writes to this disk, one after the other, and a round trip"
 }
 
-// newDiskLimit creates the files in dir, or in the directory for temporary files. They end with close.
+// newDiskLimit creates scratch files in dir, or in the temporary directory. They are gone after close.
 func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	l := &diskLimit{latency: NewHistogram()}
 	for i := range l.buf {
@@ -88,10 +88,10 @@ func (l *diskLimit) follow(c net.Conn) {
 	}
 }
 
-// measure takes the limit limitTurn times.
+// measure takes limitSamples samples.
 func (l *diskLimit) measure() (err error) {
 	begin, used := time.Now(), system.CPUTime()
-	for i := 0; i < limitTurn && err == nil; i++ {
+	for i := 0; i < limitSamples && err == nil; i++ {
 		start := time.Now()
 		err = l.once()
 		l.latency.Add(time.Since(start), 1)
@@ -111,8 +111,8 @@ func (l *diskLimit) once() error {
 	if _, err := l.conn.Write(l.buf[:]); err != nil {
 		return err
 	}
-	var answer [1]byte
-	_, err := io.ReadFull(l.conn, answer[:])
+	var ack [1]byte
+	_, err := io.ReadFull(l.conn, ack[:])
 	return err
 }
 

@@ -14,7 +14,7 @@ func TestDiskLimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := l.measure(); err != nil || l.latency.TotalCount() != limitTurn || l.spent == 0 {
+		if err := l.measure(); err != nil || l.latency.TotalCount() != limitSamples || l.spent == 0 {
 			t.Errorf("%d nodes: %d measurements in %v, %v", nodes, l.latency.TotalCount(), l.spent, err)
 		}
 		if err := l.close(); err != nil {

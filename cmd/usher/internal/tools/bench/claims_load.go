@@ -17,7 +17,7 @@ type claimLoad struct {
 	load
 	*stage
 	cmd   *ClaimsCmd
-	limit *diskLimit // measured in turns with the claims of a single client; otherwise nil
+	limit *diskLimit // set only for a single client, whose claims alternate with its samples
 }
 
 func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
@@ -51,7 +51,7 @@ func holderName(w worker) string { return fmt.Sprintf("client-%d", w.No) }
 func (l *claimLoad) client(ctx context.Context, w worker) error {
 	rng, holder := rand.New(rand.NewPCG(uint64(w.No), 42)), holderName(w)
 	for n := 0; l.Running(); n++ {
-		if l.limit != nil && n%limitTurn == 0 {
+		if l.limit != nil && n%limitSamples == 0 {
 			if err := l.limit.measure(); err != nil {
 				return err
 			}
@@ -77,7 +77,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 	return nil
 }
 
-// batchClient is client for calls with many claims.
+// batchClient is like client, but sends --batch claims in each call of HoldMany.
 func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
 	events, seats := make([]*Event, size), make([]int, size)

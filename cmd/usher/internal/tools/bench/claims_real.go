@@ -28,7 +28,7 @@ const (
 // sellOutHabits is the crowd that buys all seats of --chart.
 var sellOutHabits = buyer.Habits{Parties: buyer.UsualParties}
 
-// realLoad makes real claims in waves: it admits buyers with the clock stopped, and then measures their claims. Admitting
+// realLoad runs claims --real in waves: it admits buyers with the clock stopped, and then measures their claims. Admitting
 // all of them beforehand would need a guess of the rate, and admissions expire.
 type realLoad struct {
 	*claimLoad
@@ -63,7 +63,7 @@ func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venu
 	})
 }
 
-// sellPairs sells pairs of seats to one wave of buyers, until d is over in all.
+// sellPairs sells pairs of seats to one wave of buyers. It stops early once all waves together have taken d.
 func (l *realLoad) sellPairs(ctx context.Context, d time.Duration) error {
 	first := len(l.Events)
 	if err := l.Open(ctx, l.eventsOfWave(d)); err != nil {
@@ -88,7 +88,7 @@ type stock struct {
 	event    *Event
 	category string
 	free     int
-	largest  int // party size that has not been refused
+	largest  int // the largest party size that may still get seats
 }
 
 func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// backupFlags measure what a continuous backup costs. They have no variables, so that a benchmark on a server's machine does not
-// write to the server's location.
+// backupFlags run a benchmark with a continuous backup. They ignore environment variables, so that a benchmark on a server's machine
+// does not write to that server's backup location.
 type backupFlags struct {
 	BackupTo        string   `json:"backup_to,omitempty" env:"-" placeholder:"URL" help:"Run with a continuous backup to this empty location, as usher serve does. It is kept."`
 	BackupPublicKey []string `json:"-" env:"-" placeholder:"KEY" help:"Encrypt the backup for this public key of age."`
@@ -22,7 +22,7 @@ func (f *backupFlags) backup(ctx context.Context, data string) (*engine.Continuo
 }
 
 // whileBackingUp calls measure, and reports how far the backup fell behind. It fails unless the backup works before and catches up
-// afterwards: one that ships nothing costs nothing.
+// afterwards, because a broken backup would appear to cost nothing.
 func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure func() error) error {
 	if !e.BackupStatus().Enabled {
 		return measure()

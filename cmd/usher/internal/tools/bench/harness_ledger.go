@@ -46,7 +46,7 @@ func (s *stage) Grant(e *Event, seatIDs []string) {
 	}
 }
 
-// seatTaken and Booked say which states on a seat map count as granted.
+// seatTaken and seatBooked are arguments for Audit: they say which states on a seat map count as granted.
 func seatTaken(s engine.SeatStatus) bool  { return s != engine.SeatAvailable }
 func seatBooked(s engine.SeatStatus) bool { return s == engine.SeatBooked }
 

@@ -42,7 +42,7 @@ type latencyShard struct {
 type worker struct {
 	No      int
 	shard   *latencyShard
-	pending *[]refusalSample // of calls that won nothing: they can take less than a microsecond, so the shard is not locked for each
+	pending *[]refusalSample // buffers refusals, which are too fast to lock the shard for each
 }
 
 type refusalSample struct {
@@ -109,7 +109,7 @@ func (l *load) Err() error {
 	return nil
 }
 
-// Count records a call with so many claims won and refused. Each claim has the latency of the call.
+// Count records the numbers of claims that one call won and lost. Each claim has the latency of the call.
 func (w worker) Count(took time.Duration, won, refused int) {
 	if won > 0 {
 		w.shard.mu.Lock()
@@ -162,7 +162,7 @@ func (w worker) flush() {
 	*w.pending = (*w.pending)[:0]
 }
 
-// isTaken is errors.Is for engine.ErrSeatsUnavailable, which alone would take a tenth as long as a claim that loses.
+// isTaken reports whether err is engine.ErrSeatsUnavailable. It tries the type first: errors.Is adds a tenth to a refusal's time.
 func isTaken(err error) bool {
 	if _, ok := err.(*engine.SeatsUnavailableError); ok {
 		return true
@@ -170,7 +170,7 @@ func isTaken(err error) bool {
 	return errors.Is(err, engine.ErrSeatsUnavailable)
 }
 
-// isLate reports whether a call was refused because the holder's lease has ended.
-func isLate(err error) bool {
+// isHoldEnded reports whether a call was refused because the holder's lease has ended.
+func isHoldEnded(err error) bool {
 	return errors.Is(err, engine.ErrHoldExpired) || errors.Is(err, engine.ErrStaleFencingToken) || errors.Is(err, engine.ErrHoldReleased)
 }

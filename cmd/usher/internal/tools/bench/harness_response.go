@@ -10,7 +10,7 @@ import (
 	"strconv"
 )
 
-// Response is what a load reads of Usher's HTTP/1.1 responses. With net/http, the load would cost more than the servers.
+// Response is a minimal HTTP/1.1 response parser for load generators. With net/http they would use more CPU than the servers.
 type Response struct {
 	Status int
 	Body   []byte // valid until the next Read
@@ -26,7 +26,7 @@ func (r *Response) Read(in *bufio.Reader) error {
 	if len(line) < 12 || !bytes.HasPrefix(line, []byte("HTTP/1.")) {
 		return fmt.Errorf("not an HTTP response: %.100q", line)
 	}
-	r.Status, _ = strconv.Atoi(string(line[9:12])) // no caller accepts 0
+	r.Status, _ = strconv.Atoi(string(line[9:12])) // an invalid status becomes 0, which callers reject
 	r.Last = false
 	var length uint64
 	var chunked bool

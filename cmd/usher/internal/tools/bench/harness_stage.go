@@ -31,7 +31,7 @@ type stage struct {
 	SeatIDs []string // in chart order
 	Events  []*Event
 
-	stride   int
+	stride   int // from one claimed seat to the next; coprime with the seat count, so each seat comes once
 	firstDay time.Time
 }
 

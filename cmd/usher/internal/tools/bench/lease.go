@@ -98,7 +98,7 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	r.P50, r.P99, r.AllP50, r.AllP99, r.Max = r.Won.P50, r.Won.P99, r.All.P50, r.All.P99, r.All.Max
 	r.Audit = l.ledger.verify()
 	r.AddErrors(&l.load)
-	// Nothing was granted in the stage's ledger, so it differs from the seat map in the seats that are still taken.
+	// Leases are not recorded in the stage's ledger, so each difference from the seat map is a seat that is still taken.
 	stuck, err := stage.Audit(ctx, 2*leaseTTL+maxLag, seatTaken, stage.Events...)
 	r.StuckSeats = stuck.LostGrants
 	return r, err

@@ -19,8 +19,7 @@ const (
 	// lateAfter is how long after the lease's end a late holder comes back, by its own clock.
 	// If the log's time shows that the lease had not ended yet, the call does not count as late.
 	lateAfter = 50 * time.Millisecond
-	// attemptsTaken is how many attempts a client takes from those that are left at a time. Clients would wait for
-	// each other if they did so for each attempt.
+	// attemptsTaken is how many attempts a client reserves at a time, to reduce contention on the shared counter.
 	attemptsTaken = 32
 )
 
@@ -69,33 +68,33 @@ func (c *leaseClient) work() {
 		}
 		for n > 0 && c.Running() {
 			n -= c.attempt(n)
-			c.keepDue()
+			c.runDue()
 		}
 	}
 }
 
-// keepDue makes the calls whose time has come.
-func (c *leaseClient) keepDue() {
+// runDue makes the calls whose time has come.
+func (c *leaseClient) runDue() {
 	if c.cmd.Batch > 0 {
-		c.keepTogether()
+		c.runDueConcurrently()
 		return
 	}
 	for c.schedule.due(c.now) {
-		c.keep(c.schedule.pop())
+		c.runCall(c.schedule.pop())
 		c.now = time.Since(c.start)
 	}
 }
 
-// keepTogether makes the calls whose time has come at once: a caller with many attempts in a call also has many leases. Each
-// call has a client of its own, whose next appointments c takes over.
-func (c *leaseClient) keepTogether() {
+// runDueConcurrently makes all due calls in parallel, because a client with --batch has many leases. Each call runs on a temporary
+// client, whose follow-up calls are then moved to c's schedule.
+func (c *leaseClient) runDueConcurrently() {
 	var helpers []*leaseClient
 	var calls sync.WaitGroup
 	for c.schedule.due(c.now) {
 		a := c.schedule.pop()
 		h := &leaseClient{leaseLoad: c.leaseLoad, ctx: c.ctx, worker: c.worker, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 44)), seen: c.seen}
 		helpers = append(helpers, h)
-		calls.Go(func() { h.keep(a) })
+		calls.Go(func() { h.runCall(a) })
 	}
 	if helpers == nil {
 		return
@@ -115,20 +114,20 @@ func (c *leaseClient) finish() {
 	for len(c.schedule) > 0 {
 		a := c.schedule.pop()
 		if c.Err() == nil && cli.Sleep(c.ctx, a.at-time.Since(c.start)) {
-			c.keep(a)
+			c.runCall(a)
 		} else {
 			c.ledger.add(c.No, a.leaseRecord)
 		}
 	}
 }
 
-// attempt calls Hold, or HoldMany with up to most claims, and returns how many it made. A claim that loses takes less than
+// attempt calls Hold, or HoldMany with up to limit claims, and returns how many it made. A claim that loses takes less than
 // a microsecond, so the clock is read once for each call: an attempt begins where the one before it ended.
-func (c *leaseClient) attempt(most int) int {
-	n, began := min(most, len(c.requests)), c.now
+func (c *leaseClient) attempt(limit int) int {
+	n, began := min(limit, len(c.requests)), c.now
 	for i := range n {
 		c.seats[i] = c.rng.IntN(len(c.SeatIDs))
-		// The id is made here, as a real caller has just read it. One from the list would not be in the CPU's cache.
+		// Format the id here, so that it is in the CPU cache as a real caller's would be. One from SeatIDs would not be.
 		c.seatIDs[i] = strconv.Itoa(c.seats[i])
 	}
 	if c.cmd.Batch == 0 {
@@ -154,7 +153,7 @@ func (c *leaseClient) attempt(most int) int {
 // granted decides what happens to a new lease.
 func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	c.noteLogTime(h.ServerTime)
-	l := appointment{holdID: h.HoldID, leaseRecord: leaseRecord{
+	l := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{
 		token: h.FencingToken, held: h.HeldAt.UnixMilli(), end: h.ExpiresAt.UnixMilli(), seat: uint32(seat), learnedAt: micros(now),
 	}}
 	l.late = c.rng.IntN(oneIn) == 0
@@ -174,7 +173,7 @@ func (c *leaseClient) withinLease() time.Duration {
 }
 
 // endUse records that the holder is done with a lease. If the holder is to come back too late, endUse schedules that first.
-func (c *leaseClient) endUse(l appointment, at time.Duration) {
+func (c *leaseClient) endUse(l scheduledCall, at time.Duration) {
 	if !l.late {
 		c.ledger.add(c.No, l.leaseRecord)
 		return
@@ -187,16 +186,16 @@ func (c *leaseClient) endUse(l appointment, at time.Duration) {
 	}
 }
 
-func (c *leaseClient) keep(a appointment) { a.do(c, a) }
+func (c *leaseClient) runCall(a scheduledCall) { a.do(c, a) }
 
 // renew extends a lease, which may have ended already if the caller is slow.
-func (c *leaseClient) renew(l appointment) {
+func (c *leaseClient) renew(l scheduledCall) {
 	c.extend(&l)
 	c.endUse(l, time.Since(c.start)+leaseTTL+lateAfter)
 }
 
 // release gives a lease back early.
-func (c *leaseClient) release(l appointment) {
+func (c *leaseClient) release(l scheduledCall) {
 	seen, asked := c.seen, micros(time.Since(c.start))
 	if err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token}); err != nil {
 		c.Fail(err)
@@ -213,19 +212,19 @@ func (c *leaseClient) release(l appointment) {
 }
 
 // lateRenew tries to renew a lease that has ended.
-func (c *leaseClient) lateRenew(l appointment) {
+func (c *leaseClient) lateRenew(l scheduledCall) {
 	c.extend(&l)
 	c.ledger.add(c.No, l.leaseRecord)
 }
 
 // lateRelease releases a lease that has ended. That is not an error and must change nothing: if it
 // freed the seat of a later lease, the ledger would show that lease and the next as a double.
-func (c *leaseClient) lateRelease(l appointment) {
+func (c *leaseClient) lateRelease(l scheduledCall) {
 	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token})
 	switch {
 	case err == nil:
 		atomic.AddInt64(&c.counts.LateIgnored, 1)
-	case isLate(err):
+	case isHoldEnded(err):
 		atomic.AddInt64(&c.counts.LateRefused, 1)
 	default:
 		c.Fail(err)
@@ -234,14 +233,14 @@ func (c *leaseClient) lateRelease(l appointment) {
 }
 
 // extend asks for a renewal of the lease.
-func (c *leaseClient) extend(l *appointment) {
+func (c *leaseClient) extend(l *scheduledCall) {
 	h, err := c.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: l.holdID, FencingToken: l.token, TTL: leaseTTL})
 	c.extended(l, h, err)
 }
 
 // extended evaluates the response to a renewal. A renewal that succeeds although the lease had
 // ended or was released, by the log time of the response, is a fault.
-func (c *leaseClient) extended(l *appointment, h engine.Hold, err error) {
+func (c *leaseClient) extended(l *scheduledCall, h engine.Hold, err error) {
 	switch {
 	case err == nil && h.ServerTime.UnixMilli() >= l.end:
 		atomic.AddInt64(&c.counts.LateBelieved, 1)
@@ -249,7 +248,7 @@ func (c *leaseClient) extended(l *appointment, h engine.Hold, err error) {
 		atomic.AddInt64(&c.counts.Renewed, 1)
 		c.noteLogTime(h.ServerTime)
 		l.end = h.ExpiresAt.UnixMilli()
-	case isLate(err):
+	case isHoldEnded(err):
 		atomic.AddInt64(&c.counts.LateRefused, 1)
 	default:
 		c.Fail(err)

@@ -62,10 +62,10 @@ func (l *leaseLedger) add(client int, r leaseRecord) {
 	s.chunks[last] = append(s.chunks[last], r)
 }
 
-// leaseEnd returns the log time at which a released lease ended. This is word, the end that the
+// leaseEnd returns the log time at which a released lease ended. This is the end that the
 // engine reported, but not before seen, the newest log time that the holder knew when it asked,
 // and not after expires, the end of the lease without a release.
-func leaseEnd(expires, seen, word int64) int64 { return min(expires, max(seen, word)) }
+func leaseEnd(expires, seen, reported int64) int64 { return min(expires, max(seen, reported)) }
 
 // verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and one
 // that no client received as a lost grant.

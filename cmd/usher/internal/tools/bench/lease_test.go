@@ -137,7 +137,7 @@ func TestLeaseSchedule(t *testing.T) {
 	var g leaseSchedule
 	rng := rand.New(rand.NewPCG(3, 3))
 	for range 100 {
-		g.add(appointment{}, nil, time.Duration(rng.IntN(20)))
+		g.add(scheduledCall{}, nil, time.Duration(rng.IntN(20)))
 	}
 	if g.due(-1) || !g.due(20) {
 		t.Error("due at the wrong time")
@@ -167,7 +167,7 @@ func TestLateBelieved(t *testing.T) {
 		{0, errors.New("broken"), leaseCounts{}},
 	} {
 		client := &leaseClient{leaseLoad: &leaseLoad{}}
-		l := &appointment{leaseRecord: leaseRecord{held: 0, end: 1000}}
+		l := &scheduledCall{leaseRecord: leaseRecord{held: 0, end: 1000}}
 		client.extended(l, engine.Hold{ServerTime: time.UnixMilli(c.at), ExpiresAt: time.UnixMilli(c.at + 1000)}, c.err)
 		if client.counts != c.want || (client.Err() != nil) != (c.want == leaseCounts{}) {
 			t.Errorf("answered at %d with %v: %+v", c.at, c.err, client.counts)

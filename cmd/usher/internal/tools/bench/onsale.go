@@ -65,8 +65,8 @@ func (c *OnsaleCmd) validate() error {
 
 func (c *OnsaleCmd) seats() int { return int(math.Ceil(onsaleSeats * c.Scale)) }
 
-// roomOf returns the waiting room's settings. About 5,500 admissions a minute at scale 1, seven tenths of which
-// buy 2.6 seats, sell 270,000 in less than half an hour. People stay inside for some minutes, hence MaxActive.
+// roomOf returns the waiting room's settings. At scale 1 it admits 5,500 people a minute. If 70% of them buy 2.6 seats each, 270,000
+// seats sell in under half an hour. MaxActive allows for five minutes in the shop.
 func (c *OnsaleCmd) roomOf() engine.WaitingRoom {
 	perMinute := int(math.Ceil(5500 * c.Scale))
 	return engine.WaitingRoom{

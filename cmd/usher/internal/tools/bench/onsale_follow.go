@@ -7,25 +7,25 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// runDue runs the entries of the schedule that are due.
+// runDue runs the simulated people's steps that are due. now is in milliseconds since the opening.
 func (s *onsale) runDue(now int64) error {
-	var ask []fanStep // entries that look at the line; one view serves them all
+	var needETA []fanStep // these steps share one view of the waiting room
 	for {
 		e, ok := s.schedule.due(now)
 		if !ok {
 			break
 		}
-		if e.what == toAskETA || e.what == toLook {
-			ask = append(ask, e)
+		if e.what == toAskETA || e.what == toReconsider {
+			needETA = append(needETA, e)
 			continue
 		}
 		s.act(e, now)
 	}
-	if len(ask) == 0 {
+	if len(needETA) == 0 {
 		return nil
 	}
 	return s.line.View(func(v engine.LineView) {
-		for _, e := range ask {
+		for _, e := range needETA {
 			f := &s.fans[e.who]
 			if f.state != fanWaits {
 				continue
@@ -53,7 +53,7 @@ func (s *onsale) act(e fanStep, now int64) {
 			s.LeftLobby++
 			s.quit(e.who, f)
 		}
-	case toCome:
+	case toEnterShop:
 		if f.state == fanAdmitted {
 			s.send(&engineCall{what: enterCall, who: []uint32{e.who}, ticket: f.ticket})
 		}
@@ -109,10 +109,10 @@ func (s *onsale) joined(x *engineCall, now int64) {
 			return
 		}
 		f.ticket = n
-		for int(n) >= len(s.byNo) {
-			s.byNo = append(s.byNo, 0)
+		for int(n) >= len(s.fanByTicket) {
+			s.fanByTicket = append(s.fanByTicket, 0)
 		}
-		s.byNo[n] = who
+		s.fanByTicket[n] = who
 		if x.places[i].State == engine.QueueLobby && !s.drawn {
 			f.state = fanInLobby
 			if at := now + exponential(s.rng, int64(float64(minute)/lobbyLeaves)); at < 0 {
@@ -128,26 +128,26 @@ func (s *onsale) joined(x *engineCall, now int64) {
 func (s *onsale) placed(who uint32, f *fan, now int64) {
 	f.state, f.placedAt = fanWaits, int32(now)
 	s.schedule.add(now+minute, who, toAskETA)
-	s.schedule.add(now+s.rng.Int64N(s.interval()), who, toLook)
+	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }
 
-func (s *onsale) interval() int64 {
+func (s *onsale) reconsiderInterval() int64 {
 	return int64(float64(checkEvery) * max(1, float64(len(s.fans))/checkCrowd))
 }
 
 // stayOrLeave decides whether a person keeps waiting, given the estimated wait.
 func (s *onsale) stayOrLeave(who uint32, f *fan, eta *engine.Span, now int64) {
-	every := s.interval()
-	told := time.Hour // no estimate: no seats are left, or nobody is admitted
+	every := s.reconsiderInterval()
+	estimate := time.Hour // no estimate: no seats are left, or nobody is admitted
 	if eta != nil {
-		told = time.Duration(eta.Low+eta.High) * time.Second / 2
+		estimate = time.Duration(eta.Low+eta.High) * time.Second / 2
 	}
-	if s.rng.Float64() < leaves(told, every) {
+	if s.rng.Float64() < leaveProbability(estimate, every) {
 		s.LeftLine++
 		s.quit(who, f)
 		return
 	}
-	s.schedule.add(now+every/2+s.rng.Int64N(every), who, toLook)
+	s.schedule.add(now+every/2+s.rng.Int64N(every), who, toReconsider)
 }
 
 // quit lets a person leave the queue or the shop.
@@ -173,11 +173,11 @@ func (s *onsale) pollRoom(now int64) error {
 		s.InsideMost = max(s.InsideMost, v.Inside())
 		s.OverActive = max(s.OverActive, v.Inside()-s.room.MaxActive)
 		v.Admitted(func(n uint32, deadline int64, started bool) {
-			if int(n) >= len(s.byNo) || started {
+			if int(n) >= len(s.fanByTicket) || started {
 				return
 			}
 			// A person may be admitted before the response to their join is here: the next poll finds them.
-			who := s.byNo[n]
+			who := s.fanByTicket[n]
 			if f := &s.fans[who]; f.ticket == n && (f.state == fanWaits || f.state == fanInLobby) {
 				s.recordAdmission(who, f, deadline-firstUseSeconds*second, now)
 			}
@@ -200,7 +200,7 @@ func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 		}
 	}
 	if after, ok := reaction(s.rng); ok {
-		s.schedule.add(now+after, who, toCome)
+		s.schedule.add(now+after, who, toEnterShop)
 	} else {
 		s.Lapsed++
 	}

@@ -91,7 +91,7 @@ type fan struct {
 	ticket      uint32
 	first       uint8 // night wanted most
 	otherNights uint8 // how many other nights they would take, in order after first
-	tier        uint8
+	tier        uint8 // index in fanTiers
 	state       fanState
 }
 
@@ -143,10 +143,10 @@ func (f *fan) wants(i int) (night int, ok bool) {
 	return (int(f.first) + i) % onsaleNights, i <= int(f.otherNights)
 }
 
-// leaves returns the probability that a waiting person gives up within a time, given the estimated
+// leaveProbability returns the probability that a waiting person gives up within a time, given the estimated
 // wait: 0.2 % a minute, and 0.05 % more for each minute of the estimate, up to 4 %.
-func leaves(told time.Duration, within int64) float64 {
-	hazard := min(0.002+0.0005*told.Minutes(), 0.04)
+func leaveProbability(estimate time.Duration, within int64) float64 {
+	hazard := min(0.002+0.0005*estimate.Minutes(), 0.04)
 	return 1 - math.Exp(-hazard*float64(within)/float64(minute))
 }
 

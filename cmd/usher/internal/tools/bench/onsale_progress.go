@@ -12,10 +12,10 @@ const progressEvery = 15 * time.Second
 
 // printProgress prints a line of progress if it is time for one.
 func (s *onsale) printProgress(now int64) {
-	if time.Since(s.toldAt) < progressEvery {
+	if time.Since(s.progressAt) < progressEvery {
 		return
 	}
-	s.toldAt = time.Now()
+	s.progressAt = time.Now()
 	sold := 0
 	for _, n := range s.Sold {
 		sold += n
@@ -40,12 +40,12 @@ func sinceOpening(ms int64) string {
 }
 
 func (s *onsale) crowdNow() string {
-	said := fmt.Sprintf("%d people came", s.People)
+	text := fmt.Sprintf("%d people came", s.People)
 	if s.line != nil {
-		_ = s.line.View(func(v engine.LineView) { // the engine halted: the next step reports that
+		_ = s.line.View(func(v engine.LineView) { // fails only if the engine has halted, which the next step reports
 			lobby, line := v.Crowd()
-			said = fmt.Sprintf("%d people wait, %d inside", lobby+line, v.Inside())
+			text = fmt.Sprintf("%d people wait, %d inside", lobby+line, v.Inside())
 		})
 	}
-	return said
+	return text
 }

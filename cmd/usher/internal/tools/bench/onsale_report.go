@@ -105,7 +105,7 @@ func (r *onsaleReport) Print(t *cli.Term) {
 	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\twith the room\twithout\t")
 	for _, row := range onsaleRows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, r.With.cell(row.of, false), r.Without.cell(row.of, row.room))
+		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, r.With.cell(row.format, false), r.Without.cell(row.format, row.room))
 	}
 	if err := w.Flush(); err != nil {
 		return // t.Out remembers the error
@@ -120,18 +120,18 @@ func (c *onsaleColumn) printEnd(t *cli.Term, name string) {
 	}
 }
 
-// cell formats a number of a sale. It returns "-" if none is set, or if the sale was not held.
-func (c *onsaleColumn) cell(of func(*onsaleColumn) string, none bool) string {
-	if c == nil || none {
+// cell formats one result of a sale. It returns "-" if the result does not apply, or if the sale was not run.
+func (c *onsaleColumn) cell(format func(*onsaleColumn) string, notApplicable bool) string {
+	if c == nil || notApplicable {
 		return "-"
 	}
-	return of(c)
+	return format(c)
 }
 
 var onsaleRows = []struct {
-	name string
-	room bool // only of a sale with a waiting room
-	of   func(*onsaleColumn) string
+	name   string
+	room   bool // only of a sale with a waiting room
+	format func(*onsaleColumn) string
 }{
 	{"people who came", false, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},
 	{"peak arrivals/s", false, func(c *onsaleColumn) string { return fmt.Sprint(c.PeakArrivals) }},

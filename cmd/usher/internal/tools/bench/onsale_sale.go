@@ -19,13 +19,13 @@ const (
 	onsaleTick   = 10 * time.Millisecond
 	pollInterval = 40 * time.Millisecond  // between polls of the room
 	mapEvery     = 200 * time.Millisecond // between reads of the seat maps that people see
-	lobbyStep    = 10 * second            // of the clock, until shortly before the opening
+	lobbyStep    = 10 * second            // how far skipToOpening advances the clock at a time
 	saleEnds     = 3 * 60 * minute        // even if seats are left
 	checkEvery   = minute                 // how often a waiting person thinks about leaving; less often in a large crowd
-	checkCrowd   = 500_000
+	checkCrowd   = 500_000                // above this many people, that interval grows in proportion
 	// openingTakes is how long after the opening the clock runs slower.
 	openingTakes  = 2 * minute
-	bookedForever = math.MaxInt64 // the value of until for a booked seat
+	bookedForever = math.MaxInt64 // the value in heldUntil for a booked seat
 	onsaleVenue   = "wembley"
 )
 
@@ -42,7 +42,7 @@ type onsale struct {
 	habits          *buyer.Habits
 	fans            []fan
 	schedule        fanSchedule
-	byNo            []uint32 // ticket → person
+	fanByTicket     []uint32 // ticket → person
 	pending         []uint32 // people whose joins are sent next
 	queue           []*engineCall
 	callsInProgress int
@@ -60,7 +60,7 @@ type onsale struct {
 	latency         Histogram
 	perSec          map[int64]int // arrivals by second
 	progress        io.Writer
-	toldAt          time.Time // when progress was last printed
+	progressAt      time.Time // when progress was last printed
 	etaErrors       []float64 // of each estimated wait, as a share of the real one
 	etasWithin      int
 	err             error // of the first call that failed
@@ -70,7 +70,7 @@ type onsale struct {
 func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *OnsaleCmd, gated bool) (*onsale, error) {
 	s := &onsale{
 		engine: e, clock: clock, cmd: c, habits: onsaleHabits(gated), rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
-		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, byNo: make([]uint32, 1),
+		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, fanByTicket: make([]uint32, 1),
 	}
 	seats := c.seats()
 	layout := plainChart(seats)

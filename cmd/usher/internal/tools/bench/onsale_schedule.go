@@ -6,21 +6,21 @@ import "container/heap"
 type fanSchedule []fanStep
 
 type fanStep struct {
-	at   int64
-	who  uint32
+	at   int64  // milliseconds since the opening
+	who  uint32 // index in onsale.fans
 	what intent
 }
 
 type intent uint8
 
 const (
-	toArrive intent = iota
-	toGiveUp        // leave the lobby
-	toAskETA        // a minute after the place is known
-	toLook          // at the line, and decide whether to keep waiting
-	toCome          // into the shop
-	toChoose        // seats
-	toDecide        // whether to pay, release the hold, or let it expire
+	toArrive     intent = iota
+	toGiveUp            // leave the lobby
+	toAskETA            // read the estimated wait, a minute after the place is known
+	toReconsider        // decide whether to keep waiting
+	toEnterShop         // use the admission
+	toChoose            // choose and claim seats
+	toDecide            // pay, release the hold, or let it expire
 )
 
 func (d fanSchedule) Len() int { return len(d) }

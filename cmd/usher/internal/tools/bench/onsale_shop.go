@@ -26,7 +26,7 @@ func (s *onsale) returned(x *engineCall) {
 	case bookCall:
 		s.bought(x, who, f)
 	case releaseCall, leaveCall:
-		if x.err != nil && !isLate(x.err) && !isOver(x.err) {
+		if x.err != nil && !isHoldEnded(x.err) && !isAdmissionEnded(x.err) {
 			s.failed(x.err)
 		}
 	}
@@ -34,8 +34,8 @@ func (s *onsale) returned(x *engineCall) {
 
 func (s *onsale) failed(err error) { s.err = cmp.Or(s.err, err) }
 
-// isOver reports whether a call was refused because the admission has ended.
-func isOver(err error) bool {
+// isAdmissionEnded reports whether a call was refused because the admission has ended.
+func isAdmissionEnded(err error) bool {
 	return errors.Is(err, engine.ErrAdmissionExpired) || errors.Is(err, engine.ErrAdmissionReplayed)
 }
 
@@ -46,7 +46,7 @@ func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
 		f.state = fanInside
 		s.tokens[who] = x.token
 		s.advance(who, f, buyer.Entered, now)
-	case isOver(x.err):
+	case isAdmissionEnded(x.err):
 		s.Lapsed++
 		f.state = fanGone
 		if s.rng.Float64() < rejoins {
@@ -95,7 +95,7 @@ func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 	s.latency.Add(x.took, 1)
 	switch {
 	case x.err == nil:
-		s.note(x)
+		s.recordGrant(x)
 		s.holds[who] = x
 		s.advance(who, f, buyer.Held, now)
 	case errors.Is(x.err, engine.ErrSeatsUnavailable), errors.Is(x.err, engine.ErrNotOnSale):
@@ -105,7 +105,7 @@ func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 			outcome = buyer.NoRoom
 		}
 		s.advance(who, f, outcome, now)
-	case isOver(x.err):
+	case isAdmissionEnded(x.err):
 		s.Refused++
 		s.Wasted++
 		f.state = fanGone
@@ -115,8 +115,8 @@ func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 	}
 }
 
-// note records a grant in the ledger. If another hold of the seat has not ended, the seat was given twice.
-func (s *onsale) note(x *engineCall) {
+// recordGrant records a grant in the ledger. If another hold of the seat has not ended, the seat was given twice.
+func (s *onsale) recordGrant(x *engineCall) {
 	for _, id := range x.hold.SeatIDs {
 		seat, ok := s.index.Find(id)
 		if !ok || s.heldUntil[x.night][seat] > x.hold.HeldAt.UnixMilli() {
@@ -128,7 +128,7 @@ func (s *onsale) note(x *engineCall) {
 	}
 }
 
-func (s *onsale) mark(x *engineCall, until int64) {
+func (s *onsale) setHeldUntil(x *engineCall, until int64) {
 	for _, id := range x.hold.SeatIDs {
 		if seat, ok := s.index.Find(id); ok {
 			s.heldUntil[x.night][seat] = until
@@ -159,7 +159,7 @@ func (s *onsale) decide(who uint32, f *fan) {
 		s.send(&engineCall{what: bookCall, who: x.who, night: x.night, hold: x.hold})
 		return
 	case buyer.Release:
-		s.mark(x, 0) // before the release, because another buyer may get the seats right after it
+		s.setHeldUntil(x, 0) // before the release, because another buyer may get the seats right after it
 		s.send(&engineCall{what: releaseCall, who: x.who, night: x.night, hold: x.hold, ticket: f.ticket})
 	}
 	f.state = fanGone
@@ -171,10 +171,10 @@ func (s *onsale) bought(x *engineCall, who uint32, f *fan) {
 	f.state = fanBooked
 	switch {
 	case x.err == nil:
-		s.mark(x, bookedForever)
+		s.setHeldUntil(x, bookedForever)
 		s.Sold[x.night] += len(x.hold.SeatIDs)
 		s.Buyers++
-	case isLate(x.err):
+	case isHoldEnded(x.err):
 		s.Wasted++
 	default:
 		s.failed(x.err)

@@ -71,13 +71,13 @@ func TestFanWants(t *testing.T) {
 func TestLeaves(t *testing.T) {
 	last := 0.0
 	for _, told := range []time.Duration{0, time.Minute, 30 * time.Minute, time.Hour} {
-		p := leaves(told, minute)
+		p := leaveProbability(told, minute)
 		if p <= last || p >= 0.05 {
 			t.Errorf("told %v: %v", told, p)
 		}
 		last = p
 	}
-	if a, b := leaves(time.Minute, minute), leaves(time.Minute, 2*minute); math.Abs((1-a)*(1-a)-(1-b)) > 1e-12 {
+	if a, b := leaveProbability(time.Minute, minute), leaveProbability(time.Minute, 2*minute); math.Abs((1-a)*(1-a)-(1-b)) > 1e-12 {
 		t.Errorf("two minutes are not twice one: %v, %v", a, b)
 	}
 }
@@ -86,7 +86,7 @@ func TestSchedule(t *testing.T) {
 	var d fanSchedule
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range 2000 {
-		d.add(rng.Int64N(1000), uint32(i), toLook)
+		d.add(rng.Int64N(1000), uint32(i), toReconsider)
 	}
 	last, n := int64(-1), 0
 	for now := int64(0); now <= 1000; now += 100 {
@@ -130,7 +130,7 @@ func TestOnsaleLedger(t *testing.T) {
 	grant := func(night int, seat string, from, until int64) *engineCall {
 		x := &engineCall{night: night}
 		x.hold = engine.Hold{SeatIDs: []string{seat}, HeldAt: time.UnixMilli(from), ExpiresAt: time.UnixMilli(until)}
-		s.note(x)
+		s.recordGrant(x)
 		return x
 	}
 	want := func(n int64, what string) {
@@ -147,10 +147,10 @@ func TestOnsaleLedger(t *testing.T) {
 	want(1, "before it has expired")
 	x := grant(0, "3", 300, 400)
 	want(1, "at the moment it expires")
-	s.mark(x, 0)
+	s.setHeldUntil(x, 0)
 	x = grant(0, "3", 310, 400)
 	want(1, "given back")
-	s.mark(x, bookedForever)
+	s.setHeldUntil(x, bookedForever)
 	grant(0, "3", 1<<40, 1<<41)
 	want(2, "booked")
 }

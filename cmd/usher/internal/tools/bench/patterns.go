@@ -110,7 +110,7 @@ func (c *PatternsCmd) saleKinds() (kinds []saleKind) {
 
 // measure holds one sale of each kind in every round, so that other load on the machine affects all kinds alike.
 func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admissions) (*patternsReport, error) {
-	house, err := newStadium(ctx, e)
+	stadium, err := newStadium(ctx, e)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admis
 	held := make([][]patternLine, len(kinds))
 	for range c.Rounds {
 		for i, k := range kinds {
-			s, err := house.open(ctx, c, k, gate)
+			s, err := stadium.open(ctx, c, k, gate)
 			if err != nil {
 				return nil, err
 			}
@@ -129,5 +129,5 @@ func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admis
 			held[i] = append(held[i], r)
 		}
 	}
-	return c.sumUp(house, kinds, held), nil
+	return c.sumUp(stadium, kinds, held), nil
 }

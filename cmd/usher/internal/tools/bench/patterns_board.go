@@ -17,13 +17,13 @@ type boardView struct {
 	read  time.Time
 }
 
-// board is the page that all buyers of a sale look at. It reads the map again when a buyer finds it too old.
+// board caches the seat map that the buyers of a sale share. It is refreshed when a buyer finds it older than stale.
 type board struct {
-	house *rankedStadium
-	event string
-	stale time.Duration
-	view  atomic.Pointer[boardView]
-	mu    sync.Mutex // held by the buyer who reads the map
+	stadium *rankedStadium
+	event   string
+	stale   time.Duration
+	view    atomic.Pointer[boardView]
+	mu      sync.Mutex // held by the buyer who reads the map
 
 	heat heatBoard
 }
@@ -59,7 +59,7 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	if old == nil {
 		return b.first(ctx)
 	}
-	changes, err := b.house.Engine.Changes(ctx, b.event, old.seats.Version)
+	changes, err := b.stadium.Engine.Changes(ctx, b.event, old.seats.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -69,22 +69,22 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	touched := make(map[uint16]struct{}, 64)
 	for _, c := range changes.Deltas[0].Seats {
 		buyer.Map(seats.Packed).Set(c.Seat, byte(c.Status))
-		touched[b.house.RankOf[c.Seat]] = struct{}{}
+		touched[b.stadium.RankOf[c.Seat]] = struct{}{}
 	}
 	seats.Version = changes.Version
 	for rank := range touched {
-		v.room[rank] = longestRun(&seats, b.house.Rows[rank])
+		v.room[rank] = longestRun(&seats, b.stadium.Rows[rank])
 	}
 	return v, nil
 }
 
 func (b *board) first(ctx context.Context) (*boardView, error) {
-	m, err := b.house.Engine.SeatMap(ctx, b.event, 0)
+	m, err := b.stadium.Engine.SeatMap(ctx, b.event, 0)
 	if err != nil {
 		return nil, err
 	}
-	v := &boardView{seats: m, room: make([]uint8, len(b.house.Rows))}
-	for rank, r := range b.house.Rows {
+	v := &boardView{seats: m, room: make([]uint8, len(b.stadium.Rows))}
+	for rank, r := range b.stadium.Rows {
 		v.room[rank] = longestRun(m, r)
 	}
 	return v, nil

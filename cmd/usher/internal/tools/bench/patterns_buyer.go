@@ -144,7 +144,7 @@ func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
 	if err == nil {
 		_, err = b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
 	}
-	if leased && isLate(err) {
+	if leased && isHoldEnded(err) {
 		atomic.AddInt64(&b.visits.leasesLost, 1)
 		return buyer.Refused, nil
 	} else if err != nil {

@@ -16,12 +16,12 @@ const (
 	heatPlaces = 8
 )
 
-// heatBoard is the heat that the page shows.
+// heatBoard caches the heat map for a sale's buyers. The heat map estimates the chance that a claim for given seats wins.
 type heatBoard struct {
-	mu     sync.Mutex
-	read   time.Time
-	poor   map[string]bool // sections with less than the wanted chance
-	frames *engine.HeatFrames
+	mu        sync.Mutex
+	read      time.Time
+	contended map[string]bool // sections with less than the wanted chance
+	frames    *engine.HeatFrames
 }
 
 // sections returns the sections whose chance is smaller than the wanted one.
@@ -30,20 +30,20 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if time.Since(h.read) < heatEvery {
-		return h.poor, nil
+		return h.contended, nil
 	}
-	r, err := b.house.Engine.Heat(ctx, b.event, 0)
+	r, err := b.stadium.Engine.Heat(ctx, b.event, 0)
 	if err != nil {
 		return nil, err
 	}
-	poor := make(map[string]bool)
+	contended := make(map[string]bool)
 	for _, s := range r.Sections {
 		if s.Chance < chance {
-			poor[s.Section] = true
+			contended[s.Section] = true
 		}
 	}
-	h.read, h.poor = time.Now(), poor
-	return poor, nil
+	h.read, h.contended = time.Now(), contended
+	return contended, nil
 }
 
 // chance returns the probability of getting the seats that a buyer looks at.
@@ -52,7 +52,7 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.frames == nil {
-		f, err := b.house.Engine.HeatFrames(ctx, b.event)
+		f, err := b.stadium.Engine.HeatFrames(ctx, b.event)
 		if err != nil {
 			return 0, err
 		}
@@ -68,11 +68,11 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 // chooseByHeat looks at up to heatPlaces places. It takes the first that has the wanted chance, else the one with the best
 // chance. The buyer keeps looking at the chosen seats.
 func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
-	poor, err := b.board.sections(b.ctx, b.cmd.HeatChance)
+	contended, err := b.board.sections(b.ctx, b.cmd.HeatChance)
 	if err != nil {
 		return nil, err
 	}
-	want := func(r buyer.Row) bool { return !poor[b.Index.Section(uint32(r.From))] }
+	want := func(r buyer.Row) bool { return !contended[b.Index.Section(uint32(r.From))] }
 	highest := -1.0
 	for range heatPlaces {
 		seats := b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), want)

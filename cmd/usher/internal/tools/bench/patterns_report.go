@@ -64,21 +64,21 @@ func lineOf(t totals, v visits) patternLine {
 	}
 }
 
-func share(n, of int64) float64 {
-	if of == 0 {
+func share(n, total int64) float64 {
+	if total == 0 {
 		return 0
 	}
-	return float64(n) / float64(of)
+	return float64(n) / float64(total)
 }
 
-// figure is a result of which the report has the median.
-type figure struct {
+// metric is a result of which the report has the median.
+type metric struct {
 	v        *float64
 	decimals int
 }
 
-func (l *patternLine) measured() []figure {
-	return []figure{
+func (l *patternLine) measured() []metric {
+	return []metric{
 		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},
 		{&l.AttemptsPerBuyer, 3}, {&l.Refused, 4}, {&l.SeatsSold, 0}, {&l.Substituted, 0}, {&l.GaveUp, 0}, {&l.FoundNothing, 0}, {&l.LeasesLost, 0}, {&l.Duration, 2},
 	}
@@ -131,11 +131,11 @@ func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]pattern
 	direct, skip := &r.Patterns[0], &r.Patterns[1]
 	r.FanOut, r.FanOutFirst = rounded(skip.Conversion-direct.Conversion, 4), rounded(skip.FirstTry-direct.FirstTry, 4)
 	if len(r.Heat) == 2 {
-		blind, warm := &r.Heat[0], &r.Heat[1]
-		if retries := blind.AttemptsPerBuyer - 1; retries > 0 {
-			r.HeatRetries = rounded((blind.AttemptsPerBuyer-warm.AttemptsPerBuyer)/retries, 4)
+		withoutHeat, withHeat := &r.Heat[0], &r.Heat[1]
+		if retries := withoutHeat.AttemptsPerBuyer - 1; retries > 0 {
+			r.HeatRetries = rounded((withoutHeat.AttemptsPerBuyer-withHeat.AttemptsPerBuyer)/retries, 4)
 		}
-		r.HeatAdds = rounded(warm.Conversion-blind.Conversion, 4)
+		r.HeatAdds = rounded(withHeat.Conversion-withoutHeat.Conversion, 4)
 	}
 	return r
 }

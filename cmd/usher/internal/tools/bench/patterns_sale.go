@@ -18,7 +18,7 @@ type saleKind struct {
 	name string
 	mode engine.Mode
 	over time.Duration // how long buyers keep arriving, evenly; 0: all come at once
-	heat bool          // buyers read the heat
+	heat bool          // buyers use the heat map to avoid contended seats
 
 	mapEvery time.Duration // between two updates of the map for first attempts; 0: they use the sale's board
 }
@@ -34,7 +34,7 @@ type flashSale struct {
 	board  *board
 	first  *board // for first attempts
 	gate   *admissions
-	places chan struct{} // one for each buyer behind the waiting room
+	places chan struct{} // a semaphore for the buyers whom the waiting room has admitted
 	visits visits
 }
 
@@ -95,10 +95,10 @@ func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, ga
 	s := &flashSale{
 		rankedStadium: h, cmd: c, kind: k, event: event, gate: gate, places: make(chan struct{}, c.Inside),
 		habits: buyer.Habits{Parties: buyer.UsualParties, Tries: c.Tries},
-		board:  &board{house: h, event: event.ID, stale: c.Stale},
+		board:  &board{stadium: h, event: event.ID, stale: c.Stale},
 	}
 	if s.first = s.board; k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
-		s.first = &board{house: h, event: event.ID, stale: k.mapEvery}
+		s.first = &board{stadium: h, event: event.ID, stale: k.mapEvery}
 	}
 	_, err := s.board.look(ctx, 0)
 	return s, err

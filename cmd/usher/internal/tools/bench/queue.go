@@ -52,8 +52,8 @@ type queueReport struct {
 
 const (
 	maxQueueTickets = 50_000_000
-	lineShare       = 10 // after the draw, one more person comes for this many before it
-	queueLead       = time.Hour
+	lineShare       = 10        // --tickets divided by this many people join after the draw
+	queueLead       = time.Hour // from the start until the waiting room opens
 	// A run may take queueTime, plus its tickets at queueRate, the rate of the slowest expected machine.
 	queueTime = 2 * time.Minute
 	queueRate = 100_000 // tickets a second

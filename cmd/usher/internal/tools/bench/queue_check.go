@@ -14,7 +14,7 @@ import (
 
 const (
 	positionLookups = 200_000
-	positionShared  = 1000 // lookups at a time, as readers block the room's writers
+	positionShared  = 1000 // lookups in one view; bounded, because a view blocks the room's writers
 	placesCompared  = 100_000
 )
 
@@ -38,18 +38,18 @@ func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
 // timePositions measures how long it takes to find a random ticket's place.
 func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(1, 1))
-	looks := make([]uint32, positionLookups)
-	for i := range looks {
-		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
+	tickets := make([]uint32, positionLookups)
+	for i := range tickets {
+		tickets[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
 	sum := 0
-	one := func(v *engine.LineView, n uint32) {
+	lookUp := func(v *engine.LineView, n uint32) {
 		_, at := v.At(n)
 		sum += at
 	}
 	start := time.Now()
-	for _, n := range looks {
-		if err := q.line.View(func(v engine.LineView) { one(&v, n) }); err != nil {
+	for _, n := range tickets {
+		if err := q.line.View(func(v engine.LineView) { lookUp(&v, n) }); err != nil {
 			return err
 		}
 	}
@@ -57,8 +57,8 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	start = time.Now()
 	for at := 0; at < positionLookups; at += positionShared {
 		err := q.line.View(func(v engine.LineView) {
-			for _, n := range looks[at : at+positionShared] {
-				one(&v, n)
+			for _, n := range tickets[at : at+positionShared] {
+				lookUp(&v, n)
 			}
 		})
 		if err != nil {
@@ -73,11 +73,11 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 // compare checks that all replicas have the same places.
 func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(2, 2))
-	looks := make([]uint32, min(placesCompared, q.joined))
-	for i := range looks {
-		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
+	tickets := make([]uint32, min(placesCompared, q.joined))
+	for i := range tickets {
+		tickets[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
-	n, err := Settled(ctx, time.Now().Add(maxLag), func(context.Context) (int64, error) { return q.differing(looks) })
+	n, err := Settled(ctx, time.Now().Add(maxLag), func(context.Context) (int64, error) { return q.differing(tickets) })
 	rep.Disagreeing = int(n)
 	return err
 }
@@ -87,11 +87,11 @@ type placeSeen struct {
 	position int
 }
 
-func (q *queueStage) differing(looks []uint32) (n int64, err error) {
-	first := make([]placeSeen, len(looks))
+func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
+	first := make([]placeSeen, len(tickets))
 	for r := range q.line.Replicas() {
 		err := q.line.ViewReplica(r, func(v engine.LineView) {
-			for i, ticket := range looks {
+			for i, ticket := range tickets {
 				state, position := v.At(ticket)
 				if seen := (placeSeen{state, position}); r == 0 {
 					first[i] = seen
@@ -123,8 +123,8 @@ func (q *queueStage) redraw(ctx context.Context, rep *queueReport) error {
 	if err != nil {
 		return err
 	}
-	if wrong := list.Verify(&draw); wrong != nil {
-		rep.DrawDisagrees = wrong.Error()
+	if mismatch := list.Verify(&draw); mismatch != nil {
+		rep.DrawDisagrees = mismatch.Error()
 	}
 	rep.VerifySeconds = time.Since(start).Seconds()
 	return nil

@@ -44,7 +44,7 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock) (*qu
 	return &queueStage{engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{}}, err
 }
 
-// nameAll names people as FanName does, in one block of memory, so that the time of the joins is what is measured.
+// nameAll sets holder ids as FanName does, but as parts of one string, so that allocations do not distort the measurement.
 func nameAll(rs []engine.JoinRequest, from int) {
 	names, ends := make([]byte, 0, 16*len(rs)), make([]int, len(rs))
 	for i := range rs {
@@ -57,7 +57,7 @@ func nameAll(rs []engine.JoinRequest, from int) {
 	}
 }
 
-// join lets n people join, numbered from from on, and returns how long it took.
+// join lets n people join, with numbers starting at from, and returns how long it took.
 func (q *queueStage) join(ctx context.Context, from, n int) (time.Duration, error) {
 	var l load
 	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit

@@ -52,8 +52,8 @@ func (c *checks) addPlaces(o *outcome) {
 	}
 }
 
-// keptPlace relies on a line with one lane that nobody leaves: exactly the first places have bought, and all others have moved
-// up by their number.
+// keptPlace reports whether a person kept their drawn place. The queue has one lane and nobody leaves it, so exactly the places up
+// to admitted must have paid, and all others must have moved forward by admitted.
 func keptPlace(r personRecord, admitted int) bool {
 	return !r.Moved && r.Paid == (r.Drawn <= admitted) && (!r.Rechecked || r.Position == max(0, r.Drawn-admitted))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// claimRounds is how often the ways to claim take turns.
+// claimRounds is how often the claims scenario measures each route: HTTP or websocket, direct or through gateways.
 const claimRounds = 3
 
 type claimsReport struct {
@@ -20,7 +20,7 @@ type claimsReport struct {
 	bench.Audit
 }
 
-// comparison has the costs of one protocol. Its ratios are claims per CPU second of the nodes, through gateways to direct.
+// comparison has the costs of one protocol. Its ratios divide the nodes' CPU time for direct claims by that through gateways.
 type comparison struct {
 	Direct         claimCost `json:"direct"`
 	Gateway        claimCost `json:"gateway"`
@@ -56,7 +56,7 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		way := ways[i%len(ways)]
 		x := s.admitAll(ctx, size{people: s.Connected}, way.servers)
 		enter := x.measure(way.name, "connections", &x.tally.Connections, func() { x.order(order{Step: stepEnter, Websocket: way.websocket}) })
-		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.tell(stepClaim, 0) })
+		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
 		x.readSeats()
 		if x.leave(); x.err != nil {
 			return nil, x.err

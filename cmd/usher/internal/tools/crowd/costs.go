@@ -42,14 +42,14 @@ func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 	x := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), true)
 	n := &x.tally
 	overHTTP := func(name, unit string, units *int64, step step) {
-		x.tell(stepDial, 0)
-		x.measure(name, unit, units, func() { x.tell(step, 0) })
+		x.runStep(stepDial, 0)
+		x.measure(name, unit, units, func() { x.runStep(step, 0) })
 	}
 	x.measure("idle", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
 	overHTTP("lobby", "joins", &n.Joins, stepJoin)
-	x.measure("connect", "websockets", &n.Connections, func() { x.tell(stepConnect, 0) })
+	x.measure("connect", "websockets", &n.Connections, func() { x.runStep(stepConnect, 0) })
 	x.draw()
-	x.tell(stepAwaitLine, 0)
+	x.runStep(stepAwaitLine, 0)
 	overHTTP("places", "fetches", &n.PlaceFetches, stepFetchPlaces)
 	overHTTP("tickets", "fetches", &n.PlaceFetches, stepFetchTickets)
 	x.readRoom()
@@ -61,8 +61,8 @@ func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 
 func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 	x := s.admitAll(ctx, size{people: s.Connected}, s.front())
-	x.tell(stepEnter, 0)
-	x.measure("claims", "claims", &x.tally.Claims, func() { x.tell(stepClaim, 0) })
+	x.runStep(stepEnter, 0)
+	x.measure("claims", "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
 	x.readSeats()
 	if x.leave(); x.err == nil {
 		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
@@ -73,15 +73,15 @@ func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 // pacedBuyers is how many people claim while the live maps are measured.
 func (c *Cmd) pacedBuyers() int { return (warmUpSeconds + int(c.Duration.Seconds())) * c.Admissions }
 
-// mapCosts has watchers who are all choosing seats, which gives them the most frames. Other buyers claim at a fixed pace.
+// mapCosts measures live seat maps. All watchers are admitted, so they get frames at the full rate. Others claim at a fixed pace.
 func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	x := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
-	x.tell(stepFollowTopics, 0)
-	x.measure("pages", "websockets", &x.tally.Connections, func() { x.tell(stepConnect, 0) })
-	x.tell(stepWatch, s.Watchers)
-	x.tell(stepTimeMaps, timedWatchers)
-	x.tell(stepEnter, 0)
-	x.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // collects the garbage of connecting
+	x.runStep(stepFollowTopics, 0)
+	x.measure("pages", "websockets", &x.tally.Connections, func() { x.runStep(stepConnect, 0) })
+	x.runStep(stepWatch, s.Watchers)
+	x.runStep(stepTimeMaps, timedWatchers)
+	x.runStep(stepEnter, 0)
+	x.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // forces a garbage collection before the measurement
 	x.measure("quiet maps", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
 	claimFor := func(seconds int) { x.order(order{Step: stepKeepClaiming, N: s.Admissions, Seconds: seconds}) }
 	claimFor(warmUpSeconds)
@@ -95,7 +95,7 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	return x
 }
 
-// mapAge has a sample for each change and each watcher, so a late frame counts as often as it has changes.
+// mapAge returns the latency from a seat change to its arrival at a watcher, with a sample for each change and each watcher.
 func mapAge(changes []seatChange, arrivals []frameArrival) bench.Latency {
 	slices.SortFunc(changes, func(a, b seatChange) int { return cmp.Compare(a.Version, b.Version) })
 	h := bench.NewHistogram()

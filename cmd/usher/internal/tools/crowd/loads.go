@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// loads are the load processes.
+// loads are the child processes that simulate the crowd. Each receives an order (a step to run), and returns a tally of results.
 type loads struct {
 	process.Tier
 	orders  []*gob.Encoder
@@ -25,7 +25,7 @@ func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n in
 		if err != nil {
 			return err
 		}
-		// theirs stays open too, so that a crash is reported by the lab, with the log, and not as an EOF.
+		// Keep the child's end open too. A crash is then reported by process.Lab, with the child's log, and not as an EOF here.
 		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
 		p, err := lab.Start(ctx, process.Options{Name: name, Stop: syscall.SIGKILL, Stdio: theirs}, binary, "bench", "crowd-load")
 		if err != nil {

@@ -32,21 +32,22 @@ type onsaleReport struct {
 	checks
 }
 
+// onsale runs the default scenario: a whole sale from the lobby on, during which a gateway and the leader are killed.
 func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	r := &onsaleReport{heading: s.heading()}
 	x := s.newSale(ctx, size{s.People, s.Connected, s.Watchers, s.Polls}, s.front(), true)
 	n := &x.tally
 	empty := x.read(s.front().LiveMemory)
-	x.measure("lobby", "joins", &n.Joins, func() { x.tell(stepJoin, 0) })
-	x.measure("connect", "websockets", &n.Connections, func() { x.tell(stepConnect, 0) })
+	x.measure("lobby", "joins", &n.Joins, func() { x.runStep(stepJoin, 0) })
+	x.measure("connect", "websockets", &n.Connections, func() { x.runStep(stepConnect, 0) })
 	r.IdleBytes = (x.read(s.front().LiveMemory) - empty) / int64(s.Connected)
-	x.measure("topics", "websockets", new(int64(s.Connected)), func() { x.tell(stepFollowTopics, 0) })
+	x.measure("topics", "websockets", new(int64(s.Connected)), func() { x.runStep(stepFollowTopics, 0) })
 	x.measure("draw", "websockets", new(int64(s.Connected)), x.draw)
-	x.tell(stepAwaitLine, 0)
-	x.measure("places", "fetches", &n.PlaceFetches, func() { x.tell(stepFetchPlaces, 0) })
-	x.tell(stepApproach, 0)
-	x.measure("progress", "polls", &n.Polls, func() { x.tell(stepPoll, maxSample) })
-	x.tell(stepWatch, s.Watchers)
+	x.runStep(stepAwaitLine, 0)
+	x.measure("places", "fetches", &n.PlaceFetches, func() { x.runStep(stepFetchPlaces, 0) })
+	x.runStep(stepApproach, 0)
+	x.measure("progress", "polls", &n.Polls, func() { x.runStep(stepPoll, maxSample) })
+	x.runStep(stepWatch, s.Watchers)
 	r.OpenBefore = x.read(x.websockets)
 	x.measure("sale", "bookings", &n.Bookings, func() {
 		x.open()
@@ -58,7 +59,7 @@ func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 		x.close()
 	})
 	x.measure("maps", "snapshots", &n.Snapshots, func() {
-		x.tell(stepWatch, s.Connected)
+		x.runStep(stepWatch, s.Connected)
 		x.compareMaps(s.Connected)
 	})
 	x.measure("changes", "deltas", &n.Deltas, x.blockSeats)

@@ -58,11 +58,11 @@ type share struct {
 	chart   *chart.Index
 	people  []*person // by number
 	away    away
-	callers []httpConn // closed between steps, except after Dial
+	callers []httpConn // closed between steps, except after stepDial
 	paced   int        // people of the whole crowd who have had their turn in stepKeepClaiming
 }
 
-// person is a member of the crowd. While it has a browser, Record is guarded by the browser's mutex.
+// person is a member of the crowd. While it has a browser, its personRecord is guarded by the browser's mutex.
 type person struct {
 	personRecord
 	token, ticket string
@@ -150,7 +150,7 @@ func (s *share) each(people []*person, do func(*person) error) error {
 	return s.eachOverHTTP(people, func(_ *httpConn, p *person) error { return do(p) })
 }
 
-// eachOverHTTP is each with a connection that people take turns on, as they do behind a load balancer.
+// eachOverHTTP is like each, and also passes one of the shared connections, as a load balancer would use.
 func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
 	var next atomic.Int64
 	callers, ctx := errgroup.WithContext(s.ctx)

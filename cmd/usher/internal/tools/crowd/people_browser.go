@@ -22,19 +22,19 @@ type browser struct {
 
 	mu        sync.Mutex
 	ws        *websocket.Conn // nil between connections
-	lost      error           // why the last one ended
+	lost      error           // why the last connection ended
 	following time.Time       // since when this connection has followed the ticket; zero before
 	position  int             // in line, as last told; 0 in the lobby and after the admission
 	watcher   bool            // follows the seats even while not buying
 	seats     seatMap
-	low       bool // the priority of the seats on this connection
+	low       bool // this connection has asked for seat updates at low priority
 	timed     bool // reports when frames of seats arrive
 	purchase
 
 	hasSettings, hasHolder bool // on this connection
 }
 
-// open gives a person a browser. Those of the first Connected stay to the end, and the others leave when they have paid.
+// open starts a person's browser. The first s.Connected people stay to the end; the others disconnect once they have paid.
 func (s *share) open(p *person, position int) {
 	b := &browser{person: p, share: s, position: position}
 	p.browser.Store(b)
@@ -65,7 +65,7 @@ func (b *browser) reconnectDelay() time.Duration {
 	return 2*time.Second + rand.N(8*time.Second)
 }
 
-// connectAll connects one person before the others, who then know which requests the servers take.
+// connectAll opens the websockets. One person connects first, to detect whether the servers support batched requests.
 func (s *share) connectAll() error {
 	people := s.first(s.Connected)
 	first := min(1, len(people))

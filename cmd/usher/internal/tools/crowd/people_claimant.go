@@ -39,7 +39,7 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 	return err
 }
 
-// keepClaiming keeps its pace however slow the responses are, up to Callers calls in flight.
+// keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight.
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start, first := time.Now(), s.Connected+s.paced
 	s.paced += perSecond * seconds

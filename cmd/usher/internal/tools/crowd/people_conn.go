@@ -83,7 +83,7 @@ func retryDelay() time.Duration { return 250*time.Millisecond + rand.N(500*time.
 // httpConn is an HTTP/1.1 connection that is opened when needed.
 type httpConn struct {
 	share    *share
-	toNodes  bool // past the gateways
+	toNodes  bool // connect to the nodes directly, bypassing the gateways
 	conn     net.Conn
 	in       *bufio.Reader
 	out      []byte
@@ -149,7 +149,7 @@ func (c *httpConn) open() (err error) {
 	return err
 }
 
-// dialCallers keeps handshakes out of the next step's cost: a load balancer has its connections open.
+// dialCallers opens the shared connections in advance, so that the next step does not measure their handshakes.
 func (s *share) dialCallers() error {
 	ctx, cancel := context.WithTimeout(s.ctx, maxWait)
 	defer cancel()

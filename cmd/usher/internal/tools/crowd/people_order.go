@@ -17,35 +17,35 @@ const (
 	stepDial                     // open the connections for the next step over HTTP
 	stepJoin                     // everybody joins the queue
 	stepConnect                  // the first Plan.Connected open a websocket, and subscribe to their tickets
-	stepFollowTopics             // those and all later websockets also subscribe to the settings and their holder
-	stepAwaitDraw                // wait until those know their drawn places
+	stepFollowTopics             // open and future websockets also subscribe to the settings and their holder
+	stepAwaitDraw                // wait until the connected people know their drawn places
 	stepAwaitLine                // wait until the progress document shows the draw
-	stepFetchPlaces              // the others fetch their places, as the page does
-	stepFetchTickets             // they fetch them by ticket
-	stepApproach                 // wait until those of them whose turn is near have connected
+	stepFetchPlaces              // unconnected people fetch their places, as the page does
+	stepFetchTickets             // unconnected people fetch their places by queue ticket
+	stepApproach                 // wait until the unconnected people whose turn is near have connected
 	stepPoll                     // fetch the progress document N times
 	stepKeepPolling              // from now on, fetch it N times a second
 	stepAwaitBuyers              // wait until the first N in line have paid, and stop polling
 	stepWatch                    // the first N subscribe to the seats
 	stepTimeMaps                 // about N of the connected report their Arrivals from now on
-	stepCompareMaps              // count those of the first N whose seats do not become Map
+	stepCompareMaps              // count the first N people's seat maps that do not converge to Map
 	stepRecheck                  // the first N fetch their places again
-	stepVerifyPlaces             // about N of all do so at the nodes
+	stepVerifyPlaces             // a sample of about N people fetch their places directly from the nodes
 	stepEnter                    // everybody but the connected opens a connection, and fetches an admission token over it
-	stepClaim                    // they claim a pair over that connection
-	stepKeepClaiming             // the next of them do, N a second for Seconds
+	stepClaim                    // the people of stepEnter each claim a pair of seats
+	stepKeepClaiming             // like stepClaim, but N people a second, for Seconds
 	stepLeave                    // close all connections, and report the Records
-	stepReport                   // only respond
+	stepReport                   // do nothing but return the tally
 )
 
-// order goes to all load processes. Its numbers count the whole crowd.
+// order is an instruction to all load processes. Its numbers count the whole crowd, not one process's share.
 type order struct {
 	Step      step
 	Plan      crowdPlan
 	N         int
 	Seconds   int
 	Map       []byte // packed
-	Websocket bool   // Enter by websocket instead of HTTP
+	Websocket bool   // stepEnter uses a websocket instead of HTTP
 }
 
 // crowdPlan describes the crowd at one event. People are numbered from 0, and dealt to the processes in turn.
@@ -66,7 +66,7 @@ type crowdPlan struct {
 type personRecord struct {
 	No    int
 	Drawn int   // the place in the draw
-	Moved bool  // a later response had another one
+	Moved bool  // a later response had a different drawn place
 	Seats []int // granted, by index in the chart
 	Paid  bool
 
@@ -142,7 +142,7 @@ func (t *tally) Add(o tally) {
 	t.Records, t.Error = append(t.Records, o.Records...), cmp.Or(t.Error, o.Error)
 }
 
-// recorder collects a Tally from many goroutines.
+// recorder collects a tally from many goroutines.
 type recorder struct {
 	mu       sync.Mutex
 	tally    tally

@@ -31,11 +31,12 @@ func (s *share) readTicket(c *httpConn, p *person) error {
 	return err
 }
 
-// readChunk follows the API's description and shares no code with the servers, so that verifyPlaces checks the format too.
+// readChunk reads a person's place from the published draw, which has 4 bytes per ticket, in chunks. It shares no code with the
+// servers, so that verifyPlaces also checks the documented format.
 func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	const perChunk = 1024
 	var digits uint64
-	for _, digit := range p.ticket[11:18] {
+	for _, digit := range p.ticket[11:18] { // these base32 digits contain the ticket's number, which counts from 1
 		digits = digits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
 	}
 	index := int(uint32(digits>>1) - 1)

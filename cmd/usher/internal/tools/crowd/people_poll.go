@@ -28,7 +28,7 @@ type away struct {
 }
 
 func (a *away) fill(people []*person) {
-	a.document = nil // they have not seen it
+	a.document = nil // makes the next poll evaluate the document for these people
 	a.people = slices.SortedFunc(slices.Values(people), func(p, q *person) int { return p.Drawn - q.Drawn })
 }
 
@@ -76,7 +76,7 @@ func (s *share) awaitLine() error {
 	return nil
 }
 
-// approach waits for the people whom the document makes connect.
+// approach waits until the people whose turn is near, according to the progress document, have connected.
 func (s *share) approach() error {
 	before := s.away.people
 	if err := s.awaitLine(); err != nil {

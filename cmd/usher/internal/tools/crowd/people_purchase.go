@@ -40,11 +40,11 @@ func (b *browser) onAdmission(frame []byte) error {
 		b.prioritize()
 		return b.advance(buyer.Entered)
 	}
-	b.request(b.seatsRequest()) // the snapshot leads to the claim
+	b.request(b.seatsRequest()) // onSeats claims once the snapshot arrives
 	return nil
 }
 
-// advance sends the call for the buyer's next step. With no habits, that is a claim or the payment, and comes at once.
+// advance sends the buyer's next call at once. With zero buyer.Habits, that is always a claim or the payment.
 func (b *browser) advance(last buyer.Outcome) error {
 	if next, _ := b.Next(&buyer.Habits{}, nil, last); next == buyer.Pay {
 		b.prioritize()
@@ -145,7 +145,7 @@ func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 	return hold.HoldID, nil
 }
 
-// awaitBuyers only observes: people must find out about their turn by themselves.
+// awaitBuyers waits until all admitted people have paid. It does not prompt them: they must notice their turn themselves.
 func (s *share) awaitBuyers(admitted int) error {
 	defer s.away.stop()
 	buyers := slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool { return p.Drawn > admitted })

@@ -84,7 +84,7 @@ func (s *share) watch(p *person) error {
 	return s.await([]*person{p}, "a seat map", func(b *browser) bool { return b.seats.Packed != nil })
 }
 
-// timeMaps picks at random, since a server may serve its watchers in groups by their order.
+// timeMaps makes about n browsers record when frames arrive. It picks at random, since a server may serve its watchers in order.
 func (s *share) timeMaps(n int) {
 	for _, p := range s.first(s.Connected) {
 		b := p.browser.Load()

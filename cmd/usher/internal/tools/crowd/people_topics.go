@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// protocol says how a process's browsers subscribe. What one of them learns about older servers holds for all, since such
-// servers have a page that never asks.
+// protocol says how a process's browsers subscribe. Once an older server rejects batches or priorities, all browsers stop sending
+// them, since that server's own page would never send them.
 type protocol struct {
 	pages      atomic.Bool // websockets also follow the event's settings and their holder, as those of the page do
 	noBatch    atomic.Bool
@@ -54,7 +54,7 @@ func (b *browser) request(requests ...string) {
 	}
 }
 
-// prioritize tells the server when a watcher begins or ceases to choose seats.
+// prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
 	low, level := b.admission == "" || b.Seats != nil, "normal"
 	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
@@ -86,7 +86,7 @@ func (b *browser) onRefusal(id int, code string, frame []byte) error {
 	return nil
 }
 
-// followTopics makes pages of the open websockets, and of all later ones.
+// followTopics subscribes all open and future websockets to the settings and holder topics, as the buyers' page does.
 func (s *share) followTopics() error {
 	s.pages.Store(true)
 	connected := slices.DeleteFunc(slices.Clone(s.first(s.Connected)), func(p *person) bool { return p.browser.Load() == nil })

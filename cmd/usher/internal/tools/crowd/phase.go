@@ -56,13 +56,13 @@ func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) 
 }
 
 func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
-	if x.tell(stepReport, 0); x.err != nil {
+	if x.runStep(stepReport, 0); x.err != nil {
 		return phase{}
 	}
 	x.tally = tally{}
 	start, gateways, nodes, loads := time.Now(), x.gateways.CPU(), x.nodes.CPU(), x.loads.CPU()
 	steps()
-	if x.tell(stepReport, 0); x.err != nil {
+	if x.runStep(stepReport, 0); x.err != nil {
 		x.err = fmt.Errorf("%s: %w", name, x.err)
 		return phase{}
 	}
@@ -79,7 +79,7 @@ func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
 // each divides an amount by the phase's units.
 func (p phase) each(amount float64) float64 { return ratio(amount, float64(p.Units)) }
 
-// ratio is a/b, and 0 where JSON could not encode that.
+// ratio returns a/b, or 0 if b is 0, because JSON cannot encode infinity or NaN.
 func ratio(a, b float64) float64 {
 	if b == 0 {
 		return 0

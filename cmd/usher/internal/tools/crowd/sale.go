@@ -63,7 +63,7 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 // admitAll returns a sale whose people are all admitted. Those with a websocket only look at the seats.
 func (s *site) admitAll(ctx context.Context, crowd size, servers process.Tier) *sale {
 	x := s.newSale(ctx, crowd, servers, false)
-	x.tell(stepJoin, 0)
+	x.runStep(stepJoin, 0)
 	x.awaitRoom("the admissions", func(room engine.Room) bool { return room.Admitted == x.people })
 	return x
 }
@@ -88,7 +88,7 @@ func (x *sale) request(r client.Request, response any) {
 
 func (x *sale) order(o order) { x.try(func() error { return x.loads.order(o, &x.tally) }) }
 
-func (x *sale) tell(step step, n int) { x.order(order{Step: step, N: n}) }
+func (x *sale) runStep(step step, n int) { x.order(order{Step: step, N: n}) }
 
 func (x *sale) setRoom(state string) {
 	x.request(client.Patch(x.path+"/room", map[string]string{"state": state}), nil)
@@ -111,12 +111,12 @@ func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 func (x *sale) draw() {
 	x.request(client.Patch(x.path, map[string]time.Time{"onsale_at": time.Now()}), nil)
 	x.awaitRoom("the draw", func(r engine.Room) bool { return r.Phase == "line" })
-	x.tell(stepAwaitDraw, 0)
+	x.runStep(stepAwaitDraw, 0)
 }
 
 // open begins the admissions.
 func (x *sale) open() {
-	x.tell(stepKeepPolling, x.polls)
+	x.runStep(stepKeepPolling, x.polls)
 	x.setRoom("open")
 }
 
@@ -132,7 +132,7 @@ func (x *sale) wait() {
 func (x *sale) close() {
 	x.setRoom("paused")
 	x.readRoom()
-	x.tell(stepAwaitBuyers, x.outcome.admitted())
+	x.runStep(stepAwaitBuyers, x.outcome.admitted())
 }
 
 func (x *sale) readRoom() {
@@ -168,14 +168,14 @@ func (x *sale) compareMaps(n int) {
 	x.outcome.maps, x.outcome.wrongMaps = n, max(x.outcome.wrongMaps, x.tally.WrongMaps)
 }
 
-func (x *sale) recheck() { x.tell(stepRecheck, x.connected+maxSample) }
+func (x *sale) recheck() { x.runStep(stepRecheck, x.connected+maxSample) }
 
-// verifyPlaces bypasses the gateways, for a sample with some people of each chunk of the draw.
-func (x *sale) verifyPlaces() { x.tell(stepVerifyPlaces, max(2000, x.people/200)) }
+// verifyPlaces checks a sample of queue places directly at the nodes. It is large enough to cover each chunk of the draw.
+func (x *sale) verifyPlaces() { x.runStep(stepVerifyPlaces, max(2000, x.people/200)) }
 
-// leave sends the crowd home, and waits until the servers have noticed, so that the next sale does not pay for it.
+// leave disconnects the crowd, and waits until the servers have closed its websockets, so that the next sale does not measure that.
 func (x *sale) leave() {
-	x.tell(stepLeave, 0)
+	x.runStep(stepLeave, 0)
 	x.outcome.records = x.tally.Records
 	x.try(func() error {
 		return waitFor(x.ctx, "the websockets to close", func() (bool, error) {

@@ -13,28 +13,29 @@ const scale = 100
 type scalingReport struct {
 	heading
 	Phases []phase `json:"phases"`
-	Ratio  float64 `json:"node_cpu_ratio"` // per booking: the large crowd's to the mean of the small ones'
+	Ratio  float64 `json:"node_cpu_ratio"` // the nodes' CPU per booking: large crowd divided by the mean of the small ones
 	checks
 }
 
-// scaling sells to the small crowd before and after the large one, so that a drift of the machine's speed cancels out.
+// scaling compares the nodes' CPU time for a small and a large crowd. The small one runs before and after the large one, so that a
+// drift of the machine's speed cancels out.
 func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 	r := &scalingReport{heading: s.heading()}
 	var cost [3]float64
 	for i, crowd := range []struct {
-		name string
-		part int
+		name    string
+		divisor int
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
-		x := s.newSale(ctx, size{s.People / crowd.part, s.Connected / crowd.part, s.Watchers / crowd.part, s.Polls / crowd.part}, s.front(), true)
-		x.tell(stepJoin, 0)
-		x.tell(stepFollowTopics, 0)
-		x.tell(stepConnect, 0)
+		x := s.newSale(ctx, size{s.People / crowd.divisor, s.Connected / crowd.divisor, s.Watchers / crowd.divisor, s.Polls / crowd.divisor}, s.front(), true)
+		x.runStep(stepJoin, 0)
+		x.runStep(stepFollowTopics, 0)
+		x.runStep(stepConnect, 0)
 		x.draw()
-		x.tell(stepAwaitLine, 0)
-		x.tell(stepFetchPlaces, 0)
-		x.tell(stepApproach, 0)
-		x.tell(stepWatch, x.watchers)
-		x.read(s.nodes.LiveMemory) // collects the garbage of the joins, which is no cost of the sale
+		x.runStep(stepAwaitLine, 0)
+		x.runStep(stepFetchPlaces, 0)
+		x.runStep(stepApproach, 0)
+		x.runStep(stepWatch, x.watchers)
+		x.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement
 		p := x.measure(crowd.name, "bookings", &x.tally.Bookings, func() {
 			x.open()
 			x.wait()

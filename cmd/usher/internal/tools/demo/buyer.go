@@ -14,11 +14,11 @@ import (
 
 // How buyers behave.
 const (
-	asksBest  = 0.25 // of all buyers: ask for the best available seats of a section, instead of choosing them
-	smallHall = 2000 // seats; up to this size nobody does, as they would take the seats that a visitor has just been shown
+	asksBest  = 0.25 // share of buyers who ask for a section's best available seats instead of choosing
+	smallHall = 2000 // seats; up to this size nobody asks for the best, which a visitor may just have been shown
 	family    = 3    // people; a party of this size or more has a child
 	shopTTL   = 60 * time.Second
-	leaveTTL  = 20 * time.Second // of those who leave, so that one can watch holds expire
+	leaveTTL  = 20 * time.Second // for abandoned holds; short, so that a visitor can watch them expire
 )
 
 // habits are those of all buyers in the demo. Most come in pairs.
@@ -34,7 +34,7 @@ type shopper struct {
 	hold  engine.Hold
 	crowd *crowd
 	show  *show
-	no    int
+	no    int // index of the show in crowd.shows
 	rng   *rand.Rand
 	name  string
 	token string // of the admission, if there is a waiting room
@@ -86,7 +86,7 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 		return buyer.Refused, nil
 	case err != nil:
 		return buyer.Done, err
-	case b.Intent == buyer.Abandon: // at once, which makes room for the next in line
+	case b.Intent == buyer.Abandon: // leaves at once, which makes room for the next in line
 		b.crowd.add(func(t *crowdCounts) { t.Held++; t.Abandoned++ })
 		return buyer.Done, nil
 	}
@@ -104,7 +104,7 @@ func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 		r.TTL = leaveTTL
 	}
 	child := engine.TicketRequest{Type: childTicket}
-	// The last section has the spare seats, which a search would not leave alone.
+	// No best-available search in the last section: it could take show.spare, the seats of the printed examples.
 	if section := m.Chart.Section(uint32(seats[0])); m.Seats > smallHall && b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
 		r.Best = &engine.BestRequest{Quantity: len(seats), Section: section}
 	} else {

@@ -26,7 +26,7 @@ const (
 	margin     = 12.0  // between a section's seats and its outline
 	// A short row is stretched up to this distance between its seats. If it is shorter still, it is split by a stairway.
 	widestPitch = 1.45 * chart.SeatPitch
-	// The front of the stands, for a pitch that is 1 long.
+	// The dimensions of the front of the stands, as fractions of the football pitch's length.
 	longFront, shortFront, cornerRadius = 0.78, 0.42, 0.19
 	pitchShape                          = 68.0 / 105
 )
@@ -40,11 +40,11 @@ type block struct {
 // wedge is the part of the stands between two aisles. Its blocks stand one behind another.
 type wedge struct {
 	blocks   []block
-	from, to float64 // as s of a ring
+	from, to float64 // distances along the front of the stands: see ring
 }
 
-// stadiumChart returns the sample stadium with the same seats, rows and ids, which have no coordinates there. It places them around a
-// football pitch, with the west stand at the bottom, and sets the categories by the view.
+// stadiumChart returns the sample stadium with coordinates, which its CSV lacks. It places the seats around a football pitch, with
+// the west stand at the bottom, and sets the categories by the view.
 func stadiumChart() (*chart.Chart, error) {
 	c, err := charts.Import(sample.Metalist, "csv", "")
 	if err != nil {
@@ -110,7 +110,7 @@ func displayName(section string) string {
 	return strings.ToUpper(stand[:1]) + stand[1:] + " " + number
 }
 
-// block returns a section whose row number n is the row n + behind of its stand.
+// block returns the named section, moved back from the front of its stand by behind rows.
 func (s stands) block(name string, behind int) block {
 	rows := 41.0 // the north and west stands have more rows than the others, in the same depth
 	if strings.HasPrefix(name, "east") || strings.HasPrefix(name, "south") {

@@ -19,11 +19,11 @@ const (
 // The theatre's rows are arcs about a point behind the stage. The front of the stage is at y = 0.
 const (
 	behindStage   = 420.0
-	theatreRows   = 15.0 // from one row to the next
+	rowSpacing    = 15.0 // from one row to the next
 	stallsRadius  = behindStage + 50
-	balconyRadius = stallsRadius + 14*theatreRows + 26
+	balconyRadius = stallsRadius + 14*rowSpacing + 26
 	theatreMargin = 10.0 // between a section's seats and its outline
-	labelMargin   = 21.0 // likewise, where the map writes the names of the section and its rows
+	labelMargin   = 21.0 // the wider margin on the sides where the map writes section and row names
 )
 
 // theatreChart returns an invented theatre with stalls, six boxes that are sold whole, a balcony and wheelchair places.
@@ -92,7 +92,7 @@ func addStalls(c *chart.Chart) {
 		if i >= frontRows {
 			category = categoryRearStalls
 		}
-		row := arcRow(stalls.Name, string(name), category, stallsRadius+theatreRows*float64(i), centred(firstWidth+i, 0))
+		row := arcRow(stalls.Name, string(name), category, stallsRadius+rowSpacing*float64(i), centred(firstWidth+i, 0))
 		if last := len(row.Seats) - 1; i == 0 || i == len(names)-1 { // the rows that have no steps
 			row.Seats[0].Accessible, row.Seats[1].Companion = true, true
 			row.Seats[last].Accessible, row.Seats[last-1].Companion = true, true
@@ -102,7 +102,7 @@ func addStalls(c *chart.Chart) {
 	const last = len(names) - 1
 	c.Sections = append(c.Sections, stalls)
 	c.Drawings = append(c.Drawings, arcOutline(stalls.Name,
-		stallsRadius, chart.SeatPitch*(firstWidth-1)/2, stallsRadius+theatreRows*float64(last), chart.SeatPitch*float64(firstWidth+last-1)/2))
+		stallsRadius, chart.SeatPitch*(firstWidth-1)/2, stallsRadius+rowSpacing*float64(last), chart.SeatPitch*float64(firstWidth+last-1)/2))
 }
 
 // addBox adds a box of four chairs in two lines.
@@ -126,11 +126,11 @@ func addBalcony(c *chart.Chart) {
 	balcony := chart.Section{Name: "balcony", DisplayName: "Balcony"}
 	for i, name := range names {
 		lengths := append(append(centred(wing, -wingAt), centred(middle, 0)...), centred(wing, wingAt)...)
-		balcony.Rows = append(balcony.Rows, arcRow(balcony.Name, string(name), categoryBalcony, balconyRadius+theatreRows*float64(i), lengths))
+		balcony.Rows = append(balcony.Rows, arcRow(balcony.Name, string(name), categoryBalcony, balconyRadius+rowSpacing*float64(i), lengths))
 	}
 	seats := balcony.Rows[len(names)-1].Seats
 	seats[0].RestrictedView, seats[len(seats)-1].RestrictedView = true, true
 	const half = wingAt + chart.SeatPitch*(wing-1)/2
 	c.Sections = append(c.Sections, balcony)
-	c.Drawings = append(c.Drawings, arcOutline(balcony.Name, balconyRadius, half, balconyRadius+theatreRows*float64(len(names)-1), half))
+	c.Drawings = append(c.Drawings, arcOutline(balcony.Name, balconyRadius, half, balconyRadius+rowSpacing*float64(len(names)-1), half))
 }

@@ -20,7 +20,7 @@ type cpuUse struct {
 	last    time.Time
 	lastCPU time.Duration
 	cores   float64 // moving average
-	pace    float64 // 0…1, share of the wanted buyers
+	pace    float64 // 0…1: the share of --buyers-per-second that may come
 }
 
 func (b *cpuUse) start() {

@@ -17,8 +17,8 @@ import (
 
 const (
 	maxBuyers = 4096 // in the shop at once
-	// When a share of returnsFrom is sold, people start to cancel bookings, the more the fuller
-	// the hall is, so that there is something to see for hours.
+	// Once the share returnsFrom of the seats is sold, each new buyer may cancel an earlier booking, so that the demo can run for
+	// hours. The probability rises to 1 over a further returnsSpan.
 	returnsFrom = 0.65
 	returnsSpan = 0.1
 	maxBookings = 1 << 17 // remembered for cancellations
@@ -29,11 +29,11 @@ type crowd struct {
 	engine *engine.Engine
 	shows  []*show
 	tastes []*buyer.SectionTaste
-	rate   float64 // a second, on average
+	rate   float64 // buyers per second, on average
 	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
 	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
-	busy   chan struct{} // one place for each buyer
+	busy   chan struct{} // a semaphore for the buyers in the shop
 	wg     sync.WaitGroup
 
 	mu       sync.Mutex
@@ -54,8 +54,8 @@ type crowdCounts struct {
 	NoSeats   int64  `json:"no_seats"`  // no seats were left that they liked
 	Cancelled int64  `json:"cancelled"`
 	GivenBack int64  `json:"given_back"` // tickets of the sold-out night
-	Joined    int64  `json:"joined"`     // the line of the show with a waiting room
-	Admitted  int64  `json:"admitted"`   // from there
+	Joined    int64  `json:"joined"`     // people who joined the waiting room
+	Admitted  int64  `json:"admitted"`   // people whom it admitted
 	Errors    int64  `json:"errors"`
 	LastError string `json:"last_error,omitempty"`
 }

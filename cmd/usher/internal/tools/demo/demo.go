@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	demoListen = "127.0.0.1:8080"
-	demoStart  = 2 * time.Minute
-	demoStatus = 10 * time.Second
+	demoListen     = "127.0.0.1:8080"
+	startTimeout   = 2 * time.Minute
+	statusInterval = 10 * time.Second
 )
 
 // Cmd shows Usher at work.
@@ -52,12 +52,12 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	defer remove()
-	talk := t.Out
+	out := t.Out
 	if c.JSON {
-		talk = t.Err
+		out = t.Err
 	}
-	d := &demo{cmd: c, messages: &messages{w: talk}, dir: dir, halls: halls}
-	s, err := c.open(dir, talk, t, web.HandlerWithBanner(d.banner.markup))
+	d := &demo{cmd: c, messages: &messages{w: out}, dir: dir, halls: halls}
+	s, err := c.open(dir, out, t, web.HandlerWithBanner(d.banner.markup))
 	if err != nil {
 		return err
 	}
@@ -85,8 +85,8 @@ func (c *Cmd) validate() error {
 }
 
 // open opens listeners and the engine.
-func (c *Cmd) open(dir string, talk *cli.Output, t *cli.Term, page http.Handler) (*server.Node, error) {
-	say := func(what string) { fmt.Fprintf(talk, "%s.\n", what) }
+func (c *Cmd) open(dir string, out *cli.Output, t *cli.Term, page http.Handler) (*server.Node, error) {
+	say := func(what string) { fmt.Fprintf(out, "%s.\n", what) }
 	ln, err := server.ListenNear("--listen", c.Listen, demoListen, say)
 	if err != nil {
 		return nil, err
@@ -120,9 +120,9 @@ type demo struct {
 func (d *demo) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var behind sync.WaitGroup
+	var background sync.WaitGroup
 	failed := make(chan error, 1)
-	behind.Go(func() {
+	background.Go(func() {
 		if err := d.sellShows(ctx); err != nil && ctx.Err() == nil {
 			failed <- err
 		}
@@ -130,7 +130,7 @@ func (d *demo) run(ctx context.Context) error {
 	})
 	err := d.site.Serve(ctx)
 	cancel()
-	behind.Wait()
+	background.Wait()
 	select {
 	case e := <-failed:
 		err = errors.Join(err, e)
@@ -142,7 +142,7 @@ func (d *demo) run(ctx context.Context) error {
 // sellShows puts the shows on sale, prints what there is to see, and lets buyers buy until ctx
 // ends.
 func (d *demo) sellShows(ctx context.Context) error {
-	ready, cancel := context.WithTimeout(ctx, demoStart)
+	ready, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := d.site.Engine.WaitReady(ready); err != nil {
 		return err
@@ -171,11 +171,11 @@ func (d *demo) sellShows(ctx context.Context) error {
 	return nil
 }
 
-// watch lets fewer buyers come while the process needs too much CPU time, and prints the status every demoStatus.
+// watch lets fewer buyers come while the process needs too much CPU time, and prints the status every statusInterval.
 func (d *demo) watch(ctx context.Context) {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
-	told := time.Now()
+	lastStatusAt := time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -186,8 +186,8 @@ func (d *demo) watch(ctx context.Context) {
 		if d.crowd != nil {
 			d.crowd.setPace(pace)
 		}
-		if time.Since(told) >= demoStatus {
-			told = time.Now()
+		if time.Since(lastStatusAt) >= statusInterval {
+			lastStatusAt = time.Now()
 			d.messages.status(ctx, d)
 		}
 	}

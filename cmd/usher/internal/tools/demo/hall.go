@@ -11,16 +11,16 @@ import (
 
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
-	what     string // for messages, with its article
-	venue    string // id of the venue and of the chart
-	zone     string
-	chart    *chart.Chart
-	prices   map[string]engine.Money
-	fee      int64 // per ticket, in cents
-	students bool  // they pay less
-	voucher  string
-	checkout *engine.Checkout
-	billing  []billed
+	what      string // its description in messages, such as "A stadium"
+	venue     string // id of the venue and of the chart
+	zone      string
+	chart     *chart.Chart
+	prices    map[string]engine.Money
+	fee       int64 // per ticket, in cents
+	students  bool  // it has a reduced ticket type for students
+	voucher   string
+	checkout  *engine.Checkout
+	programme []showSpec
 }
 
 // minDemoSeats: the examples that the demo prints need two seats, and the buyers need some more.
@@ -41,7 +41,7 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 	}
 	h := &demoHall{
 		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{}, fee: 250,
-		billing: []billed{
+		programme: []showSpec{
 			{name: "First night", tab: "First night", days: 7, time: "19:30", share: 0.8},
 			{name: "Second night", tab: "Second night", days: 8, time: "19:30", share: 0.2},
 			{name: "Gala, with a waiting room", tab: "Queue", days: 21, time: "20:00", gated: true},
@@ -91,7 +91,7 @@ func sampleStadium() (*demoHall, error) {
 	return &demoHall{
 		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
 		prices: map[string]engine.Money{categoryClub: euros(118), categoryLongSide: euros(63), categoryCorner: euros(42), categoryEnd: euros(26)},
-		billing: []billed{
+		programme: []showSpec{
 			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.99},
 			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
 		},
@@ -103,7 +103,7 @@ func sampleTheatre() *demoHall {
 		what: "a theatre", venue: "riverside", zone: "Europe/Dublin", chart: theatreChart(), fee: 200, students: true, voucher: "WELCOME",
 		prices:   map[string]engine.Money{categoryBox: euros(76), categoryFrontStalls: euros(56), categoryRearStalls: euros(40), categoryBalcony: euros(24)},
 		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
-		billing: []billed{
+		programme: []showSpec{
 			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3},
 			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
 		},

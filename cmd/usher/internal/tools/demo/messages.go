@@ -81,7 +81,7 @@ func (v *messages) welcome(d *demo) {
 	data := map[string]any{
 		"Halls": hallsAre(d.halls), "URL": server.URLOf(d.site.Listener), "Event": main.id, "A": main.spare[0], "B": main.spare[1],
 		"Dir": d.dir, "Kept": d.cmd.Data != "", "PID": os.Getpid(), "Usher": os.Args[0], "Metrics": "", "Buyers": "", "Opens": "",
-		"Declined": 100 * declines, "Slow": 100 * slows, "SoldOut": "", "OfferIn": ((fansWaiting + 1) * returnEvery).Seconds(),
+		"Declined": 100 * declineShare, "Slow": 100 * slowShare, "SoldOut": "", "OfferIn": ((fansWaiting + 1) * returnEvery).Seconds(),
 	}
 	if d.site.Operators != nil {
 		data["Metrics"] = server.URLOf(d.site.Operators)

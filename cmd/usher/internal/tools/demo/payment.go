@@ -13,11 +13,11 @@ import (
 
 // Payments end in different ways, to show all results of a checkout.
 const (
-	declines   = 0.05 // of all payments
-	slows      = 0.1  // take from slowFrom to slowTo; the seats stay held meanwhile
-	slowFrom   = time.Second
-	slowTo     = 8 * time.Second // less than the 10 s that Book waits
-	demoMethod = "sandbox"
+	declineShare = 0.05 // share of payments that are declined
+	slowShare    = 0.1  // share that takes from slowFrom to slowTo; the seats stay held meanwhile
+	slowFrom     = time.Second
+	slowTo       = 8 * time.Second // less than the 10 s that Book waits
+	demoMethod   = "sandbox"
 )
 
 var (
@@ -33,9 +33,9 @@ type card struct {
 
 func drawCard(rng *rand.Rand) card {
 	switch at := rng.Float64(); {
-	case at < declines:
+	case at < declineShare:
 		return card{options: demoDecline}
-	case at < declines+slows:
+	case at < declineShare+slowShare:
 		delay := slowFrom + time.Duration(rng.Int64N(int64(slowTo-slowFrom)))
 		return card{json.RawMessage(fmt.Sprintf(`{"method":%q,"delay_ms":%d}`, demoMethod, delay.Milliseconds())), true}
 	}

@@ -29,7 +29,7 @@ func TestDemoPayments(t *testing.T) {
 			slow++
 		}
 	}
-	if declined < n*declines/2 || declined > n*declines*2 || slow < n*slows/2 || slow > n*slows*2 {
+	if declined < n*declineShare/2 || declined > n*declineShare*2 || slow < n*slowShare/2 || slow > n*slowShare*2 {
 		t.Errorf("of %d payments %d were declined and %d slow", n, declined, slow)
 	}
 }

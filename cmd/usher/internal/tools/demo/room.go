@@ -17,7 +17,7 @@ const (
 	roomLate     = 1.5              // people who come each second after that
 	roomInside   = 60
 	roomPerMin   = 90
-	roomNeverUse = 0.08
+	roomNeverUse = 0.08 // share of admitted people who never enter the shop
 	// roomLine is how many simulated people wait at most, so that somebody who joins the line to
 	// try it is not too far behind.
 	roomLine = 4000
@@ -29,14 +29,14 @@ func demoWaitingRoom() *engine.WaitingRoom {
 
 // demoLine simulates the people in the line of the show with a waiting room. Only one goroutine uses it.
 type demoLine struct {
-	crowd *crowd
-	no    int // of the show
-	line  *engine.Line
-	opens time.Time
-	names map[uint32]string // ticket → holder, of people who have not been admitted yet
-	owed  float64           // people who should have joined by now
-	come  int
-	wg    sync.WaitGroup
+	crowd     *crowd
+	no        int // index of the show in crowd.shows
+	line      *engine.Line
+	opens     time.Time
+	names     map[uint32]string // ticket → holder, of people who have not been admitted yet
+	dueToJoin float64           // people who should have joined by now
+	joined    int
+	wg        sync.WaitGroup
 }
 
 func newDemoLine(ctx context.Context, c *crowd, no int) (*demoLine, error) {
@@ -57,7 +57,7 @@ func (l *demoLine) run(ctx context.Context) {
 		if time.Now().After(l.opens) {
 			rate = roomLate * l.crowd.currentPace()
 		}
-		l.owed += rate
+		l.dueToJoin += rate
 		l.crowd.failed(ctx, l.join(ctx))
 		l.crowd.failed(ctx, l.letIn(ctx))
 	}
@@ -65,15 +65,15 @@ func (l *demoLine) run(ctx context.Context) {
 
 // join lets the people join who have come since the last call.
 func (l *demoLine) join(ctx context.Context) error {
-	n := min(int(l.owed), max(roomLine-len(l.names), 0))
-	l.owed -= float64(int(l.owed))
+	n := min(int(l.dueToJoin), max(roomLine-len(l.names), 0))
+	l.dueToJoin -= float64(int(l.dueToJoin))
 	if n == 0 {
 		return nil
 	}
 	rs := make([]engine.JoinRequest, n)
 	for i := range rs {
-		rs[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.come)
-		l.come++
+		rs[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.joined)
+		l.joined++
 	}
 	places, err := l.crowd.engine.JoinMany(ctx, l.crowd.shows[l.no].id, rs)
 	if err != nil {

@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// freeShare: a demo with data of an earlier run skips a night with a smaller share of free
-	// seats, because this run does not cancel the bookings of earlier ones.
+	// freeShare is the share of free seats that an event from an earlier run (--data) needs to be reused. A fuller one is skipped,
+	// because this run cancels only its own bookings.
 	freeShare = 0.4
 	maxNights = 200
 	perHolder = 10 // seats of one show
 	mapAge    = 300 * time.Millisecond
 )
 
-// billed is one show on the demo's programme.
-type billed struct {
+// showSpec is one show on the demo's programme.
+type showSpec struct {
 	name    string
 	tab     string // its name in the page's banner
 	days    int    // from today
@@ -35,11 +35,11 @@ type billed struct {
 }
 
 // soldOut reports whether the show sells only through its waiting list.
-func (b *billed) soldOut() bool { return b.presold >= 1 }
+func (b *showSpec) soldOut() bool { return b.presold >= 1 }
 
 // show is one event on sale, as the buyers see it.
 type show struct {
-	billed
+	showSpec
 	engine  *engine.Engine
 	id      string
 	voucher string    // a code that visitors can try; empty if there is none
@@ -72,12 +72,12 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 		return nil, err
 	}
 	var shows []*show
-	for _, b := range h.billing {
+	for _, b := range h.programme {
 		ev, err := h.openNight(ctx, e, &b)
 		if err != nil {
 			return nil, err
 		}
-		s := &show{billed: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
+		s := &show{showSpec: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
 		if ev.OnsaleAt != nil {
 			s.opens = *ev.OnsaleAt
 		}
@@ -97,7 +97,7 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 }
 
 // openNight returns the first night from a show's date on that has enough free seats. It creates the night if necessary.
-func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (engine.Event, error) {
+func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec) (engine.Event, error) {
 	first := time.Now().AddDate(0, 0, b.days)
 	for i := range maxNights {
 		spec := engine.EventSpec{

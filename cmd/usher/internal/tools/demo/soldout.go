@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	returnEvery = 4 * time.Second // tickets come back for one party of the waiting list
+	returnEvery = 4 * time.Second // how often tickets are given back for one party on the waiting list
 	fansWaiting = 2               // simulated parties on the waiting list, so a visitor's offer is the third
 )
 

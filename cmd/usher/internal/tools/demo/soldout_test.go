@@ -73,7 +73,7 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 // The banner says what is true of the show that the page has, and links to the others and to the docs.
 func TestBanner(t *testing.T) {
 	c := theatre(t)
-	shows := append([]*show{{id: "metalist:2030-05-01", billed: billed{tab: "Stadium"}}}, c.shows...)
+	shows := append([]*show{{id: "metalist:2030-05-01", showSpec: showSpec{tab: "Stadium"}}}, c.shows...)
 	check := func(crowd *crowd, query string, want ...string) {
 		t.Helper()
 		var b banner
