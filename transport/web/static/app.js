@@ -14,7 +14,7 @@ import { Usher, UsherError } from './usher.js';
 /** @typedef {import('./texts/words.js').Words} Words */
 
 /** The polling interval while there is no event or the server is not responding, in milliseconds. */
-const LOOK_AGAIN = 3000;
+const POLL_INTERVAL_MS = 3000;
 
 const DAY = 86_400_000;
 
@@ -47,7 +47,7 @@ async function waitForEvents(whenWorded) {
     $('notice').hidden = !failed && (found.length > 0 || Boolean(parameters.get('event')));
     if (!failed && $('notice').hidden) return found;
     $('notice').textContent = failed ? words.explain(found) : words.text('page.no_event');
-    await new Promise((resolve) => setTimeout(resolve, pollDelay(LOOK_AGAIN, failed ? found : null)));
+    await new Promise((resolve) => setTimeout(resolve, pollDelay(POLL_INTERVAL_MS, failed ? found : null)));
   }
 }
 
@@ -75,7 +75,12 @@ function showEvents(words, shown, others) {
   box.querySelector('[aria-current]').scrollIntoView({ block: 'nearest' });
 }
 
-/** The element shares the token of the others. @param {Words} words @param {EventInfo} event */
+/**
+ * Opens a dialog with the buyer's tickets. <usher-tickets> gets the buyer's token from the page's other elements.
+ *
+ * @param {Words} words
+ * @param {EventInfo} event
+ */
 function showTickets(words, event) {
   dialog(document.body, words, words.text('page.tickets'), h('usher-tickets', { server, event: event.event_id }));
 }
@@ -100,7 +105,8 @@ async function start() {
   const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
 
   document.addEventListener('usher-event', ({ detail: event }) => {
-    if (event.event_id !== eventId) history.replaceState(null, '', addressOf(event.event_id)); // admitted to another night
+    // The event changes when the waiting room admits the buyer to another event of the series.
+    if (event.event_id !== eventId) history.replaceState(null, '', addressOf(event.event_id));
     showHead(words, event, others);
   });
   const queue = document.querySelector('usher-queue');

@@ -10,7 +10,8 @@ const PROPERTIES = ['token', 'texts', 'options', 'pay'];
 /** Props whose attribute has another name. React 18 does not know `className` of custom elements. */
 const ATTRIBUTES = { className: 'class', stripeKey: 'stripe-key', returnUrl: 'return-url', loginUrl: 'login-url', tabTitle: 'tab-title' };
 
-// Before the browser paints, so that an element never begins without its token. React 18 warns of that on a server.
+// A layout effect runs before the browser paints, so an element never starts without its token. On a server, React 18 warns about
+// layout effects.
 const useCommitted = globalThis.document ? useLayoutEffect : useEffect;
 
 /** @param {string} tag */

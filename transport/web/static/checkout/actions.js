@@ -3,8 +3,9 @@ import { h } from '../elements/dom.js';
 import { signIn } from '../elements/signin.js';
 
 /**
- * Returns the basket's buttons; null if it has none. A closed sheet shows one primary button and no other. Where that button would act on
- * something that is out of sight, such as ticket types or the payment form, it opens the sheet instead.
+ * Returns the basket's buttons; null if it has none. On a narrow screen the basket is a bottom sheet (`sheet.docked`), which shows
+ * only one primary button while it is closed. If that button would act on something hidden, such as ticket types or the payment form,
+ * an "opener" takes its place and opens the sheet. The classes `when-open` and `when-closed` switch between the two.
  *
  * @param {import('./basket.js').Basket} basket
  */
@@ -29,16 +30,18 @@ export function actions(basket) {
     }
     case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
     case 'late': return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
-    // Once the turn has ended, this leads back to the queue, which a sheet hides.
+    // A sheet offers "choose more" even after the admission has ended: the button then leads back to the queue, which the sheet
+    // hides.
     case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
       if (waitlist.asks) return row(opener('waitlist.join'), ...waitlist.buttons());
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
+      // A hold has ended without a booking: offer to choose the same seats again.
       if (c.choice.total === 0 && c.choice.again && !c.sale.over) return row(make('primary', 'again', words.text(c.choice.again.seats.length ? 'basket.again' : 'basket.again_places'), () => c.choosing.chooseAgain()), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : row(tickets.opener());
       const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).length) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).length);
-      const unseen = hasTypes || c.choice.lost.size > 0;
+      const unseen = hasTypes || c.choice.lost.size > 0; // the buyer should see these before holding
       return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);
     }
   }

@@ -12,17 +12,18 @@ import { problemView } from './problem.js';
 import { VoucherField } from './voucherfield.js';
 
 /** How much of the payment form a sheet shows when it opens, in CSS pixels. */
-const GLIMPSE = 120;
+const PAYMENT_PEEK_PX = 120;
 
 /**
- * The basket panel: shows the state of a Checkout and passes on what is pressed. It is rebuilt at every change, which is
- * rare. Only the countdown is updated in place. Its head and its foot are what a closed sheet shows.
+ * The basket panel: shows the state of a Checkout and passes the buyer's actions on to it. It is rebuilt at every change, which is
+ * rare. Only the countdown is updated in place. On a narrow screen it is a bottom sheet (`sheet.docked`), which shows only `head` and
+ * `foot` while it is closed. A buyer's "turn" is their admission from the waiting room.
  */
 export class Basket {
   /** @type {Countdown|null} */
   #countdown = null;
   /** The phase and the notice at the last render, and whether a request or a claim has run since the one before. */
-  #before = { phase: '', notice: null, busy: false, holding: false };
+  #lastRender = { phase: '', notice: null, busy: false, holding: false };
 
   /**
    * @param {HTMLElement} host
@@ -56,7 +57,7 @@ export class Basket {
     this.details = h('div.details', {}, this.above, payment, this.below);
     host.replaceChildren(this.head, this.details, this.foot);
     this.isPressed = watchPress(host);
-    this.due = false; // something changed while a button was pressed
+    this.due = false; // a render was postponed, because a button was being pressed or a <select> was open
     every(() => {
       if (this.due) this.render();
       this.#tick();
@@ -65,9 +66,10 @@ export class Basket {
 
   render() {
     const { checkout: c } = this;
-    this.#before.busy ||= c.busy;
-    this.#before.holding ||= c.phase === 'holding';
-    this.due = this.isPressed() || this.host.querySelector(':is(select:open)') !== null; // an open list would close. :is() forgives browsers without :open
+    this.#lastRender.busy ||= c.busy;
+    this.#lastRender.holding ||= c.phase === 'holding';
+    // A rebuild would close an open <select>. :is() keeps the selector valid in browsers that lack :open.
+    this.due = this.isPressed() || this.host.querySelector(':is(select:open)') !== null;
     if (this.due) return;
     const focused = focusedKey(this.host);
     const nextStep = this.host.dataset.phase !== c.phase && c.phase !== 'paying';
@@ -77,8 +79,8 @@ export class Basket {
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
     fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
-    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
-    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.#hasTurn() && this.endTurn.render());
+    fill(this.above, this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
+    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.#showsTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
@@ -89,8 +91,8 @@ export class Basket {
   /** Brings the result of the buyer's last step into sight. @param {boolean} hasFocus */
   #reveal(hasFocus) {
     const { checkout: c, sheet } = this;
-    const { phase, notice, busy, holding } = this.#before;
-    this.#before = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
+    const { phase, notice, busy, holding } = this.#lastRender;
+    this.#lastRender = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
     const justHeld = holding && c.phase === 'held'; // a hold that is found again after a reload must not move anything
     const warns = c.notice !== notice && c.notice?.kind === 'warn';
     if (!sheet.docked) {
@@ -103,11 +105,11 @@ export class Basket {
     } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && !c.choice.again) sheet.open(false);
   }
 
-  /** Opens the sheet. Book is always in sight there, so the beginning of its form must be, too. */
+  /** Opens the sheet, and scrolls the top of the payment form into view, so that the Book button never appears without its form. */
   async showPayment() {
     await this.sheet.open();
     const form = this.payment.getBoundingClientRect();
-    const hidden = form.top + Math.min(form.height, GLIMPSE) - this.details.getBoundingClientRect().bottom;
+    const hidden = form.top + Math.min(form.height, PAYMENT_PEEK_PX) - this.details.getBoundingClientRect().bottom;
     if (hidden > 0) this.details.scrollTop += hidden;
   }
 
@@ -119,21 +121,21 @@ export class Basket {
   }
 
   /** Reports whether the basket shows the buyer's turn, because its sheet hides the queue. */
-  #hasTurn() {
+  #showsTurn() {
     return this.sheet.docked && this.checkout.phase === 'choosing' && this.visit.room?.queue.state === 'admitted';
   }
 
-  /** @returns {string} for the tab's title; '' if nothing runs out */
+  /** Returns the text for the tab's title: the time left for the hold or the turn; '' if there is neither. @returns {string} */
   status() {
     const { checkout: c, words } = this;
-    if (this.#counts()) return words.facts([c.offer && words.text('waitlist.offer_tab'), this.#countdown?.status]);
+    if (this.#hasHoldCountdown()) return words.facts([c.offer && words.text('waitlist.offer_tab'), this.#countdown?.status]);
     const turn = c.phase !== 'booked' && this.visit.room?.queue.state === 'admitted';
     return turn ? words.facts([words.text('queue.title.admitted'), turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
   }
 
   #title() {
     const { checkout: c, words } = this;
-    const turn = this.#hasTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
+    const turn = this.#showsTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
     const good = turn || c.phase === 'booked' || (c.phase === 'held' && c.offer);
     return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.waitlist.title() || this.#titleText());
   }
@@ -162,13 +164,14 @@ export class Basket {
     this.render();
   }
 
+  /** Returns a fingerprint of all that the basket shows about the sale, to detect changes. */
   #saleKey() {
     const { checkout: { sale }, finder: { best } } = this;
     return [sale.state, sale.hint(), best.seatsLeft, best.areas(), this.checkout.seats.known, this.finder.offered && this.visit.showsSections()].join();
   }
 
   /** Reports whether a countdown runs: the time left to book, or for the payment. */
-  #counts() {
+  #hasHoldCountdown() {
     const { phase, busy, held: { hold } } = this.checkout;
     return phase === 'held' || (phase === 'paying' && !busy && Boolean(hold?.expires_at));
   }
@@ -177,7 +180,7 @@ export class Basket {
   #newCountdown() {
     const { checkout: c, words } = this;
     if (c.phase === 'choosing' && c.isOpen() && c.sale.state === 'before') return untilSalesOpen(words, () => c.sale.opensIn);
-    if (!this.#counts()) return this.#hasTurn() ? turnCountdown(words, this.visit.room.queue, c.clock, true) : null;
+    if (!this.#hasHoldCountdown()) return this.#showsTurn() ? turnCountdown(words, this.visit.room.queue, c.clock, true) : null;
     const paying = c.phase === 'paying';
     const { expires_at } = c.held.hold;
     return new Countdown(words, {
@@ -192,7 +195,7 @@ export class Basket {
     const { checkout: c } = this;
     this.#countdown?.tick();
     if (this.saleState) this.saleChanged(); // time and the map's zoom change it without a message
-    if (!this.#counts()) return;
+    if (!this.#hasHoldCountdown()) return;
     const left = c.clock.left(c.held.hold.expires_at);
     if (c.phase === 'held' && left < HURRY && this.warned !== c.held.hold.expires_at) {
       this.warned = c.held.hold.expires_at;
@@ -218,7 +221,7 @@ export class Basket {
   }
 
   /** Lists the seats that replaced wanted ones. */
-  #instead() {
+  #substitutions() {
     const lines = this.checkout.phase === 'held' ? this.checkout.held.instead() : [];
     return lines.length > 0 && h('div.notice.info.instead', {}, ...lines.map((text) => h('p', {}, text)));
   }

@@ -5,8 +5,8 @@ import { countTypes } from './standing.js';
 /**
  * A search for the best available seats. Draws nothing.
  *
- * The seats that it finds are selected and not held, so that the buyer sees them and their price first. In a rush many buyers are shown
- * the same seats. Whoever loses them can hold the next best at once, which nobody can overtake.
+ * The seats that it finds are selected and not held, so that the buyer sees them and their price first. In a rush many buyers are
+ * shown the same seats. Whoever loses them can call hold(), with which the server finds and holds the next best seats in one step.
  */
 export class Best {
   quantity = 2;
@@ -41,7 +41,11 @@ export class Best {
     this.hasCompanion = (flags & COMPANION) > 0;
   }
 
-  /** Changes the criteria. Each count is cut to what the counts before it leave. @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'seated'|'accessible'|'companion'|'types'>>} [change] */
+  /**
+   * Changes the criteria, and clamps the numbers of wheelchair places, companion seats and ticket types to the quantity.
+   *
+   * @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'seated'|'accessible'|'companion'|'types'>>} [change]
+   */
   set(change) {
     const { least, most } = this.checkout;
     Object.assign(this, change);
@@ -57,7 +61,11 @@ export class Best {
     if (change) this.failed = false;
   }
 
-  /** Returns the ticket types of what the party can get. A waiting list is for areas without room. @returns {string[]} */
+  /**
+   * Returns the ticket types that the party can choose. If no area has room, those of all areas count, for the waiting list.
+   *
+   * @returns {string[]}
+   */
   #offeredTypes() {
     const { chart, prices } = this.checkout;
     if (this.seated) return this.category ? prices.typesOfCategory(this.category) : prices.types;
@@ -95,7 +103,8 @@ export class Best {
         ids = (await c.usher.quote({ event_id: c.event.event_id, holder_id: c.holderId, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
       } catch (error) {
         this.failed = error.code === 'seats_unavailable';
-        unsupported = error.code === 'not_found' || error.code === 'admission_required'; // an earlier release, or an application that admits only claims
+        // The server is too old to quote a search, or the application admits only claims. The seats are then held at once.
+        unsupported = error.code === 'not_found' || error.code === 'admission_required';
         if (!unsupported) throw error;
       }
     });

@@ -27,7 +27,8 @@ export function billOf({ amount, price }, event) {
   const off = add(discounts.map((d) => d.amount.amount));
   const step = stepOf(amount.currency);
   const net = discounted(places.map((p) => p.price.amount), off, step);
-  // A hold keeps the fees that it was made with. One that has changed since cannot be split among the places.
+  // Split a fee among the places only if the event's current rule gives the amount charged. A hold keeps its fees when a rule
+  // changes.
   const perTicket = fees.filter(({ name, amount: charged }) => {
     const fee = entry(event.fees, name);
     return fee?.per === 'ticket' && add(net.map((n) => feeOn(fee, n, step))) === charged.amount;
@@ -43,7 +44,7 @@ export function billOf({ amount, price }, event) {
   };
 }
 
-/** Returns the percentage, in halves, that a discount is of a sum; undefined if there is none, and so it is a fixed amount. */
+/** Guesses the percentage of `sum`, in steps of 0.5, that gives the discount `off`; undefined if none does, as for a fixed amount. */
 function percentOf(off, sum, step) {
   const percent = sum && Math.round((200 * off) / sum) / 2;
   return percent && feeOn({ percent }, sum, step) === off ? percent : undefined;

@@ -4,7 +4,7 @@
  * @typedef {{booking_id: string, seats: string[], areas: {area_id: string, quantity: number}[]}} Owned
  */
 
-/** What the buyer has bought here: the server's bookings, and the last one while it is confirmed. */
+/** The buyer's bookings at this event: those that the server lists (`mine`), and the one just made, which it may not list yet. */
 export class Bookings {
   /** @type {{of: unknown[], tickets: Owned[]}} */
   #cached = { of: [], tickets: [] };
@@ -13,13 +13,17 @@ export class Bookings {
   constructor(mine, eventId) {
     this.mine = mine;
     this.eventId = eventId;
-    /** Until it has been read, it may have only what its hold says. @type {import('../usher.js').Booking|null} */
+    /**
+     * The booking just made. Until it has been fetched, it may have only the fields known from its hold.
+     *
+     * @type {import('../usher.js').Booking|null}
+     */
     this.last = null;
     /** Whether the server has listed `last`. */
     this.listed = false;
   }
 
-  /** The map asks for these with each seat that changes. @returns {Owned[]} */
+  /** The seats and places of each booking. Cached, because the map reads them whenever a seat changes. @returns {Owned[]} */
   get tickets() {
     const { last, mine: { bookings } } = this;
     if (this.#cached.of[0] !== bookings || this.#cached.of[1] !== last) {
@@ -29,13 +33,13 @@ export class Bookings {
     return this.#cached.tickets;
   }
 
-  /** Takes a new booking. @param {import('../usher.js').Booking} booking */
+  /** Records the booking that the buyer has just made. @param {import('../usher.js').Booking} booking */
   add(booking) {
     Object.assign(this, { last: booking, listed: false });
     if (booking.status) this.mine.note('bookings', booking);
   }
 
-  /** Takes a response about a booking. @param {import('../usher.js').Booking} booking */
+  /** Stores a booking as the server has returned it. @param {import('../usher.js').Booking} booking */
   update(booking) {
     this.mine.note('bookings', booking);
   }

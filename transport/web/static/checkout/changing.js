@@ -4,15 +4,15 @@ import { Choice } from './choice.js';
 import { BY_SELECTION } from './quoting.js';
 
 /** A change is sent when the buyer has changed nothing for this time, milliseconds. Two quick taps then swap a seat in one step. */
-const PAUSE = 400;
+const DEBOUNCE_MS = 400;
 
 /**
  * Changes the hold. The buyer edits a draft, which is sent when they pause. The hold keeps its seats until the server has accepted
  * the draft, so one that breaks a rule can wait for the next tap. Invariant: there is a draft only in the phase held.
  */
 export class Changing {
-  /** The draft as it was last seen. */
-  #seen = '';
+  /** The draft's keyOf() at the last sync, to detect edits. */
+  #draftKey = '';
   /** @type {Promise<void>|null} */
   #sending = null;
   #timer;
@@ -20,13 +20,13 @@ export class Changing {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
-    /** @type {Choice|null} what the hold is to have; null: what it has */
+    /** The edited contents of the hold; null if the buyer has made no change. @type {Choice|null} */
     this.draft = null;
     /** Whether the server has rejected the draft as it is. */
     this.stuck = false;
-    /** Why, in words; '' if the voucher's field says it. */
+    /** The message that explains the rejection; '' if the voucher field shows it. */
     this.problem = '';
-    /** Whether only higher prices are in the way, which `accept` agrees to. */
+    /** Whether the draft was rejected only because prices have risen. accept() agrees to the new prices. */
     this.risen = false;
   }
 
@@ -35,7 +35,7 @@ export class Changing {
     return this.draft !== null;
   }
 
-  /** Whether the hold can be changed in this page. A shop's own basket may rely on the hold that it was given. */
+  /** Whether this page may change the hold. Without <usher-checkout> it may not: the shop's own basket may rely on the hold as it is. */
   get possible() {
     const { phase, held, visitor, sale } = this.checkout;
     return phase === 'held' && this.checkout.asks() && !(held.hold.items?.length > 1) && visitor.mayBuy && !sale.over;
@@ -44,33 +44,33 @@ export class Changing {
   /** Returns the draft, for changing it; null if that is not possible now. */
   edit() {
     if (!this.possible || (this.checkout.busy && !this.#sending)) return null;
-    return (this.draft ??= this.#ofHold());
+    return (this.draft ??= this.#holdAsChoice());
   }
 
-  #ofHold() {
+  #holdAsChoice() {
     const { chart, seats, choice, held } = this.checkout;
     return Choice.ofHold(chart, seats, choice.most, held);
   }
 
-  /** Must be called after each change. */
+  /** Drops a draft that is obsolete, and schedules an edited one to be sent. Checkout calls it after each change. */
   sync() {
-    if (this.draft && (!this.possible || (!this.#sending && keyOf(this.draft) === keyOf(this.#ofHold())))) this.draft = null;
+    if (this.draft && (!this.possible || (!this.#sending && keyOf(this.draft) === keyOf(this.#holdAsChoice())))) this.draft = null;
     const key = this.draft ? keyOf(this.draft) : '';
-    if (key === this.#seen) return;
-    this.#seen = key;
-    this.#stick(false);
+    if (key === this.#draftKey) return;
+    this.#draftKey = key;
+    this.#setStuck(false);
     this.stop();
-    if (this.draft?.total === 0) this.#stick(true, this.checkout.words.text('change.empty'));
+    if (this.draft?.total === 0) this.#setStuck(true, this.checkout.words.text('change.empty'));
     else if (this.draft) this.#sendLater();
   }
 
-  #stick(stuck, problem = '', risen = false) {
+  #setStuck(stuck, problem = '', risen = false) {
     Object.assign(this, { stuck, problem, risen });
   }
 
   #sendLater() {
     this.stop();
-    this.#timer = later(() => this.settle(), PAUSE, this.checkout.signal);
+    this.#timer = later(() => this.settle(), DEBOUNCE_MS, this.checkout.signal);
   }
 
   stop() {
@@ -86,7 +86,7 @@ export class Changing {
 
   /** Makes the change at the event's new prices. */
   accept() {
-    this.#stick(false);
+    this.#setStuck(false);
     return this.settle(true);
   }
 
@@ -120,7 +120,8 @@ export class Changing {
         c.announce(c.words.sentences(c.words.text('hold.held', { what: c.held.word() }), hold.amount && c.words.facts([c.words.text('basket.total'), c.words.money(hold.amount)])));
       } catch (error) {
         if (error instanceof UsherError && this.#canBeCorrected(error, sent)) return;
-        this.draft = null; // all of it, or the buyer who swaps a seat for a taken one would lose both
+        // Drop the whole draft. Otherwise a buyer who swaps a seat for one that is taken would lose both.
+        this.draft = null;
         if (error.code === 'stale_fencing_token' || error.code === 'hold_released') c.recheck(); // another tab may have changed it
         else if (error.code === 'seats_unavailable') c.say(c.words.sentences(c.words.explain(error), c.words.text('change.kept')), 'warn', true);
         else throw error;
@@ -131,14 +132,14 @@ export class Changing {
   /** Keeps a rejected draft if the buyer can correct it. @param {UsherError} error @param {string} sent */
   #canBeCorrected(error, sent) {
     const { checkout: c, draft } = this;
-    if (!draft || keyOf(draft) !== sent) return error.outcome === 'not_applied'; // about a draft that is gone
+    if (!draft || keyOf(draft) !== sent) return error.outcome === 'not_applied'; // the draft has been edited or dropped since
     if (c.voucher.rejected(error)) {
-      this.#stick(keyOf(draft) === sent);
+      this.#setStuck(keyOf(draft) === sent);
       return true;
     }
     const risen = error.code === 'prices_changed';
     if (!risen && !BY_SELECTION.has(error.code)) return false;
-    this.#stick(true, c.words.explain(error), risen);
+    this.#setStuck(true, c.words.explain(error), risen);
     c.announce(this.problem, true);
     if (risen) c.onDoubt();
     return true;

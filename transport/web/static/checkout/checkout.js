@@ -22,14 +22,14 @@ import { Visitor } from '../event/visitor.js';
 /** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null}} Notice  `ifWarned` takes its place beside the warning of a rise */
 
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
-const MOST = 8;
+const DEFAULT_MAX_SEATS = 8;
 /** The longest time that a hold can be extended to, seconds. */
-const LONGEST = 3600;
+const MAX_HOLD_SECONDS = 3600;
 
 /** Errors after which the hold does not exist any more. */
-const OVER = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
+const HOLD_ENDED_ERRORS = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
 /** Errors that the page could have foreseen, if it had the event's current settings. */
-const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
+const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
 
 /**
  * One buyer's purchase, from choosing seats to the booking. Draws nothing.
@@ -125,10 +125,10 @@ export class Checkout {
     return this.event.limits?.min_per_claim ?? 1;
   }
 
-  /** The most. */
+  /** The most seats and places in one order. */
   get most() {
     const { per_holder = Infinity, max_per_claim = Infinity } = this.event.limits ?? {};
-    return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
+    return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(DEFAULT_MAX_SEATS, this.least)));
   }
 
   /** What the selection, the hold or the booking costs; null if nothing does. */
@@ -160,7 +160,7 @@ export class Checkout {
     const keeps = this.differsFromPrices(this.held.hold ?? {});
     const [text, rest] = [Boolean(this.rise.text), true].map((warned) => changeWords(this.words, before, this.event, { keeps, warned }));
     if (!text) return this.onChange();
-    // The warning of a rise may have to wait for a quote. Rise then leaves only the rest of this notice.
+    // The warning about higher prices may appear only after the next quote. Rise then swaps in `ifWarned`, which does not repeat it.
     this.notice = { kind: 'info', text, ifWarned: rest ? { kind: 'info', text: rest } : null };
     this.changed(text);
   }
@@ -185,12 +185,12 @@ export class Checkout {
     return this.bookings.tickets;
   }
 
-  /** The booking to confirm, in the phase booked. */
+  /** The booking just made, which the confirmation shows. */
   get booking() {
     return this.bookings.last;
   }
 
-  /** The same; null in other phases. */
+  /** The booking just made while the phase is booked; null in other phases. */
   get booked() {
     return this.phase === 'booked' ? this.booking : null;
   }
@@ -224,7 +224,7 @@ export class Checkout {
     for (const t of this.tickets) for (const id of t.seats) marks.set(this.chart.indexOf(id), 'booked');
     for (const i of this.choice.lost.keys()) marks.set(i, 'lost');
     for (const i of this.choice.selection) marks.set(i, 'selected');
-    if (this.changing.pending) for (const i of this.held.seats) marks.set(i, 'dropped'); // unless the draft has them
+    if (this.changing.pending) for (const i of this.held.seats) marks.set(i, 'dropped'); // the next line overrides those that the draft keeps
     if (this.phase === 'held' || this.phase === 'paying') for (const i of this.contents.seats) marks.set(i, this.held.seats.includes(i) ? 'mine' : 'selected');
     marks.delete(-1);
     return marks;
@@ -252,7 +252,7 @@ export class Checkout {
   async #reserve(pending) {
     this.phase = 'holding';
     await this.act(pending, async () => {
-      this.#take(await this.usher.reserve(pending.body, { idempotencyKey: pending.key, admissionToken: this.admission?.token() }));
+      this.#enterHeld(await this.usher.reserve(pending.body, { idempotencyKey: pending.key, admissionToken: this.admission?.token() }));
       this.announce(this.words.sentences(this.words.text('hold.held', { what: this.held.word() }), ...this.held.instead(), this.held.minutes()));
     });
     if (this.phase === 'holding') this.#backToChoosing();
@@ -267,14 +267,14 @@ export class Checkout {
 
   /** Shows a hold that the buyer already had, here or elsewhere. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
   adopt(hold, open) {
-    if (open) this.#take(hold);
+    if (open) this.#enterHeld(hold);
     else this.held.show(hold);
     if (hold.status === 'held' && !hold.payment) this.announce(this.words.sentences(this.words.text('basket.title.held', { what: this.held.word() }), this.held.minutes()));
     else this.#applyHold(hold);
     this.onChange();
   }
 
-  #take(hold) {
+  #enterHeld(hold) {
     this.choice.empty();
     this.choice.voucher = '';
     this.notice = null;
@@ -287,7 +287,7 @@ export class Checkout {
   /** Shows the hold that a change has put in place of the shown one. @param {import('../usher.js').Hold} hold */
   replaceHold(hold) {
     this.dropHold();
-    this.#take(hold);
+    this.#enterHeld(hold);
   }
 
   #reportHold() {
@@ -367,7 +367,7 @@ export class Checkout {
   async extend() {
     if (this.phase !== 'held') return; // the hold may have ended while the button was pressed; other methods check this too
     await this.act(null, async () => {
-      const hold = await this.usher.extend(this.held.hold, Math.min(LONGEST, this.event.hold_seconds ?? 480)).catch((error) => {
+      const hold = await this.usher.extend(this.held.hold, Math.min(MAX_HOLD_SECONDS, this.event.hold_seconds ?? 480)).catch((error) => {
         // The organizer has lowered the limit since the hold was read.
         if (error.code === 'not_extendable' && this.held.hold) this.held.renew({ extendable_until: error.expires_at });
         throw error;
@@ -426,7 +426,7 @@ export class Checkout {
     return this.recovery.restore();
   }
 
-  /** @param {import('./memory.js').Pending} pending */
+  /** Retries a stored reservation that got no response before the reload. @param {import('./memory.js').Pending} pending */
   async replay(pending) {
     this.choice.restore(pending.body);
     await this.#reserve(pending);
@@ -477,9 +477,9 @@ export class Checkout {
     this.report('error', error);
     if (this.visitor.state === 'ended') return this.#tokenEnded();
     const text = this.words.explain(error, paying);
-    const over = OVER.has(error.code) && !error.still_held;
+    const over = HOLD_ENDED_ERRORS.has(error.code) && !error.still_held;
     if (error.code === 'already_booked' || error.outcome === 'unknown') this.#holdInDoubt = true;
-    if (BY_SETTINGS.has(error.code)) this.onDoubt();
+    if (STALE_SETTINGS_ERRORS.has(error.code)) this.onDoubt();
     if (error.code.startsWith('admission_')) this.admission?.refused();
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload

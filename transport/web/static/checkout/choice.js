@@ -26,7 +26,11 @@ export class Choice {
     this.alternatives = [];
     /** @type {{wanted: string, got: string}[]} the server's replacements for seats that are gone */
     this.suggested = [];
-    /** @type {{seats: number[], areas: import('../usher.js').HoldRequest['areas']}|null} what a hold that ended had */
+    /**
+     * The contents of the last hold that ended without a booking, for "choose again".
+     *
+     * @type {{seats: number[], areas: import('../usher.js').HoldRequest['areas']}|null}
+     */
     this.again = null;
   }
 
@@ -100,7 +104,7 @@ export class Choice {
 
   /** Chooses these seats and no others. @param {number[]} wanted @returns {boolean} whether all of them are free */
   replace(wanted) {
-    // Seats that replace others take over their ticket types: the child is still a child.
+    // A replacement seat inherits the ticket type of the seat that it replaces, such as a child's ticket.
     const passedOn = [...this.selection, ...this.lost.keys()].filter((i) => !wanted.includes(i)).map((i) => this.types.get(i));
     for (const i of wanted) if (!this.selection.has(i) && passedOn.length > 0) this.types.set(i, passedOn.shift());
     this.selection = new Set(wanted.filter((i) => i >= 0 && this.seats.state[i] === AVAILABLE).slice(0, this.most));

@@ -18,7 +18,7 @@ export class Choosing {
 
   /** Chooses a seat or removes it, with the rest of its table if that is sold whole. @param {number} i @returns {boolean} whether it is selected now */
   toggle(i) {
-    if (!this.#may(!this.checkout.held.seats.includes(i) && !this.choice.selection.has(i))) return false;
+    if (!this.#mayChoose(!this.checkout.held.seats.includes(i) && !this.choice.selection.has(i))) return false;
     const { checkout: c, chart, words } = this;
     const { selection, lost } = this.choice;
     const row = chart.rows[chart.row[i]];
@@ -44,8 +44,12 @@ export class Choosing {
     return true;
   }
 
-  /** @param {boolean} more  whether the buyer asks for a seat or place that they do not have, which needs an admission */
-  #may(more) {
+  /**
+   * Reports whether the buyer may change the choice now. If not, it tells them why.
+   *
+   * @param {boolean} more  whether the buyer asks for a seat or place that they do not have, which needs an admission
+   */
+  #mayChoose(more) {
     const { checkout: c, words } = this;
     if (c.changing.possible) return this.#mayChange(more);
     if (c.phase === 'booked') c.phase = 'choosing';
@@ -78,9 +82,9 @@ export class Choosing {
     return false;
   }
 
-  /** @param {number} k an area @param {1|-1} by */
+  /** Adds or removes one place in a standing area. @param {number} k an area @param {1|-1} by */
   addPlaces(k, by) {
-    if (!this.#may(by > 0) || (by > 0 && !this.#hasRoom())) return;
+    if (!this.#mayChoose(by > 0) || (by > 0 && !this.#hasRoom())) return;
     const { checkout: c, words } = this;
     const { standing } = this.choice;
     const had = standing.chosen.get(k) ?? 0;
@@ -93,18 +97,18 @@ export class Choosing {
 
   /** Gives a chosen seat a ticket type. @param {number} i @param {string} type  '' for none */
   setType(i, type) {
-    this.#toRetype()?.types.set(i, type);
+    this.#editableChoice()?.types.set(i, type);
     this.checkout.onChange();
   }
 
-  /** The same for a place in an area. @param {number} k @param {number} place  from 0 @param {string} type */
+  /** Gives a chosen place in area `k` a ticket type. @param {number} k @param {number} place  from 0 @param {string} type */
   setPlaceType(k, place, type) {
-    const standing = this.#toRetype()?.standing;
+    const standing = this.#editableChoice()?.standing;
     standing?.types.set(k, standing.typesIn(k).with(place, type));
     this.checkout.onChange();
   }
 
-  #toRetype() {
+  #editableChoice() {
     const { checkout: c } = this;
     return c.held.hold ? c.changing.edit() : c.choice;
   }
@@ -145,7 +149,7 @@ export class Choosing {
 
   /** Removes the seats that others have taken from the choice. It checks all of them, since a restored choice is older than the map. */
   seatsChanged() {
-    if (!this.#goesOn()) return;
+    if (!this.#followsMap()) return;
     const gone = this.choice.loseTaken();
     if (gone.length === 0) return;
     const { words } = this;
@@ -155,13 +159,13 @@ export class Choosing {
   /** Stores how many places are left in each area, and reduces the choice where there are too few. @param {number[]} left */
   areasChanged(left) {
     this.checkout.seats.setFree(left);
-    if (!this.#goesOn()) return;
+    if (!this.#followsMap()) return;
     const fewer = this.choice.standing.shrink();
     if (fewer.length) this.checkout.changed(this.words.text('choice.fewer_places', { areas: this.words.list(fewer.map((k) => this.chart.areas[k].name)) }), true);
   }
 
   /** Reports whether changes on the map affect the choice. While the choice is being reserved, only the server's response counts. */
-  #goesOn() {
+  #followsMap() {
     return this.checkout.phase === 'choosing' && !this.checkout.busy;
   }
 }

@@ -6,23 +6,23 @@ export class Contents {
     this.chart = checkout.chart;
   }
 
-  /** The choice that is listed; null if the hold or the booking is. */
+  /** The selection or draft that the basket shows; null if it shows the hold or the booking. */
   get #choice() {
     const { changing, held, phase, choice } = this.checkout;
     return changing.draft ?? (held.hold || phase === 'booked' ? null : choice);
   }
 
-  /** The seats before the booking, in the chart's order. @returns {number[]} */
+  /** The selected or held seats, in the chart's order. Booked seats are not included. @returns {number[]} */
   get seats() {
     return [...(this.#choice?.selection ?? this.checkout.held.seats)].sort((a, b) => a - b);
   }
 
-  /** Likewise the number of places in each area. @returns {Map<number, number>} */
+  /** The number of selected or held places, by area index. @returns {Map<number, number>} */
   get places() {
     return this.#choice?.standing.chosen ?? this.checkout.held.places;
   }
 
-  /** Whether the buyer can change them. */
+  /** Whether the buyer can change the seats and places. */
   get editable() {
     return this.checkout.phase === 'choosing' || this.checkout.changing.possible;
   }
@@ -44,14 +44,19 @@ export class Contents {
     return this.#tickets?.filter((p) => p.area_id === this.chart.areas[k].id).map((p) => p.ticket_type ?? '') ?? (this.#choice?.standing ?? this.checkout.held).typesIn(k);
   }
 
-  /** Returns what any seat costs this buyer, with its fees: as in the basket, if it is there. @param {number} i @returns {import('../event/money.js').Money|undefined} */
+  /**
+   * Returns a seat's price with fees: from the bill if the seat is in the basket, otherwise the list price.
+   *
+   * @param {number} i
+   * @returns {import('../event/money.js').Money|undefined}
+   */
   priceOf(i) {
     const { checkout: c } = this;
     const own = c.phase === 'booked' || (this.#choice?.selection.has(i) ?? c.held.seats.includes(i));
     return (own && c.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.seat(i);
   }
 
-  /** The same for each of an area's places in the basket, in the order of typesIn. @param {number} k */
+  /** Returns the price of each of the basket's places in area `k`, in the order of typesIn. @param {number} k */
   pricesIn(k) {
     const { bill, prices } = this.checkout;
     const left = bill?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];

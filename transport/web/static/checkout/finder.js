@@ -29,7 +29,7 @@ export class Finder {
     return h('div.finder', { role: 'group', 'aria-labelledby': 'best-title' },
       h('h3', { id: 'best-title' }, words.text(best.seatsLeft ? 'best.title' : 'area.title')),
       ...this.fields(c.most, best.seatsLeft),
-      this.#standing());
+      this.#standingOffers());
   }
 
   /** Returns the controls that describe a party. @param {number} most @param {boolean} seated  whether it may get seats, and not only standing places */
@@ -39,10 +39,10 @@ export class Finder {
     best.seated = seated;
     best.set();
     const typed = [...best.types.values()].reduce((a, b) => a + b, 0);
-    const ofType = ([type, value], k) => this.#count(`best-type-${k}`, words.text('best.of_type', { type: words.name('type', type) }), { value, max: value + best.quantity - typed }, (n) => ({ types: new Map(best.types).set(type, n) }));
+    const ofType = ([type, value], k) => this.#stepperRow(`best-type-${k}`, words.text('best.of_type', { type: words.name('type', type) }), { value, max: value + best.quantity - typed }, (n) => ({ types: new Map(best.types).set(type, n) }));
     const text = seated ? words.text('best.seats', { count: best.quantity }) : words.count(0, best.quantity);
     return [
-      this.#count('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: most, text }, (quantity) => ({ quantity })),
+      this.#stepperRow('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: most, text }, (quantity) => ({ quantity })),
       ...[...best.types].map(ofType),
       ...(seated ? this.#criteria() : []),
     ];
@@ -50,16 +50,16 @@ export class Finder {
 
   /** Returns the button that searches; null if there are no seats. @param {string} kind */
   button(kind) {
-    return this.best.seatsLeft ? button(kind, 'best', this.words.text('best.find'), () => this.#go(this.best.find()), { disabled: this.checkout.busy }) : null;
+    return this.best.seatsLeft ? button(kind, 'best', this.words.text('best.find'), () => this.#showResult(this.best.find()), { disabled: this.checkout.busy }) : null;
   }
 
   /** Returns the button for a buyer whose seats somebody else got first; else null. */
   nextBest() {
-    return this.best.overtaken ? button('primary', 'next-best', this.words.text('best.hold_next'), () => this.#go(this.best.hold()), { disabled: this.checkout.busy }) : null;
+    return this.best.overtaken ? button('primary', 'next-best', this.words.text('best.hold_next'), () => this.#showResult(this.best.hold()), { disabled: this.checkout.busy }) : null;
   }
 
   /** @param {Promise<number[]>} search */
-  async #go(search) {
+  async #showResult(search) {
     const seats = await search;
     if (seats.length > 0) this.show(seats);
   }
@@ -72,12 +72,12 @@ export class Finder {
       h('div.wish', {},
         best.quantity > 1 && checkbox('best-together', words.text('best.together'), best.together, (together) => this.#set({ together }), { id: 'best-together' }),
         best.hasAccessible && checkbox('best-wheelchair', words.text('best.wheelchair'), best.accessible > 0, (on) => this.#set({ accessible: Number(on), companion: 1 }))),
-      best.accessible > 0 && this.#count('best-accessible', words.text('best.accessible'), { value: best.accessible, min: 1, max: best.quantity }, (accessible) => ({ accessible })),
-      best.accessible > 0 && best.hasCompanion && this.#count('best-companion', words.text('best.companion'), { value: best.companion, max: best.quantity - best.accessible }, (companion) => ({ companion })),
+      best.accessible > 0 && this.#stepperRow('best-accessible', words.text('best.accessible'), { value: best.accessible, min: 1, max: best.quantity }, (accessible) => ({ accessible })),
+      best.accessible > 0 && best.hasCompanion && this.#stepperRow('best-companion', words.text('best.companion'), { value: best.companion, max: best.quantity - best.accessible }, (companion) => ({ companion })),
     ];
   }
 
-  #standing() {
+  #standingOffers() {
     const { checkout: c, best, words } = this;
     const areas = best.areas();
     const offer = (k) => {
@@ -89,8 +89,15 @@ export class Finder {
     return h('div.offers', {}, best.seatsLeft && h('p', {}, words.text('best.also_standing')), ...areas.map(offer));
   }
 
-  /** Returns a line with a number. @param {string} key @param {string} label @param {{value: number, min?: number, max: number, text?: string}} range @param {(value: number) => object} change */
-  #count(key, label, range, change) {
+  /**
+   * Returns a labelled stepper. `change` turns its new value into a change of the criteria.
+   *
+   * @param {string} key
+   * @param {string} label
+   * @param {{value: number, min?: number, max: number, text?: string}} range
+   * @param {(value: number) => object} change
+   */
+  #stepperRow(key, label, range, change) {
     return h('div.spread', {}, h('span', {}, label), stepper({ key, label, ...range, words: this.words, set: (value) => this.#set(change(value)) }));
   }
 

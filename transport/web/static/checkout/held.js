@@ -20,17 +20,17 @@ export class Held {
   constructor(o) {
     this.chart = o.chart;
     this.event = o.event;
-    /** @type {import('./bill.js').Bill|null} of the last hold. It outlasts the hold, for the confirmation */
+    /** The bill of the last hold. It outlasts the hold, for the confirmation. @type {import('./bill.js').Bill|null} */
     this.bill = null;
     this.clock = o.clock;
     this.live = o.live;
     this.memory = o.memory;
     this.words = o.words;
     this.onTold = o.onTold;
-    this.#none();
+    this.#reset();
   }
 
-  #none() {
+  #reset() {
     /** @type {import('../usher.js').Hold|null} */
     this.hold = null;
     /** @type {number[]} */
@@ -42,7 +42,7 @@ export class Held {
     this.failure = undefined;
   }
 
-  /** @param {import('../usher.js').Hold} hold */
+  /** Shows a hold, stores it for other tabs and reloads, and subscribes to its updates. @param {import('../usher.js').Hold} hold */
   follow(hold) {
     this.show(hold);
     this.memory.holds.add(hold);
@@ -93,7 +93,7 @@ export class Held {
   drop() {
     this.watch?.close();
     if (this.hold) this.memory.holds.remove(this.hold.hold_id);
-    this.#none();
+    this.#reset();
   }
 
   /** @returns {string} e.g. `2 seats and one place` */

@@ -1,5 +1,5 @@
 /** A selection older than this is not restored, milliseconds. */
-const OLD = 3_600_000;
+const MAX_AGE_MS = 3_600_000;
 
 /** Stores what a buyer has chosen and does not hold yet, and the price that they agreed to, for this tab: it survives a reload, and the removal of the elements. */
 export class KeptChoice {
@@ -18,18 +18,21 @@ export class KeptChoice {
     const { choice, prices, rise, sale } = this.checkout;
     try {
       const { at, request, agreed } = JSON.parse(this.session.getItem(this.name));
-      if (!(Date.now() - at < OLD) || sale.over) return;
+      if (!(Date.now() - at < MAX_AGE_MS) || sale.over) return;
       if (agreed?.places) rise.restore(agreed);
       choice.restore(request ?? {});
       choice.keepTypes(prices.types);
       choice.loseTaken();
-      this.#written = '?';
+      this.#written = '?'; // matches no real text, so the next sync rewrites or removes the entry
     } catch {
       // Nothing is stored, it is not ours, or storage is forbidden.
     }
   }
 
-  /** Must be called after each change, and after Rise. A request for a hold is stored by Memory instead. */
+  /**
+   * Stores the selection. Checkout calls it after each change, once Rise has updated the agreed price. While a reservation is in
+   * flight, Memory stores its request instead.
+   */
   sync() {
     const { choice, held, phase, rise } = this.checkout;
     const request = phase === 'choosing' && (choice.total > 0 || choice.voucher) ? choice.withVoucher(choice.request()) : null;

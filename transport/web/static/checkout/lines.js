@@ -29,7 +29,7 @@ export class Lines {
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
       h('span.price', {}, words.money(c.contents.priceOf(i))),
       chosen && !c.offer && this.#button(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
-      chosen && offered.length > 0 && h('div.types', {}, this.#type(`type-${i}`, where, c.contents.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
+      chosen && offered.length > 0 && h('div.types', {}, this.#typeSelect(`type-${i}`, where, c.contents.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
     );
   }
 
@@ -38,7 +38,7 @@ export class Lines {
     const { label: name, category } = c.chart.areas[k];
     const types = c.contents.typesIn(k);
     const prices = c.contents.pricesIn(k);
-    const select = (type, place) => this.#type(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), (t) => c.prices.area(k, t), (t) => c.choosing.setPlaceType(k, place, t));
+    const select = (type, place) => this.#typeSelect(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), (t) => c.prices.area(k, t), (t) => c.choosing.setPlaceType(k, place, t));
     const details = words.list([words.text('area.standing', { what: words.count(0, n) }), ...(chosen ? [] : types.map((type) => words.name('type', type)))]);
     return h('li', {},
       swatch(c.chart.categories[category]),
@@ -55,7 +55,7 @@ export class Lines {
   }
 
   /** Returns the list of ticket types for one seat or place. @param {(type: string) => import('../event/money.js').Money|undefined} priceOf @param {(type: string) => void} set */
-  #type(key, where, chosen, offered, priceOf, set) {
+  #typeSelect(key, where, chosen, offered, priceOf, set) {
     const { checkout: c, words } = this;
     const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), words.money(priceOf(type))]));
     return h('select', { 'data-key': key, 'aria-label': words.text('basket.type_of', { seat: where }), disabled: c.busy, onchange: (e) => set(e.target.value) }, ...['', ...offered].map(option));
@@ -67,7 +67,7 @@ export class Lines {
     return bill && phase !== 'booked' && h('p.total', {}, h('span', {}, words.text('basket.total')), h('strong', {}, words.money(bill.amount)));
   }
 
-  /** Returns what the total has besides the seats, which is the fees per booking, and how much of the seats' prices is fees. */
+  /** Returns the lines that explain the total: the fees included in the seats' prices, and each fee that is added to them. */
   parts() {
     const { checkout: { bill, phase }, words } = this;
     const part = ({ name, amount }) => h('p.part', {}, h('span', {}, words.name('fee', name)), h('span', {}, words.money(amount)));

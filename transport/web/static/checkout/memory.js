@@ -14,12 +14,12 @@ import { KeptHolds, entries } from '../client/kept.js';
  */
 
 /** Reservations and payments are deleted after this time: no hold lasts so long. Milliseconds. */
-const OLD = 24 * 3_600_000;
+const MAX_AGE_MS = 24 * 3_600_000;
 
 /** No request is retried after this time, so its tab deletes its personal fields. Milliseconds. */
-const RETRIED = 3_600_000;
+const RETRY_WINDOW_MS = 3_600_000;
 
-const PENDING = 'usher.pending.';
+const PENDING_PREFIX = 'usher.pending.';
 
 /**
  * What the browser stores for the buyer, so that a closed tab or a reload loses nothing: holds, and requests without a
@@ -101,11 +101,15 @@ export class Memory {
 
   /** Deletes the old requests of all events: a buyer may never open their pages again. */
   #dropOld() {
-    for (const [name, { at }] of entries(this.store, PENDING)) if (!(at > Date.now() - OLD)) this.#write(this.store, name, null);
-    for (const [name] of entries(this.session, PENDING)) if (!(this.#read(this.store, name)?.at > Date.now() - RETRIED)) this.#write(this.session, name, null);
+    for (const [name, { at }] of entries(this.store, PENDING_PREFIX)) if (!(at > Date.now() - MAX_AGE_MS)) this.#write(this.store, name, null);
+    for (const [name] of entries(this.session, PENDING_PREFIX)) if (!(this.#read(this.store, name)?.at > Date.now() - RETRY_WINDOW_MS)) this.#write(this.session, name, null);
   }
 
-  /** What the buyer was shown for a hold that costs more, until they accept that. @returns {import('./bill.js').Bill|null} */
+  /**
+   * The lower bill that the buyer saw before the hold's price rose. It is stored until they accept the new price: see Rise.
+   *
+   * @returns {import('./bill.js').Bill|null}
+   */
   get agreed() {
     return this.#read(this.store, this.#key('agreed'));
   }

@@ -55,7 +55,7 @@ export class CheckoutPanel {
     this.#render();
   }
 
-  /** Reports whether the queue matters more than the basket. */
+  /** Reports whether the buyer still needs an admission. The queue is then shown instead of the basket. */
   #waitsForTurn() {
     const { checkout: c, room } = this.visit;
     if (this.basket?.waitlist.leads && !room?.queue.waits) return false; // the waiting list needs no turn

@@ -6,7 +6,7 @@ import { Question, mayAskBuyer } from './question.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /** The polling interval for an unfinished payment, in addition to live updates, in milliseconds. */
-const PAYING_EVERY = 2000;
+const POLL_INTERVAL_MS = 2000;
 
 /** Pays for the hold, and follows the payment until its outcome is known. Invariant: the server is polled only in paying and late. */
 export class Paying {
@@ -23,7 +23,8 @@ export class Paying {
   async collect(form) {
     const { checkout: c } = this;
     if (c.phase !== 'held' || c.busy || c.changing.pending || c.rise.blocks()) return undefined;
-    if (c.voucher.untried) return c.voucher.apply(); // the buyer pays once the total shows it
+    // A code was typed but not applied. Apply it and stop, so that the buyer sees the new total before paying.
+    if (c.voucher.untried) return c.voucher.apply();
     const details = c.details.check();
     if (!details) return undefined;
     let payment;
@@ -41,7 +42,11 @@ export class Paying {
     return c.book(payment, details);
   }
 
-  /** @param {import('./memory.js').Pending} pending */
+  /**
+   * Sends a stored payment request, and then shows the bank's challenge, if there is one.
+   *
+   * @param {import('./memory.js').Pending} pending
+   */
   async pay(pending) {
     const { checkout: c } = this;
     this.stop();
@@ -50,7 +55,7 @@ export class Paying {
     try {
       await c.act(pending, () => this.#send(pending), true);
     } finally {
-      if (c.phase === 'paying' && c.held.hold && !this.timer) c.phase = 'held'; // no payment is followed
+      if (c.phase === 'paying' && c.held.hold && !this.timer) c.phase = 'held'; // no payment is in progress to be polled
       c.onChange();
     }
     this.question.show();
@@ -116,7 +121,7 @@ export class Paying {
     this.timer = later(async () => {
       await c.ask();
       if (c.phase === phase && c.held.hold) this.#follow(phase, c.notice);
-    }, PAYING_EVERY, c.signal);
+    }, POLL_INTERVAL_MS, c.signal);
   }
 
   /** Stops polling. */

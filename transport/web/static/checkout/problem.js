@@ -1,9 +1,14 @@
 import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 
-/** Returns why the selection cannot be held as it is, with the ways out of a change that is stuck; null if it can. @param {import('./checkout.js').Checkout} checkout */
+/**
+ * Returns the warning that says why the selection cannot be held; null if there is nothing to say. If the server has rejected a
+ * change of the hold (`changing.stuck`), the warning has buttons to undo the change or to accept higher prices.
+ *
+ * @param {import('./checkout.js').Checkout} checkout
+ */
 export function problemView({ problem, changing, voucher, words, busy }) {
-  // A closed sheet hides the voucher's field with its error.
+  // On a phone, the closed bottom sheet hides the voucher field, so its error is repeated here.
   if (!problem && !changing.stuck) return voucher.offered && voucher.error ? h('p.notice.warn.when-closed', {}, voucher.error) : null;
   const action = (kind, key, text, onclick) => button(kind, key, words.text(text), onclick, { disabled: busy });
   return h('div.notice.warn.problem', {},

@@ -3,18 +3,29 @@ import { later } from '../elements/dom.js';
 import { billOf, billOfBooking, estimate } from './bill.js';
 
 /** A quote is requested when the buyer has changed nothing for this time, milliseconds. */
-const PAUSE = 250;
+const DEBOUNCE_MS = 250;
 
 /** Errors that say that a selection cannot be held as it is. The buyer can correct them. */
 export const BY_SELECTION = new Set(['tickets_missing', 'claim_size', 'orphan_seats', 'sold_whole', 'voucher_too_small']);
 
-/** Knows what the buyer's selection, hold or booking costs. It asks the server about a selection, and estimates until the response. */
+/**
+ * Provides the bill of the buyer's selection, hold or booking. A selection is priced by a quote from the server. Until the quote
+ * arrives, the bill is estimated from the event's prices.
+ */
 export class Quoting {
-  /** The selection and the settings that `#quote` and `problem` are about. */
-  #about = '';
-  /** @type {import('./bill.js').Bill|null|undefined} undefined: there is no response yet */
+  /** The #selectionKey() of the selection to which `#quote` and `problem` belong. */
+  #quotedKey = '';
+  /**
+   * The quoted bill; null if the selection costs nothing, undefined if there is no quote yet.
+   *
+   * @type {import('./bill.js').Bill|null|undefined}
+   */
   #quote;
-  /** @type {import('./bill.js').Bill['discounts']} of the last quote */
+  /**
+   * The discounts of the last quote. Estimates reuse them, because only the server knows a voucher's terms.
+   *
+   * @type {import('./bill.js').Bill['discounts']}
+   */
   #discounts = [];
   #timer;
 
@@ -25,29 +36,34 @@ export class Quoting {
     this.problem = '';
   }
 
-  /** @returns {import('./bill.js').Bill|null} */
+  /**
+   * The bill to show; null if there is nothing to pay. `draft` is a change of the hold that the server has not accepted yet.
+   *
+   * @returns {import('./bill.js').Bill|null}
+   */
   get bill() {
     const { phase, booking, choice, held, changing: { draft }, prices } = this.checkout;
     if (phase === 'booked') return booking && billOfBooking(booking, held.bill);
     const guess = (of, discounts) => estimate(of.places(), prices, of.voucher ? discounts : []);
     if (draft) return guess(draft, held.bill?.discounts);
     if (held.hold) return held.bill;
-    return this.#quote !== undefined && this.#about === this.#key() ? this.#quote : guess(choice, this.#discounts);
+    return this.#quote !== undefined && this.#quotedKey === this.#selectionKey() ? this.#quote : guess(choice, this.#discounts);
   }
 
-  #key() {
+  /** Returns a fingerprint of the selection, its voucher and the event's settings; '' if nothing is selected. */
+  #selectionKey() {
     const { choice, event } = this.checkout;
     return choice.total > 0 ? JSON.stringify([choice.withVoucher(choice.request()), event.settings_version]) : '';
   }
 
-  /** Must be called after each change. */
+  /** Discards the quote and schedules a new one if the selection has changed. Checkout calls it after each change. */
   sync() {
-    const key = this.#key();
-    if (key === this.#about) return;
-    // A voucher that was just applied has been waited for already.
-    const pause = this.checkout.choice.voucher && !this.#discounts.length ? 0 : PAUSE;
+    const key = this.#selectionKey();
+    if (key === this.#quotedKey) return;
+    // Skip the debounce for a voucher whose discount is not known yet: the buyer has already waited for its code to be checked.
+    const pause = this.checkout.choice.voucher && !this.#discounts.length ? 0 : DEBOUNCE_MS;
     if (!this.checkout.choice.voucher) this.#discounts = [];
-    this.#about = key;
+    this.#quotedKey = key;
     this.#quote = undefined;
     this.problem = '';
     this.stop();
@@ -58,19 +74,19 @@ export class Quoting {
     clearTimeout(this.#timer);
   }
 
-  /** Requests the quote now. Without one the estimate stays: a hold has its own price anyway. */
+  /** Requests the quote now. If that fails, the estimate stays on display until a hold brings the real price. */
   async ask() {
     const { checkout: c } = this;
-    const about = this.#about;
+    const about = this.#quotedKey;
     this.stop();
-    if (!about || c.phase !== 'choosing' || !c.asks()) return;
+    if (!about || c.phase !== 'choosing' || !c.asks()) return; // asks() is false if the shop shows its own basket
     const result = await this.request(c.choice.withVoucher(c.choice.request()));
-    if (about !== this.#about || c.phase !== 'choosing') return;
+    if (about !== this.#quotedKey || c.phase !== 'choosing') return; // the response is out of date
     if (!(result instanceof UsherError)) {
       this.#quote = billOf(result, c.event);
       this.#discounts = this.#quote?.discounts ?? [];
       c.voucher.accepted();
-      if (c.differsFromPrices(result)) c.onDoubt();
+      if (c.differsFromPrices(result)) c.onDoubt(); // fetches the event again: its prices may have changed
     } else if (c.voucher.rejected(result)) {
       this.#discounts = [];
     } else if (BY_SELECTION.has(result.code)) {
@@ -80,7 +96,12 @@ export class Quoting {
     c.onChange();
   }
 
-  /** @param {Omit<import('../usher.js').QuoteRequest, "event_id">} wanted @returns {Promise<import('../usher.js').Quote|UsherError>} */
+  /**
+   * Calls the quote API. An API error is returned, not thrown.
+   *
+   * @param {Omit<import('../usher.js').QuoteRequest, "event_id">} wanted
+   * @returns {Promise<import('../usher.js').Quote|UsherError>}
+   */
   async request(wanted) {
     const { usher, event, holderId, admission } = this.checkout;
     try {

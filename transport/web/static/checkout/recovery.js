@@ -5,19 +5,22 @@ import { later } from '../elements/dom.js';
 import { mayAskBuyer } from './question.js';
 
 /** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
-const OLD_NEWS = 10 * 60_000;
+const MENTION_ENDED_MS = 10 * 60_000;
 /** The delay before retrying after an error, in milliseconds. */
-const AGAIN = 3000;
+const RETRY_MS = 3000;
 
-/** Finds what this buyer already has: after a reload, in another tab, on another device, or from the waiting list. */
+/** Finds a hold that this buyer already has: from before a reload, another tab, another device, or the waiting list. */
 export class Recovery {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
     this.looking = false;
-    /** Whether there has been another reason to look since the last look began. */
+    /** Whether look() was called while it or a write was running, and so must run again. */
     this.due = false;
-    /** Until then the server's holds wait: one may be the result of a request that is about to be retried. */
+    /**
+     * Whether restore() has finished. Until then, holds that only the server lists are not adopted: one may be the result of a
+     * request that is about to be retried.
+     */
     this.restored = false;
   }
 
@@ -26,14 +29,14 @@ export class Recovery {
     const { checkout: c } = this;
     await this.look();
     const { unanswered } = c.memory;
-    for (const pending of unanswered) if (c.busy || await this.#repeat(pending)) break;
+    for (const pending of unanswered) if (c.busy || await this.#retryRequest(pending)) break;
     this.restored = true;
     if (c.mine.holds.length > 0) await this.look();
     c.onChange();
   }
 
   /** @param {import('./memory.js').Pending} pending @returns {Promise<boolean>} whether it was sent again */
-  async #repeat(pending) {
+  async #retryRequest(pending) {
     const { checkout: c } = this;
     const { hold, stage } = c.held;
     if (pending.kind === 'reserve' && !hold && !pending.replaced) {
@@ -46,7 +49,7 @@ export class Recovery {
       await c.paying.pay(pending);
       return true;
     }
-    if (stage === 'paying' && mayAskBuyer(pending)) return false; // Question needs it
+    if (stage === 'paying' && mayAskBuyer(pending)) return false; // Question retries it to get the bank's challenge
     c.memory.deleteRequest(pending); // the server had it: another attempt is a new payment
     return false;
   }
@@ -63,7 +66,7 @@ export class Recovery {
     try {
       for (const each of kept) {
         if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
-        await this.#find(each);
+        await this.#adoptStored(each);
       }
       // A page without a checkout may have its backend hold seats, and lets the buyer go on choosing.
       for (const each of this.restored && c.asks() ? [...c.mine.holds].reverse() : []) {
@@ -73,7 +76,7 @@ export class Recovery {
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
       c.say(c.words.explain(error), 'warn');
-      if (error.retryable) later(() => this.look(), AGAIN, c.signal);
+      if (error.retryable) later(() => this.look(), RETRY_MS, c.signal);
     } finally {
       this.looking = false;
       if (this.due && !c.busy) this.look();
@@ -83,15 +86,16 @@ export class Recovery {
   /** Adopts a hold that this browser has not stored, unless it has just ended. @param {string} id */
   async #takeOver(id) {
     const { checkout: c } = this;
-    const hold = await this.#read(id);
+    const hold = await this.#fetchHold(id);
     if (!hold || (hold.status !== 'held' && hold.status !== 'paying') || c.phase !== 'choosing' || c.busy) return;
-    // It may be what a claim without a response has got. That key must not bring it back once it has ended.
+    // The hold may come from a reservation whose response was lost. Delete those requests, or a retry would return the hold after its
+    // end.
     for (const pending of c.memory.unanswered) if (pending.kind === 'reserve' && c.memory.isOwn(pending)) c.memory.deleteRequest(pending);
     c.adopt(hold, true);
   }
 
   /** @param {string} id */
-  #read(id) {
+  #fetchHold(id) {
     return currentHold(this.checkout.usher, id).catch((error) => {
       if (error.status === 404) return null;
       throw error;
@@ -99,13 +103,13 @@ export class Recovery {
   }
 
   /** @param {import('../client/kept.js').KeptHold} kept */
-  async #find(kept) {
+  async #adoptStored(kept) {
     const { checkout: c } = this;
-    const hold = await this.#read(kept.hold_id);
+    const hold = await this.#fetchHold(kept.hold_id);
     if (hold && (c.phase !== 'choosing' || c.busy)) return; // the buyer did something else meanwhile
-    const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity;
+    const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity; // milliseconds since it expired
     const stage = hold && stageOf(hold);
-    if (!stage || (over > OLD_NEWS && (stage === 'expired' || stage === 'released'))) return c.memory.holds.remove(kept.hold_id);
+    if (!stage || (over > MENTION_ENDED_MS && (stage === 'expired' || stage === 'released'))) return c.memory.holds.remove(kept.hold_id);
     if (hold.hold_id !== kept.hold_id) c.memory.holds.remove(kept.hold_id); // a change has replaced it
     c.adopt({ ...kept, ...hold }, OPEN.has(stage));
   }

@@ -15,7 +15,7 @@ export class Rise {
   /** What the buyer has agreed to pay for the tickets in the basket. @type {Bill|null} */
   #agreed = null;
   /** What they cost now. @type {Bill|null} */
-  #now = null;
+  #currentBill = null;
   /** Whether a claim was in flight, and whether there was a hold, at the last sync. */
   #claiming = false;
   #held = false;
@@ -40,19 +40,19 @@ export class Rise {
     this.#restored = true;
   }
 
-  /** Must be called after each change. */
+  /** Compares the current bill with the agreed one, and updates the warning. Checkout calls it after each change. */
   sync() {
     const { checkout: c } = this;
     const claimed = this.#claiming && c.phase === 'held';
     this.#claiming = c.phase === 'holding';
     const bill = ['choosing', 'holding', 'held'].includes(c.phase) ? c.bill : null;
     if (bill && !bill.settled && bill.discounts.length > 0) return; // only the server knows what a voucher takes off
-    // After a reload, a request for a hold may have yet to be retried, and an estimate lacks the voucher.
+    // After a reload, wait for a bill that can be compared: a reservation may still be retried, and an estimate lacks the discount.
     if (this.#restored && (bill ? !bill.settled && c.choice.voucher : !c.recovery.restored)) return;
     if (!bill) this.#agreed = null;
-    else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#shownFor(bill, claimed);
+    else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#baselineFor(bill, claimed);
     if (bill?.settled && bill.amount.amount < this.#agreed.amount.amount) this.#agreed = bill;
-    this.#now = bill;
+    this.#currentBill = bill;
     this.#restored = false;
     const before = this.text;
     this.text = this.#warning();
@@ -63,30 +63,36 @@ export class Rise {
     this.#held = Boolean(c.held.hold);
   }
 
-  /** Returns what the buyer has been shown for other tickets than before. @param {Bill} bill @param {boolean} claimed  whether the server has just chosen them */
-  #shownFor(bill, claimed) {
+  /**
+   * Returns the bill that counts as agreed after the tickets in the basket have changed.
+   *
+   * @param {Bill} bill
+   * @param {boolean} claimed  whether the server has just chosen them
+   */
+  #baselineFor(bill, claimed) {
     const { prices, held, memory } = this.checkout;
     const stored = held.hold && memory.agreed;
     if (stored && keyOf(stored) === keyOf(bill)) return stored; // another tab has warned, or this one before a reload
     if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
-    // One more seat is no answer to the warning about the others.
-    const places = bill.places.map((p) => ({ ...p, price: this.#before(p) ?? p.price }));
+    // Adding a seat does not accept the higher price of the others, so those keep their agreed prices.
+    const places = bill.places.map((p) => ({ ...p, price: this.#agreedPriceOf(p) ?? p.price }));
     const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), 0);
     return { ...bill, places, amount: { ...bill.amount, amount: bill.amount.amount - Math.max(more, 0) } };
   }
 
   /** @param {import('./bill.js').Place} place */
-  #before(place) {
+  #agreedPriceOf(place) {
     return this.#agreed.places.find((p) => nameOf(p) === nameOf(place))?.price;
   }
 
   #warning() {
     const { words } = this.checkout;
-    const [agreed, now] = [this.#agreed, this.#now];
+    const [agreed, now] = [this.#agreed, this.#currentBill];
     if (!now || !this.asks() || (now.amount.currency === agreed.amount.currency && now.amount.amount <= agreed.amount.amount)) return '';
     const [first] = now.places;
-    const was = first && this.#before(first);
-    const alike = was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#before(p)?.amount === was.amount);
+    const was = first && this.#agreedPriceOf(first);
+    // If all tickets are seats that rose from the same price to the same price, the warning names the price per seat.
+    const alike = was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#agreedPriceOf(p)?.amount === was.amount);
     if (alike) return words.text('rise.each', { count: now.places.length, now: words.money(first.price), before: words.money(was) });
     return words.text('rise.total', { now: words.money(now.amount), before: words.money(agreed.amount) });
   }
@@ -99,7 +105,7 @@ export class Rise {
 
   accept() {
     const { checkout: c } = this;
-    this.#agreed = this.#now;
-    c.changed(c.words.facts([c.words.text('basket.total'), c.words.money(this.#now.amount)]));
+    this.#agreed = this.#currentBill;
+    c.changed(c.words.facts([c.words.text('basket.total'), c.words.money(this.#currentBill.amount)]));
   }
 }

@@ -18,12 +18,17 @@ export class Standing {
     return countPlaces(this.chosen);
   }
 
-  /** @param {number} k @returns {number} */
+  /**
+   * Returns how many places the buyer can have in area `k`: the free ones, and those that they hold.
+   *
+   * @param {number} k
+   * @returns {number}
+   */
   left(k) {
     return (this.seats.free[k] ?? this.chart.areas[k].capacity) + (this.held.get(k) ?? 0);
   }
 
-  /** @param {number} k @param {number} n @returns {number} the new number */
+  /** Chooses `n` places in area `k`, or as many as are left. @param {number} k @param {number} n @returns {number} the new number */
   set(k, n) {
     const to = Math.max(0, Math.min(n, this.left(k)));
     if (to > 0) this.chosen.set(k, to);

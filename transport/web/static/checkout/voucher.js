@@ -1,7 +1,7 @@
 import { UsherError } from '../client/errors.js';
 
 /** Errors which say that a code is of no use, whatever is selected. */
-const USELESS = new Set(['unknown_voucher', 'voucher_used_up', 'voucher_expired']);
+const INVALID_CODE_ERRORS = new Set(['unknown_voucher', 'voucher_used_up', 'voucher_expired']);
 
 /** The buyer's voucher: what is typed into the field, and the code that is applied to the selection or the hold. */
 export class Voucher {
@@ -48,10 +48,10 @@ export class Voucher {
     this.checking = true;
     c.onChange();
     try {
-      // Of the code alone, because the server checks it only after the selection. A change of a hold is its own check.
+      // Quote the code without the selection, whose errors would hide the code's. With a hold, the change request checks the code.
       const result = c.held.hold ? null : await c.quoting.request({ voucher: code });
       if (this.text.trim() !== code) return;
-      if (result instanceof UsherError && (USELESS.has(result.code) || result.status === 429)) return this.#fail(result);
+      if (result instanceof UsherError && (INVALID_CODE_ERRORS.has(result.code) || result.status === 429)) return this.#fail(result);
       this.use(code);
       await (c.held.hold ? c.changing.settle() : c.quoting.ask());
       if (this.code && !this.error) c.announce(c.words.sentences(c.words.text('basket.voucher', { code }), this.saving()));
@@ -86,10 +86,10 @@ export class Voucher {
   /** Shows an error at the field if it is about the voucher. A rejected code stays in the field, to be corrected. @param {UsherError} error @returns {boolean} whether it is */
   rejected(error) {
     const { choice, changing, held } = this.checkout;
-    if (!USELESS.has(error.code) && error.code !== 'voucher_too_small') return false;
+    if (!INVALID_CODE_ERRORS.has(error.code) && error.code !== 'voucher_too_small') return false;
     const from = changing.draft ?? choice;
-    // The hold's own voucher stays until the buyer removes it: that costs money.
-    if (USELESS.has(error.code) && from.voucher !== held.voucher) {
+    // Go back to the hold's own voucher, if any. Only the buyer removes that one, because doing so raises the price.
+    if (INVALID_CODE_ERRORS.has(error.code) && from.voucher !== held.voucher) {
       this.text = from.voucher;
       from.voucher = held.voucher;
     }

@@ -17,7 +17,7 @@ export class Calls {
     /** @type {Map<number, {answer: (response: Response|null) => void}>} */
     this.waiting = new Map();
     this.open = false;
-    /** @type {boolean|null} null: the server has not answered a call yet */
+    /** Whether the server supports calls; null until it has responded to one. @type {boolean|null} */
     this.known = null;
   }
 
@@ -48,12 +48,12 @@ export class Calls {
    */
   async make(method, target, request, signal) {
     if (!this.open || this.known === false) return null;
-    if (this.known === null && this.waiting.size > 0) return null; // an older server gets only one call
+    if (this.known === null && this.waiting.size > 0) return null; // send only one call until support is known
     const id = this.newId();
     const frame = { id, call: `${method} ${target}`, body: request.json, ...splitKey(request.headers) };
     if (sizeOf(frame) > (this.known ? MAX_FRAME : MAX_FIRST_FRAME)) return null;
     return new Promise((resolve, reject) => {
-      const doubt = setTimeout(this.test, DOUBT_MS);
+      const doubt = setTimeout(this.test, PROBE_AFTER_MS);
       const abort = () => {
         clearTimeout(doubt);
         this.waiting.delete(id);
@@ -89,20 +89,24 @@ export class Calls {
 }
 
 /** After this time without a response, the connection is tested: a phone that changes networks does not notice that it is dead. */
-const DOUBT_MS = 3000;
+const PROBE_AFTER_MS = 3000;
 
 /** The most characters of a frame. A server closes the websocket for one over 2 MiB, and a character is up to 3 bytes. */
 const MAX_FRAME = 600_000;
 
-/** The same while the server may be an older one, which closes the websocket for more than 4 KiB. */
+/** The most characters of a frame until the server is known to support calls. An older one closes the websocket above 4 KiB. */
 const MAX_FIRST_FRAME = 1300;
 
 const sizeOf = (/** @type {object} */ frame) => JSON.stringify(frame).length;
 
-/** Every frame is JSON, and the websocket itself is authenticated. */
+/** Headers that a frame omits: every frame is JSON, and the websocket itself is authenticated. */
 const NOT_IN_FRAMES = new Set(['Accept', 'Content-Type', 'Authorization']);
 
-/** The frame has the key in a field of its own. @param {Record<string, string>} headers */
+/**
+ * Converts HTTP headers to a frame's fields, where the idempotency key is separate from the other headers.
+ *
+ * @param {Record<string, string>} headers
+ */
 function splitKey(headers) {
   /** @type {Record<string, string>} */
   const rest = {};

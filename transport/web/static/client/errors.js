@@ -122,7 +122,12 @@ export async function errorFrom(response, isWrite, idempotencyKey, base = '') {
   });
 }
 
-/** A mounted server puts its path before `help`, which `base` already has, or replaces. @param {string} base @param {string} help */
+/**
+ * Returns the URL of an error's documentation. It strips any mount path from `help`, because `base` has the right one.
+ *
+ * @param {string} base
+ * @param {string} help
+ */
 const helpAt = (base, help) => base + String(help).replace(/^.*(?=\/docs\/)/, '');
 
 /** @param {string} url relative to the page, if there is one */

@@ -28,12 +28,12 @@ import { Checks } from './solve.js';
 const MAX_CHECKS = 3;
 
 /** Rejections that happen before the server checks the idempotency key, and that a retry cannot fix. */
-const UNHEARD = new Set(['unauthenticated', 'check_required']);
+const REJECTED_UP_FRONT = new Set(['unauthenticated', 'check_required']);
 
 /** How long to wait for the API-only listener before falling back to the main one, in milliseconds. */
 const READS_TIMEOUT = 5000;
 
-/** How old a response can be that caches may keep for a second, in milliseconds: they count whole seconds, and a gateway adds to that. */
+/** The maximum age of a response that may be cached for one second, in milliseconds. Caches round, and a gateway adds a delay. */
 const CACHE_LAG = 2500;
 
 /**
@@ -65,11 +65,16 @@ export class Http {
     this.readsFailed = false;
   }
 
-  /** When the server last accepted or rejected a write, other than one to a queue, which a whole crowd makes. */
+  /** When the server last accepted or rejected a write. Queue writes do not count, or a whole crowd would bypass the caches. */
   #wroteAt = -Infinity;
 
-  /** Returns the target for HTTP, where a cache may have a response from before the last write. @param {string} target @param {CallOptions} call */
-  #pastCaches(target, { ownWrites, consistency }) {
+  /**
+   * Returns the target for an HTTP read. Just after a write, it asks the leader, because a cached response may predate the write.
+   *
+   * @param {string} target
+   * @param {CallOptions} call
+   */
+  #bypassCachesAfterWrite(target, { ownWrites, consistency }) {
     return ownWrites && !consistency && Math.abs(Date.now() - this.#wroteAt) < CACHE_LAG ? `${target}?consistency=leader` : target;
   }
 
@@ -87,23 +92,23 @@ export class Http {
     const target = path + queryString({ consistency: isWrite ? undefined : call.consistency, ...call.query });
     if (isWrite && this.o.beforeWrite) await this.o.beforeWrite(method, path);
     const attempts = call.attempts ?? this.o.attempts;
-    const proves = !call.shared && !call.anonymous;
+    const proves = !call.shared && !call.anonymous; // whether the call carries the token
     let renewed = false;
     let checks = 0;
     let lost = false; // whether an attempt may have been executed
     for (let attempt = 0; ; attempt++) {
-      const token = proves ? await this.#prove(request) : '';
+      const token = proves ? await this.#addToken(request) : '';
       Object.assign(request.headers, this.checks.headers(method, path));
       // After an error the call is retried over HTTP, where it may reach another server.
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
-      const elsewhere = call.shared && !calls ? this.#readsFor(request) : '';
-      const error = await this.#attempt((elsewhere || this.o.base) + this.#pastCaches(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
+      const elsewhere = call.shared && !calls ? this.#readsFor(request) : ''; // the API-only listener's origin, if it is used
+      const error = await this.#attempt((elsewhere || this.o.base) + this.#bypassCachesAfterWrite(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
       if (isWrite && error.status > 0 && error.status < 500 && !/\/queue(\/|$)/.test(path)) this.#wroteAt = Date.now();
       if (isWrite && !calls) this.o.afterHttpWrite?.();
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;
       // An attempt that is rejected up front says nothing about an earlier one.
-      if (lost && ((error.retryable && mayRepeat) || UNHEARD.has(error.code))) error.outcome = 'unknown';
+      if (lost && ((error.retryable && mayRepeat) || REJECTED_UP_FRONT.has(error.code))) error.outcome = 'unknown';
       lost ||= error.outcome === 'unknown';
       if (error.code === 'unauthenticated' && proves) {
         if (renewed || !(await this.o.token?.renew(token, error))) throw error;
@@ -120,7 +125,7 @@ export class Http {
         continue;
       }
       // A write whose outcome is unknown is retried too: with the same key the server returns the original response.
-      const again = (error.retryable || (error.outcome === 'unknown' && !UNHEARD.has(error.code))) && mayRepeat;
+      const again = (error.retryable || (error.outcome === 'unknown' && !REJECTED_UP_FRONT.has(error.code))) && mayRepeat;
       if (!again || attempt + 1 >= attempts) throw error;
       await sleep(Math.max(error.retryAfter, jitter(attempt, this.o.backoff)), call.signal);
     }
@@ -144,7 +149,7 @@ export class Http {
   }
 
   /** Adds the token to a request that goes over HTTP or a websocket. @param {Sent} request @returns {Promise<string>} the token; '' if there is none */
-  async #prove(request) {
+  async #addToken(request) {
     const token = (await this.o.token?.get()) ?? '';
     if (token) request.headers.Authorization = `Bearer ${token}`;
     return token;
@@ -214,7 +219,12 @@ export function noAddress(url, cause) {
   return new TypeError(`usher: "${url}" is not an absolute URL. Set the server's URL with the base option: new Usher({ base: "https://tickets.example.com" })`, { cause });
 }
 
-/** Conditional requests bypass that cache. Servers have none, and some of their runtimes reject the option `cache`. @param {Sent} request */
+/**
+ * Reports whether a request goes through a browser's HTTP cache. Conditional requests bypass it. Server runtimes have none, and some
+ * of them reject the option `cache`.
+ *
+ * @param {Sent} request
+ */
 const usesBrowserCache = ({ headers }) => Boolean(globalThis.location) && !('If-None-Match' in headers);
 
 /** Encodes a path segment. The colons of an event_id stay: a path may have them, and logs are easier to read. */

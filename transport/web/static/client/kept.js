@@ -2,7 +2,7 @@ import { UsherError } from './errors.js';
 import { OPEN, stageOf } from './stage.js';
 
 /** For how long after a hold's end the server still reports its outcome, milliseconds. */
-const TOLD_FOR = 24 * 3_600_000;
+const OUTCOME_RETENTION_MS = 24 * 3_600_000;
 
 const PREFIX = 'usher.hold.';
 
@@ -52,7 +52,7 @@ export class KeptHolds {
   add(hold) {
     const left = Date.parse(hold.expires_at ?? '') - Date.parse(hold.server_time);
     const tokens = hold.items ? { fencing_tokens: Object.fromEntries(hold.items.map((i) => [i.event_id, i.fencing_token])) } : { fencing_token: hold.fencing_token };
-    const kept = { hold_id: hold.hold_id, ...tokens, until: Date.now() + (Number.isFinite(left) ? left : 0) + TOLD_FOR };
+    const kept = { hold_id: hold.hold_id, ...tokens, until: Date.now() + (Number.isFinite(left) ? left : 0) + OUTCOME_RETENTION_MS };
     try {
       this.store.setItem(this.prefix + hold.hold_id, JSON.stringify(kept));
     } catch {

@@ -99,19 +99,22 @@ const PROTOCOLS = ['usher.v1.bin', 'usher.v1.json'];
 const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22 have one). Pass one in the WebSocket option, for example from the ws package: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
 
 /** After a connection has lasted this long, the backoff is reset. */
-const GOOD_MS = 5000;
+const STABLE_MS = 5000;
 
-/** What a client waits before it first reconnects, besides its backoff: the least and the most milliseconds. A server's clients all lose it at once. */
+/**
+ * The range of the extra delay before the first reconnect, in milliseconds, by the client's #rank. All of a server's clients lose it
+ * at once, and buyers should get back first.
+ */
 const STAGGER = { buyer: [0, 0], near: [500, 2000], watcher: [2000, 10_000] };
 
-/** Offered with a queue ticket appended. A full server has websockets in reserve for those who are admitted or near the front. */
+/** The prefix of a subprotocol that carries a queue ticket. A full server reserves websockets for those admitted or near the front. */
 const TICKET_PROTOCOL = 'usher.ticket.';
 
 /** The most requests that a server takes in one frame. */
 const MAX_BATCH = 64;
 
 /** Transient errors: a subscription that was rejected with one of these is retried. */
-const PASSING = new Set(['starting', 'no_quorum', 'overloaded', 'closing']);
+const TRANSIENT_ERRORS = new Set(['starting', 'no_quorum', 'overloaded', 'closing']);
 
 /** Close codes from 4500 to 4999 mean: do not reconnect. After all others, the network's own included, the client reconnects. */
 const isFinal = (/** @type {number} */ code) => code >= 4500 && code <= 4999;
@@ -173,9 +176,9 @@ export class Live {
   #mapsCanWait = false;
   #priorities = new Priorities((frame) => this.#send(frame), () => this.nextId++);
   /** Whether the reconnect is waiting for a Retry-After. */
-  #turnedAway = false;
+  #awaitsRetryAfter = false;
   /** The rank with which the client last connected or began to wait. */
-  #ranked = '';
+  #lastRank = '';
   /** The requests of a connection's first frame, while they are gathered. @type {object[]|null} */
   #batch = null;
   /** The id of that frame until the server has responded, otherwise 0. */
@@ -351,13 +354,13 @@ export class Live {
   /** @internal While `on`, maps, settings and holders use the websocket only if something else needs it. Their watchers poll while it is `idle`. @param {boolean} on */
   letMapsWait(on) {
     this.#mapsCanWait = on;
-    this.#settle();
+    this.#openOrClose();
   }
 
   /** @internal Takes a place that a call has returned. @param {import('./queue.js').Place} place */
   notePlace(place) {
     this.#ticket(place.ticket)?.note(place);
-    this.#settle();
+    this.#openOrClose();
   }
 
   /** @internal @param {string} ticket  that a call has taken out of the queue */
@@ -387,12 +390,12 @@ export class Live {
   /** @param {TicketTopic} topic */
   #standBy(topic) {
     if (!this.polls || topic.standby || this.state === 'closed') return;
-    topic.standby = new Standby({ topic, polls: this.polls, connected: () => this.state === 'live', alone: () => this.#essential.length === 1, onChange: () => this.#settle() });
+    topic.standby = new Standby({ topic, polls: this.polls, connected: () => this.state === 'live', alone: () => this.#essential.length === 1, onChange: () => this.#openOrClose() });
     topic.standby.start();
   }
 
   /** Opens or closes the websocket, as the topics require. Without topics it stays as it is, and carries calls. */
-  #settle() {
+  #openOrClose() {
     if (this.state === 'closed' || this.topics.size === 0) return;
     const [first, second] = this.#essential;
     const needed = second || (first && !this.isFar(first.value));
@@ -402,8 +405,8 @@ export class Live {
       this.failures = 0;
       this.#setState('idle');
       for (const topic of this.topics.values()) topic.stale({ reason: 'waiting without a connection', final: false });
-    } else if (this.state === 'idle' || (this.timers.retry && this.#rank !== this.#ranked && this.#rank !== 'watcher')) {
-      this.#connect(); // a wait that began as a watcher's does not apply to a buyer
+    } else if (this.state === 'idle' || (this.timers.retry && this.#rank !== this.#lastRank && this.#rank !== 'watcher')) {
+      this.#connect(); // the client has become urgent, so it skips the rest of its reconnect delay
     }
   }
 
@@ -434,7 +437,7 @@ export class Live {
   #watch(topic, handlers) {
     topic.watchers.add(handlers);
     if (topic.watchers.size === 1 || (topic.wantsHeat && !topic.heat)) this.#subscribe(topic);
-    this.#settle();
+    this.#openOrClose();
     return {
       close: () => {
         if (!topic.watchers.delete(handlers)) return;
@@ -447,7 +450,7 @@ export class Live {
         this.byId.delete(topic.id);
         this.#send({ id: topic.id, unsubscribe: topic.subject() });
         topic.standby?.close();
-        queueMicrotask(() => this.#settle()); // the caller may watch something else at once
+        queueMicrotask(() => this.#openOrClose()); // the caller may watch something else at once
       },
     };
   }
@@ -471,7 +474,7 @@ export class Live {
     if (this.state === 'closed') return;
     this.#clearTimers();
     this.#setState(this.state === 'idle' ? 'connecting' : 'reconnecting');
-    this.#ranked = this.#rank;
+    this.#lastRank = this.#rank;
     /** @type {WebSocket} */
     let socket;
     try {
@@ -500,7 +503,11 @@ export class Live {
     return ticket && protocols?.length ? [protocols, TICKET_PROTOCOL + ticket.value].flat() : protocols;
   }
 
-  /** @returns {keyof typeof STAGGER} */
+  /**
+   * How urgently the client needs a connection: `buyer` if admitted or holding, `near` if near the front, otherwise `watcher`.
+   *
+   * @returns {keyof typeof STAGGER}
+   */
   get #rank() {
     const tickets = this.#allTickets;
     if (tickets.some((t) => t.state === 'admitted') || this.#essential.some((t) => t.field === 'hold_id')) return 'buyer';
@@ -510,14 +517,14 @@ export class Live {
   #opened() {
     this.#priorities.opened();
     clearTimeout(this.timers.answer);
-    this.timers.good = setTimeout(() => (this.failures = 0), GOOD_MS);
+    this.timers.good = setTimeout(() => (this.failures = 0), STABLE_MS);
     this.#setState('live');
     this.#batchId = this.token?.value ? this.nextId++ : 0;
     const batch = (this.#batch = this.#batchId ? [] : null);
     this.#requestAll();
     this.#batch = null;
     if (batch) for (const frame of [{ id: this.#batchId, batch: batch.splice(0, MAX_BATCH) }, ...batch]) this.#send(frame);
-    this.#heard();
+    this.#resetIdleTimer();
   }
 
   /** Takes a connection's first response. An older server rejects a batch, so calls have used HTTP until now. @param {boolean} rejected */
@@ -529,7 +536,7 @@ export class Live {
 
   /** Tells a new connection who the client is, and what it watches. */
   #requestAll() {
-    const proven = this.#greet();
+    const proven = this.#authenticate();
     for (const topic of this.topics.values()) if (topic.public || !this.token) this.#subscribe(topic); // the others follow the token
     for (const [eventId, { body }] of [...this.foci]) this.focus(eventId, body);
     if (proven && !this.#batchId) this.calls.opened();
@@ -540,21 +547,21 @@ export class Live {
   /** @internal Sends this token on every connection, and each that replaces it. @param {import('./token.js').Token} token */
   identify(token) {
     this.token = token;
-    token.onFresh = (fresh) => this.#prove(fresh);
+    token.onFresh = (fresh) => this.#sendToken(fresh);
   }
 
   /** Authenticates a new connection. @returns {boolean} false if the token must be fetched first: requests that need it are sent afterwards */
-  #greet() {
+  #authenticate() {
     const { token } = this;
     this.proof = { id: 0, token: '' };
     if (!token) return true;
-    if (token.value) this.#prove(token.value);
-    else token.get().then((value) => value && this.proof.token !== value && this.#prove(value));
+    if (token.value) this.#sendToken(token.value);
+    else token.get().then((value) => value && this.proof.token !== value && this.#sendToken(value));
     return Boolean(token.value);
   }
 
   /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token @param {boolean} [again]  the server could not check it before, so calls wait until it has */
-  #prove(token, again = false) {
+  #sendToken(token, again = false) {
     if (this.socket?.readyState !== 1) return;
     this.proof = { id: this.nextId++, token };
     this.#send({ id: this.proof.id, auth: { token } });
@@ -563,12 +570,12 @@ export class Live {
   }
 
   /** Handles an error in response to the token. An older server does not know tokens, and needs none. @param {Refusal} error */
-  #unproven(error) {
+  #tokenRejected(error) {
     if (error.code === 'unauthenticated') return void this.#renew(error);
-    if (!PASSING.has(error.code)) return;
+    if (!TRANSIENT_ERRORS.has(error.code)) return;
     const { proof } = this;
     this.calls.open = false;
-    setTimeout(() => this.proof === proof && this.#prove(proof.token, true), 200 + jitter(2 + this.failures++, this.o.backoff));
+    setTimeout(() => this.proof === proof && this.#sendToken(proof.token, true), 200 + jitter(2 + this.failures++, this.o.backoff));
   }
 
   /** Fetches and sends a new token. @param {Refusal} [refusal]  why the old one was rejected; absent if it is still valid */
@@ -619,14 +626,15 @@ export class Live {
   /** @param {boolean} wasLive  false if the handshake failed */
   async #reconnect(wasLive) {
     const { timers } = this;
-    this.#ranked = this.#rank;
+    this.#lastRank = this.#rank;
     const [least, most] = STAGGER[wasLive && this.#staggers ? this.#rank : 'buyer'];
     const delay = least + Math.random() * (most - least) + jitter(this.failures++, this.o.backoff);
-    // The Retry-After is a newcomer's. A holder who may use the reserve tries a few times first.
+    // A full server's Retry-After is meant for ordinary clients. One whose ticket may use the reserved websockets tries a few times
+    // first.
     const asks = !wasLive && (this.failures > 3 || !this.#allTickets.some((t) => t.urgent));
     const retryAfter = asks && this.polls ? await this.polls.retryAfter() : 0;
     if (this.timers !== timers || this.state !== 'reconnecting') return;
-    this.#turnedAway = retryAfter > 0;
+    this.#awaitsRetryAfter = retryAfter > 0;
     timers.retry = setTimeout(() => this.#connect(), retryAfter + delay);
   }
 
@@ -645,7 +653,7 @@ export class Live {
 
   // ---- testing the connection
 
-  #heard() {
+  #resetIdleTimer() {
     clearTimeout(this.timers.answer);
     clearTimeout(this.timers.idle);
     this.timers.idle = setTimeout(() => this.#probe(), this.o.idleMs);
@@ -669,7 +677,7 @@ export class Live {
       this.refreshMaps();
       if (globalThis.document?.visibilityState === 'hidden') return;
       if (this.state === 'live') this.#probe();
-      else if (this.state === 'reconnecting' && !this.socket && !this.#turnedAway) this.#connect();
+      else if (this.state === 'reconnecting' && !this.socket && !this.#awaitsRetryAfter) this.#connect();
     };
     target.addEventListener('online', wake);
     target.document?.addEventListener('visibilitychange', wake);
@@ -686,7 +694,7 @@ export class Live {
 
   /** @param {string|ArrayBuffer} data */
   #received(data) {
-    this.#heard();
+    this.#resetIdleTimer();
     try {
       if (typeof data === 'string') this.#text(JSON.parse(data));
       else this.#binary(decodeFrame(data));
@@ -722,7 +730,7 @@ export class Live {
     else if (stale) this.#event(id, stale)?.lag(true, stale.seconds);
     else if (fresh) this.#event(id, fresh)?.lag(false);
     else if (auth) this.#tokenEnds(auth);
-    else if (error && id && id === this.proof.id) this.#unproven(error);
+    else if (error && id && id === this.proof.id) this.#tokenRejected(error);
     else if (error) this.#refused(this.byId.get(id), error);
     else if (ok && id === this.proof.id && !this.calls.open) this.calls.opened();
     else if (ok) this.#answered(id);
@@ -735,11 +743,11 @@ export class Live {
     if (error.code === 'unauthenticated' && this.token) return void (topic.awaiting = true);
     // An event or hold that was served before exists. A node that has just restarted may not know it yet, but soon will.
     // An older node does not know some topics, and closes a websocket that keeps asking for them.
-    if (!PASSING.has(error.code) && !(topic.served && topic.lasts && error.code !== 'bad_request')) return topic.refused(error);
+    if (!TRANSIENT_ERRORS.has(error.code) && !(topic.served && topic.lasts && error.code !== 'bad_request')) return topic.refused(error);
     const { socket } = this;
     setTimeout(() => {
       if (this.socket === socket && this.byId.get(topic.id) === topic) this.#subscribe(topic);
-    }, 200 + jitter((topic instanceof SideTopic ? 4 : 2) + topic.refusals++, this.o.backoff)); // a gateway ends those of all its pages at once
+    }, 200 + jitter((topic instanceof SideTopic ? 4 : 2) + topic.refusals++, this.o.backoff)); // longer for side topics: a gateway ends them all at once
   }
 
   /** Applies area counts that follow a binary frame. They belong to the version that the frame brought. @param {EventTopic|undefined} topic @param {any} body */

@@ -34,6 +34,7 @@ export function outlookOf(doc, { tier, drawn_place: drawn = 0, event_id, events 
 
 /** Returns the rank of a drawn place among those who still wait in its lane. @param {Lane} lane @param {number} drawn */
 function rankOf({ runs }, drawn) {
+  // `runs` is a flat list of pairs: the length of a stretch of drawn places, and how many of them still wait.
   let offset = drawn - 1;
   let before = 0;
   for (let i = 0; i < runs?.length; i += 2) {

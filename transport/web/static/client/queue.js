@@ -7,7 +7,7 @@ import { isEstimate } from './progress.js';
 const POLL_EVERY = 5000;
 
 /** Fields that belong to the ticket itself. They stay when a message for the whole lobby, which lacks them, replaces the place. */
-const OWN = ['ticket', 'entrant', 'tier', 'event_id', 'events'];
+const TICKET_FIELDS = ['ticket', 'entrant', 'tier', 'event_id', 'events'];
 
 /**
  * @typedef {import('../../types/api').components['schemas']['Place'] & {milestone?: 'next_1000'|'next_100'|'next_10'|'next'}} Place  a buyer's place
@@ -80,7 +80,7 @@ export class Queue {
     /** @internal What is stored. */
     this.written = '';
     /** @internal */
-    this.onStorage = (/** @type {StorageEvent} */ e) => e.key === this.key && this.#otherTab();
+    this.onStorage = (/** @type {StorageEvent} */ e) => e.key === this.key && this.#changedInOtherTab();
     globalThis.addEventListener?.('storage', this.onStorage);
   }
 
@@ -114,7 +114,7 @@ export class Queue {
 
   /** Continues with the place that the browser has stored, if there is one. */
   async restore() {
-    const kept = this.#kept();
+    const kept = this.#readStored();
     if (!kept) return;
     this.first = kept.first ?? 0;
     await this.ask(kept.ticket);
@@ -125,7 +125,7 @@ export class Queue {
     await this.#act(async () => {
       const wish = { holder_id: this.holderId, tier: tier || undefined, nights: nights?.length ? nights : undefined, ...(invitation ? { invitation } : {}), return_url: this.returnUrl || undefined };
       const place = await this.usher.joinQueue(this.eventId, wish);
-      this.#drop();
+      this.#stopFollowing();
       this.first = 0;
       this.#apply(place);
     });
@@ -177,7 +177,7 @@ export class Queue {
 
   /** Stops following the place. The buyer keeps it. */
   close() {
-    this.#drop();
+    this.#stopFollowing();
     globalThis.removeEventListener?.('storage', this.onStorage);
   }
 
@@ -190,23 +190,23 @@ export class Queue {
     // An estimate's time is a guess, and must not make an admission look outdated.
     if (isEstimate(news) ? !this.waits : same && Date.parse(news.server_time) < this.#reportedAt) return; // older than what we have
     if (!isEstimate(news)) this.#reportedAt = Date.parse(news.server_time);
-    const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => OWN.includes(name))) : {};
+    const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => TICKET_FIELDS.includes(name))) : {};
     const now = /** @type {Place} */ ({ ...own, ...news });
     this.place = now;
     if (this.error === this.#askError) this.error = null;
     if (news.milestone) this.milestone = news.milestone;
     if (this.state !== 'waiting') this.milestone = '';
     this.first = Math.max(this.first, now.position ?? 0);
-    this.#keep(now.ticket);
+    this.#writeStored(now.ticket);
     if (this.waits || this.state === 'admitted') this.#follow(now.ticket);
-    else this.#drop();
+    else this.#stopFollowing();
     this.onChange();
   }
 
   /** @param {string} ticket */
   #follow(ticket) {
     if (this.#followed === ticket) return;
-    this.#drop();
+    this.#stopFollowing();
     this.#followed = ticket;
     this.watch = this.live.watchTicket(ticket, (q) => this.#followed === ticket && this.#apply(q), () => this.ask(ticket));
     const poll = async () => {
@@ -224,7 +224,7 @@ export class Queue {
   /** Why `ask` failed last. An update of the place clears this error, but not one from an action of the buyer. @type {UsherError|null} */
   #askError = null;
 
-  #drop() {
+  #stopFollowing() {
     this.#followed = '';
     clearTimeout(this.timer);
     this.watch?.close();
@@ -241,21 +241,21 @@ export class Queue {
 
   // ---- storage
 
-  #otherTab() {
-    const kept = this.#kept();
+  #changedInOtherTab() {
+    const kept = this.#readStored();
     if (!kept) {
-      this.#drop();
+      this.#stopFollowing();
       this.place = null;
       this.onChange();
     } else if (kept.ticket !== this.place?.ticket) {
-      this.#drop();
+      this.#stopFollowing();
       this.place = null;
       this.first = kept.first ?? 0;
       this.ask(kept.ticket);
     }
   }
 
-  #kept() {
+  #readStored() {
     try {
       const kept = JSON.parse(this.store.getItem(this.key) ?? 'null');
       return kept?.ticket ? kept : null;
@@ -265,7 +265,7 @@ export class Queue {
   }
 
   /** @param {string} ticket */
-  #keep(ticket) {
+  #writeStored(ticket) {
     const text = JSON.stringify({ ticket, first: this.first });
     if (text === this.written) return;
     this.written = text;
@@ -277,7 +277,7 @@ export class Queue {
   }
 
   #forget() {
-    this.#drop();
+    this.#stopFollowing();
     this.place = null;
     this.first = 0;
     this.written = '';

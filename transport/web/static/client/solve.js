@@ -19,7 +19,7 @@ export class Checks {
   constructor(show) {
     this.show = show;
     this.proof = '';
-    /** @type {Promise<string>|null} */
+    /** The solution in progress, which concurrent calls share. @type {Promise<string>|null} */
     this.under = null;
   }
 
@@ -48,7 +48,12 @@ export class Checks {
   }
 }
 
-/** @param {any} challenge @returns {Promise<string>} */
+/**
+ * Solves a proof-of-work challenge, and returns the header's value; '' if it finds no solution.
+ *
+ * @param {any} challenge
+ * @returns {Promise<string>}
+ */
 async function work(challenge) {
   const solution = await solveChallenge({ challenge, deriveKey });
   return solution ? btoa(JSON.stringify({ challenge, solution })) : '';

@@ -5,11 +5,11 @@ import { CROWD, estimate, outlookOf } from './progress.js';
 /** @typedef {import('./queue.js').Place} Place */
 
 /** The interval between steps while no document sets one, in milliseconds. */
-const STEP = 5000;
+const DEFAULT_STEP_MS = 5000;
 /** How much older than its polling interval a document may be, in milliseconds. */
 const CACHE_SLACK = 5000;
 /** How late a hidden tab may act, in seconds: browsers run its timers once a minute, and the requests take time too. */
-const THROTTLED = 80;
+const HIDDEN_LAG_SECONDS = 80;
 /** The least `first_use_seconds` with which polling notices a turn in time, even if a cache gets stuck. */
 const MIN_FIRST_USE = { visible: 20, hidden: 120 };
 
@@ -38,9 +38,9 @@ export class Standby {
   #rereadAt = Infinity;
   /** When each request's Retry-After ends. */
   #notBefore = { progress: 0, place: 0 };
-  /** Where in the crowd's window this buyer reads the place, 0…1. */
-  #slot = Math.random();
-  /** Whether to rely on the document before one has arrived: only if no websocket has to be closed for that. */
+  /** This buyer's random share of a delay, 0…1. It spreads the requests that a whole crowd would otherwise make at once. */
+  #jitter = Math.random();
+  /** Whether the ticket counts as `far` before the first document has arrived. It does only if no websocket was open at the start. */
   #optimistic = false;
   #unsupported = false;
   #busy = false;
@@ -126,6 +126,7 @@ export class Standby {
     return Date.now() + this.#offset;
   }
 
+  /** Whether the buyer waits far back in a long line, or in a large lobby, on a server that has progress documents. */
   get #inCrowd() {
     const place = this.#place;
     return place !== null && waits(place) && !this.near && !this.#unsupported && (place.position ?? place.in_lobby ?? 0) > CROWD;
@@ -136,13 +137,13 @@ export class Standby {
   }
 
   get #pollEvery() {
-    return this.#doc ? this.#doc.poll_seconds * 1000 : STEP;
+    return this.#doc ? this.#doc.poll_seconds * 1000 : DEFAULT_STEP_MS;
   }
 
   /** This buyer's delay when the whole crowd has to read its places. */
   get #spread() {
     const { spread_seconds = 0, first_use_seconds = 0 } = this.#doc ?? {};
-    return 1000 * this.#slot * (isHidden() ? Math.max(0, Math.min(spread_seconds, first_use_seconds - THROTTLED)) : spread_seconds);
+    return 1000 * this.#jitter * (isHidden() ? Math.max(0, Math.min(spread_seconds, first_use_seconds - HIDDEN_LAG_SECONDS)) : spread_seconds);
   }
 
   /** When the lobby ends; Infinity for a buyer who is in line. */
@@ -151,12 +152,12 @@ export class Standby {
   }
 
   /**
-   * When to stop waiting for the draw to be published: admissions begin while it runs. That is within half of the time for the first use.
-   * A place without an epoch is from a server that publishes none.
+   * When to stop waiting for the published draw and read the place instead, because admissions begin while the draw runs. It is a
+   * quarter to a half of `first_use_seconds` after the opening. A place without an epoch is from a server that publishes no draw.
    */
   get #drawDeadline() {
     const firstUse = this.#place?.epoch ? this.#doc?.first_use_seconds ?? 0 : 0;
-    return this.#opensAt + 500 * (1 + this.#slot) * Math.min(firstUse / 2, isHidden() ? firstUse - THROTTLED : Infinity);
+    return this.#opensAt + 500 * (1 + this.#jitter) * Math.min(firstUse / 2, isHidden() ? firstUse - HIDDEN_LAG_SECONDS : Infinity);
   }
 
   /** Takes the drawn place from its chunk. If that fails, the ticket stays in the lobby, so its place is read. */
@@ -208,10 +209,11 @@ export class Standby {
     if (!outlook.passed && at > Date.parse(this.#place?.server_time ?? '')) this.#reportEstimate();
   }
 
+  /** Reports whether the place must be read from the server, because the document is too old or cannot show what has changed. */
   #needsPlace() {
     const [place, doc, now] = [this.#place, this.#doc, this.#now];
     if (!place || !waits(place) || now < this.#notBefore.place) return false;
-    if (!this.far) return Boolean(doc) && now - this.#checkedAt > 2 * STEP; // the websocket may be hard to get back
+    if (!this.far) return Boolean(doc) && now - this.#checkedAt > 2 * DEFAULT_STEP_MS; // the websocket may be hard to get back
     if (now >= this.#rereadAt || now - this.#checkedAt > this.#pollEvery + CACHE_SLACK) return true;
     return now >= this.#opensAt + this.#spread && (doc?.phase === 'line' || (doc?.phase === 'drawing' && place.phase === 'before' && now >= this.#drawDeadline));
   }
@@ -242,7 +244,8 @@ export class Standby {
   #schedule(polling, spent) {
     const now = this.#now;
     const lead = this.#place?.state === 'waiting' ? (this.#outlook?.eta?.low ?? Infinity) * 1000 : Infinity;
-    const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, STEP), Math.max(lead / 20, 3000)) : STEP;
+    // Poll about 20 times within the shortest expected wait (`lead`), but at most every 3 seconds.
+    const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, DEFAULT_STEP_MS), Math.max(lead / 20, 3000)) : DEFAULT_STEP_MS;
     const due = polling ? Math.min(this.#rereadAt, this.#opensAt + this.#spread) - now : Infinity;
     const overdue = (1000 - due / 4) * (1 + Math.random()); // backs off while the draw or the server takes its time
     const limit = polling && this.#drawDeadline > now ? Math.ceil(this.#drawDeadline - now) : Infinity;

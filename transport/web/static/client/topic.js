@@ -9,14 +9,14 @@ import { CROWD } from './progress.js';
  * @typedef {{from: number, to: number, seats?: [number, number][], areas?: [number, number][]}} Change
  */
 
-/** One subscription, with its watchers. */
+/** One subscription on the websocket, with the handlers ("watchers") that share it. Live keeps it across reconnects. */
 export class Topic {
   /** @param {"event_id"|"hold_id"|"entry_id"|"ticket"} field @param {string} value */
   constructor(field, value) {
     this.field = field;
     this.value = value;
     this.name = `${field.replace('_id', '')} ${value}`;
-    this.id = 0;
+    this.id = 0; // the id in its frames, assigned by Live
     this.awaiting = false;
     /**
      * Whether a rejection after a successful response is temporary: true of events, and of holds, which are reported for a day after
@@ -39,7 +39,7 @@ export class Topic {
     this.refusals = 0;
   }
 
-  /** @returns {Record<string, unknown>} */
+  /** Returns the fields that identify the topic to the server. @returns {Record<string, unknown>} */
   subject() {
     return { [this.field]: this.value };
   }
@@ -121,7 +121,10 @@ export class TicketTopic extends Topic {
     this.place = null;
   }
 
-  /** Whether the buyer is admitted, or soon will be, by the rule of the server's reserve. Other tickets would use up its lookups. */
+  /**
+   * Whether the ticket may use the websockets that a full server reserves for buyers who are admitted or near the front. Other
+   * tickets are not offered, because the server limits how many it looks up.
+   */
   get urgent() {
     return this.state === 'admitted' || (this.state === 'waiting' && (this.position <= CROWD || Boolean(this.standby?.passed)));
   }

@@ -1,6 +1,10 @@
 import { newKey } from '../client/backoff.js';
 
-/** @typedef {string|(() => string|Promise<string>)} TokenSource */
+/**
+ * Identifies the buyer, by their token or by a random name, and keeps buyers who share a browser apart.
+ *
+ * @typedef {string|(() => string|Promise<string>)} TokenSource
+ */
 
 /** Returns the holder whom a token names; the token itself if it is not a JWT. The server checks the signature. @param {string} token */
 export function holderIn(token) {

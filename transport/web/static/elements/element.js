@@ -11,12 +11,15 @@ let tokensSet = 0;
 /** A double click on Hold must not press Book, which has taken its place by the second click. @param {MouseEvent} click */
 function ignoreSecondClick(click) {
   const button = /** @type {Element} */ (click.target).closest('.primary, .quiet');
-  if (click.detail < 2 || button?.getRootNode() !== /** @type {Element} */ (click.currentTarget).getRootNode()) return; // not the shop's own, in a slot
+  if (click.detail < 2 || button?.getRootNode() !== /** @type {Element} */ (click.currentTarget).getRootNode()) return; // leaves the shop's slotted buttons alone
   click.preventDefault();
   click.stopPropagation();
 }
 
-/** What all elements have: their settings, their shadow root, and their place in a Group. */
+/**
+ * The base class of Usher's custom elements: their settings and shadow root. Elements with the same server and event join one Group,
+ * which gives them a shared Visit (the connection and the buyer's state) to show.
+ */
 export class UsherElement extends Base {
   static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url', 'login-url'];
 
@@ -29,9 +32,9 @@ export class UsherElement extends Base {
   /** @type {import('../../types/elements').Options|undefined} */
   #options;
   /** Aborts everything that the current panel is doing. */
-  #shown;
+  #panelAbort;
   /** The live regions. @type {HTMLElement[]} */
-  #spoken;
+  #liveRegions;
   #frame = h('div.frame');
 
   /** @param {"map"|"queue"|"checkout"|"tickets"} kind @param {string} style */
@@ -39,7 +42,7 @@ export class UsherElement extends Base {
     super();
     this.kind = kind;
     const [polite, urgent] = [h('div.visually-hidden', { id: 'polite', role: 'status' }), h('div.visually-hidden', { id: 'urgent', role: 'alert' })];
-    this.#spoken = [polite, urgent];
+    this.#liveRegions = [polite, urgent];
     this.attachShadow({ mode: 'open' }).append(this.#frame, polite, urgent);
     if (kind !== 'map') this.#frame.addEventListener('click', ignoreSecondClick, { capture: true });
     this.announce = announcer(polite, urgent);
@@ -123,7 +126,7 @@ export class UsherElement extends Base {
     }
   }
 
-  // ---- life
+  // ---- lifecycle
 
   connectedCallback() {
     this.upgrade('server', 'event', 'theme', 'token', 'texts', 'options');
@@ -140,7 +143,10 @@ export class UsherElement extends Base {
     this.#regroup();
   }
 
-  /** Waits until the page's script is done: frameworks set attributes one by one, and move an element by removing it first. */
+  /**
+   * Joins the Group for the current server and event. It waits for a microtask, because frameworks set attributes one by one, and
+   * move an element by removing it first.
+   */
   #regroup() {
     queueMicrotask(() => {
       const group = this.isConnected && this.event.trim() ? Group.of(this.server, this.event) : undefined;
@@ -153,18 +159,24 @@ export class UsherElement extends Base {
 
   /** Shows a visit, or nothing. @param {import('./visit.js').Visit|null} visit */
   async show(visit) {
-    this.#shown?.abort();
+    this.#panelAbort?.abort();
     this.#frame.replaceChildren();
     if (!visit) return;
-    const { signal } = (this.#shown = new AbortController());
+    const { signal } = (this.#panelAbort = new AbortController());
     const { lang, dir } = await visit.whenWorded;
     if (signal.aborted) return;
-    for (const part of [this.#frame, ...this.#spoken]) Object.assign(part, { lang, dir });
+    for (const part of [this.#frame, ...this.#liveRegions]) Object.assign(part, { lang, dir });
     this.looks.follow(this.#frame, signal);
     this.build(this.#frame, visit, signal);
   }
 
-  /** Fills the frame. Each element has its own. @param {HTMLElement} _frame @param {import('./visit.js').Visit} _visit @param {AbortSignal} _signal  is aborted when the content is removed */
+  /**
+   * Fills the frame. Each subclass overrides it.
+   *
+   * @param {HTMLElement} _frame
+   * @param {import('./visit.js').Visit} _visit
+   * @param {AbortSignal} _signal  is aborted when the content is removed
+   */
   build(_frame, _visit, _signal) {}
 
   // ---- for the page's own buttons

@@ -17,8 +17,8 @@ const SOURCE = { select: 'map', admit: 'queue', tickets: 'tickets' };
  */
 export class Group {
   #pace = new Pace();
-  /** Whether the token function that waits for its check came with a remount. */
-  #mounted = false;
+  /** Whether the token function that is yet to be checked came from an element that replaced a removed one. */
+  #remounted = false;
   /** The element whose token was applied last, and its `tokenNumber` then. @type {{element?: UsherElement, number?: number}} */
   #applied = {};
 
@@ -95,21 +95,21 @@ export class Group {
   }
 
   /** Has the visit check a token function that is new, or that a new element has brought: it may be for another user. */
-  #checkFunction() {
+  #checkTokenFunction() {
     const { visit } = this;
     const [before, element] = [this.#applied, this.#tokenElement];
     this.#applied = { element, number: element?.tokenNumber };
     if (!visit || typeof element?.token !== 'function' || element.tokenNumber === before.number) return;
     const mounted = element !== before.element && !before.element?.isConnected;
     visit.identity.replaced();
-    this.#mounted ||= mounted;
+    this.#remounted ||= mounted;
     this.#pace.run(async () => {
-      const anew = this.#mounted;
-      this.#mounted = false;
+      const anew = this.#remounted;
+      this.#remounted = false;
       const found = await visit.identity.check();
-      // The page has said that something is new, and the token does not show that the user is the same.
+      // A remount may mean another user. Start a new visit unless a valid token proves that the user is the same.
       if (anew && (found === 'unknown' || found === 'unreachable' || visit.identity.holder === '' || visit.visitor.state === 'ended')) this.#renew(visit);
-    }, this.#mounted, visit.signal);
+    }, this.#remounted, visit.signal);
   }
 
   #apply() {
@@ -126,7 +126,7 @@ export class Group {
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
     const replacesEnded = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
-    if (madeWith === this.madeWith) this.#checkFunction();
+    if (madeWith === this.madeWith) this.#checkTokenFunction();
     if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // a request is in flight, and its result must be shown
     this.token = token;
     if (madeWith === this.madeWith && !replacesEnded) return;

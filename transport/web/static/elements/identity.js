@@ -3,7 +3,7 @@ import { holderIn } from './buyer.js';
 import { later } from './dom.js';
 
 /** The initial backoff before retrying a token function that could not reach the shop, in milliseconds. It doubles each time. */
-const ASK_AGAIN = 3000;
+const RETRY_MS = 3000;
 /** How long a write waits for the token function, in milliseconds. Others may take the seats of a claim meanwhile. */
 const WAIT = { claim: 1000, other: 10_000 };
 /** The checks of replaced token functions are `least` to `most` milliseconds apart. After `calm` without a replacement they start afresh. */
@@ -24,10 +24,11 @@ export class Identity {
   /** Counts the replacements of the token function; `#checked` of them have been found to be for the same user. */
   #replaced = 0;
   #checked = 0;
-  #backoff = ASK_AGAIN;
+  #backoff = RETRY_MS;
   /** @type {Promise<Finding>|null} */
   #checking = null;
-  #invents = false;
+  /** Whether the token function names a different holder at each call, which makes comparing holders useless. */
+  #holderVaries = false;
 
   /**
    * @param {object} o
@@ -70,7 +71,7 @@ export class Identity {
     this.#replaced++;
   }
 
-  /** Whether that is still open. */
+  /** Whether the token function has been replaced, and its user has not been confirmed since. */
   get inDoubt() {
     return this.#checked < this.#replaced;
   }
@@ -80,7 +81,8 @@ export class Identity {
     const replaced = this.#replaced;
     const shared = this.#checking;
     const found = await (this.#checking ??= this.#compare().finally(() => (this.#checking = null)));
-    return shared && found === 'same' && this.#checked < replaced ? this.check() : found; // that was about an earlier function
+    // A check that was already running may have asked a function that has been replaced since, so check again.
+    return shared && found === 'same' && this.#checked < replaced ? this.check() : found;
   }
 
   /** @returns {Promise<Finding>} */
@@ -93,12 +95,12 @@ export class Identity {
       return null;
     };
     const ask = () => (this.o.source() ? this.#ask().then(named, failed) : 'nobody');
-    const holder = this.#invents || this.holder === undefined ? this.holder : await ask();
+    const holder = this.#holderVaries || this.holder === undefined ? this.holder : await ask();
     if (holder === null || (holder === '' && this.holder)) return failure;
     if (holder !== this.holder) {
       const again = await ask();
-      this.#invents = Boolean(this.holder && again) && again !== holder && again !== this.holder;
-      if (!this.#invents) {
+      this.#holderVaries = Boolean(this.holder && again) && again !== holder && again !== this.holder;
+      if (!this.#holderVaries) {
         this.o.onOther(true);
         return 'other';
       }
@@ -109,8 +111,8 @@ export class Identity {
   }
 
   /**
-   * Rejects if a write could be for the previous user. Only a claim goes on if the same function fails or is slow: a hold commits nobody,
-   * and it is not paid for before the function has named its holder.
+   * Rejects if a write could be for the previous user. If the token function is unchanged but fails or is slow, a reservation is
+   * still allowed: a hold commits nobody, and the user is checked again before the payment.
    *
    * @param {string} method @param {string} path
    */

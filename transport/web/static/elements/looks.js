@@ -19,8 +19,8 @@ function sheetOf(text) {
  * Gives an element its styles, light or dark, and sends `change` when its colours may have changed, because a canvas must then be
  * redrawn.
  *
- * Browsers do not tell scripts that a page has changed its `color-scheme` or a variable. So a hidden probe has these colours, and a
- * transition, whose end they do tell.
+ * Browsers send no event when a page changes its `color-scheme` or a CSS variable. So a hidden probe element uses these colours with
+ * a CSS transition, and its `transitionend` event signals the change.
  */
 export class Looks extends EventTarget {
   #probe = h('i.probe');
@@ -54,7 +54,8 @@ export class Looks extends EventTarget {
   }
 
   #read(changed = false) {
-    const dark = Number(/\d+/.exec(getComputedStyle(this.#probe).color)?.[0]) > 127; // the browser's own colour of text
+    // The probe has the browser's default text colour, which is light in a dark scheme.
+    const dark = Number(/\d+/.exec(getComputedStyle(this.#probe).color)?.[0]) > 127;
     if (dark === this.dark && !changed) return;
     this.dark = dark;
     this.frame.classList.toggle('dark', dark);

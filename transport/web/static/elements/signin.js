@@ -2,8 +2,8 @@ import { button } from './controls.js';
 import { h } from './dom.js';
 
 /**
- * Returns the way on for a visitor without a valid token: a link to the page's `login-url`, or else a button that gets a new token.
- * It is null for a buyer, and where only a link from elsewhere brings a token.
+ * Returns the sign-in control for a visitor without a valid token: a link to the page's `login-url`, or else a button that gets a new
+ * token. It returns null if the visitor may already buy, or if this page has no means of getting a token.
  *
  * @param {import('./visit.js').Visit} visit
  */
@@ -11,7 +11,7 @@ export function signIn({ visitor, words, o }) {
   if (visitor.mayBuy) return null;
   if (/^https?:$/.test(protocolOf(o.loginUrl))) return h('a.primary', { href: o.loginUrl, 'data-key': 'sign-in' }, words.text('sale.sign_in'));
   if (typeof o.token?.() === 'function') return button('primary', 'sign-in', words.text('sale.try_again'), o.renew);
-  // A shop that writes the token into its page writes a fresh one into the next.
+  // A shop that embeds the token in its HTML issues a fresh one on reload. `o.base` is '' if the page is served from Usher's root.
   return visitor.state === 'ended' && o.base ? button('primary', 'sign-in', words.text('sale.reload'), () => location.reload()) : null;
 }
 

@@ -19,9 +19,9 @@ import { Identity } from './identity.js';
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
 
 /** The delay before retrying a server that is not responding, in milliseconds. */
-const ASK_AGAIN = 3000;
+const RETRY_MS = 3000;
 /** The window over which pages spread their reloads when an event gets another chart, in milliseconds. */
-const LOAD_ANEW = 3000;
+const RELOAD_SPREAD_MS = 3000;
 
 /** @type {Partial<Record<"localStorage"|"sessionStorage", Storage>>} */
 const storages = {};
@@ -52,11 +52,11 @@ export class Visit {
   /** @type {Map<string, Set<Function>>} */
   #listeners = new Map();
   /** @type {Promise<boolean>|undefined} */
-  #sale;
+  #saleLoaded;
   /** @type {Promise<boolean>|undefined} */
-  #own;
+  #mineLoaded;
   /** @type {Promise<void>|undefined} */
-  #charted;
+  #chartLoaded;
 
   /**
    * @param {object} o
@@ -111,7 +111,7 @@ export class Visit {
     signal.addEventListener('abort', () => listeners.delete(fn));
   }
 
-  /** @param {string} topic @param {unknown[]} values */
+  /** Calls the listeners of a topic. @param {string} topic @param {unknown[]} values */
   tell(topic, ...values) {
     for (const fn of this.#listeners.get(topic) ?? []) fn(...values);
   }
@@ -124,19 +124,19 @@ export class Visit {
   /** Loads the chart and follows the seats. @returns {Promise<boolean>} whether `chart`, `seats` and `checkout` are there */
   openSale() {
     if (this.mine?.holds.length) this.checkout?.recovery.look(); // a checkout may have joined the page
-    return (this.#sale ??= this.#loadStep(() => this.#openSale()));
+    return (this.#saleLoaded ??= this.#loadStep(() => this.#openSale()));
   }
 
   /** Loads `chart`, and nothing else. It rejects if a retry cannot help. */
   openChart() {
-    return (this.#charted ??= this.whenLoaded.then(async ({ chart_id, chart_sha256 }) => {
+    return (this.#chartLoaded ??= this.whenLoaded.then(async ({ chart_id, chart_sha256 }) => {
       this.chart = readChart(await this.#retry(() => this.usher.chart(chart_id, { sha256: chart_sha256, signal: this.signal })));
     }));
   }
 
   /** Follows the buyer's holds, bookings and waiting list entry, without loading the chart. @returns {Promise<boolean>} whether `mine` is there */
   openMine() {
-    return (this.#own ??= this.#loadStep(() => this.#openMine()));
+    return (this.#mineLoaded ??= this.#loadStep(() => this.#openMine()));
   }
 
   /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
@@ -190,7 +190,7 @@ export class Visit {
     return true;
   }
 
-  /** Reports whether somebody looks at the page who is not in the crowd of a queue. */
+  /** Reports whether the tab is visible, and the buyer is admitted or needs no admission. */
   #isLookedAt() {
     return document.visibilityState === 'visible' && (!this.room || this.room.isOpen());
   }
@@ -201,7 +201,7 @@ export class Visit {
   }
 
   #loadAnew() {
-    later(this.o.renew, Math.random() * LOAD_ANEW, this.signal);
+    later(this.o.renew, Math.random() * RELOAD_SPREAD_MS, this.signal);
   }
 
   async #openSale() {
@@ -293,7 +293,7 @@ export class Visit {
       } catch (error) {
         if (!error.retryable || this.signal.aborted) throw error;
         await this.#showError(error);
-        await new Promise((resolve) => later(resolve, pollDelay(ASK_AGAIN, error), this.signal));
+        await new Promise((resolve) => later(resolve, pollDelay(RETRY_MS, error), this.signal));
       }
     }
   }

@@ -64,7 +64,7 @@ export { ROW_PITCH, SEAT_PITCH };
 const PALETTE = ['#2f6fdb', '#0c8f7e', '#a8479f', '#15508f', '#5fa83a', '#6d5bd0', '#c2476b', '#1d9cc4'];
 
 /** What the importers call the section of seats that are in none, also with its floor. Only newer charts mark it as `unnamed`. */
-const MADE_UP = 'Main';
+const DEFAULT_SECTION_NAME = 'Main';
 
 /** @param {any} json a chart in Usher's format @returns {Chart} */
 export function readChart(json) {
@@ -72,7 +72,7 @@ export function readChart(json) {
   const views = new Map();
   const chart = allocate(json, views);
   const seen = new Map(chart.categories.map((c, i) => [c.name, i]));
-  let placed = true;
+  let placed = true; // whether every seat has coordinates
   let i = 0;
   for (const section of json.sections ?? []) {
     const s = addSection(chart, section);
@@ -156,7 +156,7 @@ function addSection(chart, section) {
 function nameSections(chart, unnamed) {
   for (const section of chart.sections) {
     const floor = chart.floors[section.floor].name;
-    const madeUp = [MADE_UP, `${MADE_UP} (${floor})`, `${floor} ${MADE_UP}`].includes(section.name) && chart.sections.every((s) => s === section || s.floor !== section.floor);
+    const madeUp = [DEFAULT_SECTION_NAME, `${DEFAULT_SECTION_NAME} (${floor})`, `${floor} ${DEFAULT_SECTION_NAME}`].includes(section.name) && chart.sections.every((s) => s === section || s.floor !== section.floor);
     if (!madeUp && !unnamed.has(section.name)) section.title ||= section.name;
     section.label = withFloor(chart, section.title, section.floor);
   }
@@ -210,6 +210,7 @@ function placeInBlocks(chart) {
   }
 }
 
+/** Reads the areas and drawings, and computes the boxes of sections and floors. `seen` maps category names to indexes. */
 function measure(chart, json, seen, placed, unit) {
   let all = null;
   for (const section of chart.sections) {

@@ -4,11 +4,11 @@ import { later } from '../elements/dom.js';
 /** @typedef {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} Link  how the seats are kept current */
 
 /** The polling interval for the map while there is no websocket, in milliseconds. The requests are conditional and cacheable. */
-const POLL_EVERY = 2500;
-/** The same for the crowd in a waiting room, who can only look. */
-const CROWD_EVERY = 45_000;
+const POLL_INTERVAL_MS = 2500;
+/** The polling interval for visitors of a crowded waiting room, who cannot choose seats yet, in milliseconds. */
+const CROWD_POLL_INTERVAL_MS = 45_000;
 /** How long to wait for a new live connection before the map is fetched, milliseconds. */
-const PATIENCE = 1500;
+const CONNECT_WAIT_MS = 1500;
 
 /**
  * Keeps the event's map current: over the live connection or, without one, by polling. So if a proxy breaks websockets, the map is a
@@ -29,11 +29,11 @@ const PATIENCE = 1500;
  * @param {(error: {code: string, message?: string}) => void} o.onError
  */
 export function feed(o) {
-  let current = false;
+  let current = false; // whether the websocket is keeping the map up to date
   let timer = null;
   let etag = '';
-  let known = false;
-  let over = false;
+  let known = false; // whether a map has been reported
+  let over = false; // whether the epoch has changed
   /** The seats and areas as the live connection knows them. It resumes from these, whatever was polled meanwhile. */
   const streamed = { map: null, version: 0, areas: null, shown: true };
 
@@ -48,18 +48,18 @@ export function feed(o) {
     clearTimeout(timer);
     o.onState('live');
   };
-  const inCrowd = () => o.live.state === 'idle';
+  const inCrowd = () => o.live.state === 'idle'; // the client has closed its websocket on purpose
   const pollIn = (ms, error) => {
     clearTimeout(timer);
-    timer = later(poll, pollDelay(inCrowd() && known ? CROWD_EVERY : ms, error), o.signal);
+    timer = later(poll, pollDelay(inCrowd() && known ? CROWD_POLL_INTERVAL_MS : ms, error), o.signal);
   };
   const notLive = (state) => {
     current = false;
     o.onState(inCrowd() ? 'polling' : state);
-    pollIn(PATIENCE);
+    pollIn(CONNECT_WAIT_MS);
   };
   const poll = async () => {
-    if (inCrowd() && known && document.visibilityState === 'hidden') return pollIn(POLL_EVERY);
+    if (inCrowd() && known && document.visibilityState === 'hidden') return pollIn(POLL_INTERVAL_MS);
     let failure;
     try {
       // From another origin, an ETag costs a preflight. Without one the browser revalidates its own copy.
@@ -80,7 +80,7 @@ export function feed(o) {
       failure = error;
       if (!current) o.onState('stale');
     }
-    if (!current) pollIn(POLL_EVERY, failure);
+    if (!current) pollIn(POLL_INTERVAL_MS, failure);
   };
 
   const show = ({ packed, version, epoch }) => {
@@ -98,7 +98,7 @@ export function feed(o) {
   o.first.then((seats) => {
     if (!seats || known) return;
     show(seats);
-    if (inCrowd()) pollIn(POLL_EVERY);
+    if (inCrowd()) pollIn(POLL_INTERVAL_MS);
   });
   o.live.watchEvent(o.event.event_id, {
     onSnapshot: ({ map, version, epoch }) => {

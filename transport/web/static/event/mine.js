@@ -16,18 +16,18 @@ const KINDS = {
 const ALL = /** @type {Kind[]} */ (Object.keys(KINDS));
 
 /** How long the first message is waited for before the lists are read, and the delay before a failed read is retried, in milliseconds. */
-const PATIENCE = 3000;
+const READ_DELAY_MS = 3000;
 /** The polling interval without a subscription, in milliseconds. */
 const POLL_EVERY = 45_000;
 /** Up to so many changed items of a kind are read one by one. A list makes the server scan the event. */
-const BY_ID = 5;
+const MAX_READS_BY_ID = 5;
 
 /**
- * What one buyer has at one event, as the server has it. The websocket says which items there are and when one has changed, and only
- * those are read: so a buyer who has nothing makes no request. Without the websocket the lists are polled, but only for a buyer who has
- * something, and the crowd in a waiting room reads nothing unasked.
+ * One buyer's holds, bookings and waiting list entry at one event, mirrored from the server. The websocket reports each item's
+ * revision, and only changed items are fetched, so a buyer who has nothing makes no request. Without a websocket, the lists are
+ * polled for a buyer who has something. Buyers in a crowded waiting room fetch them only if they are known to have something.
  *
- * An item keeps its identity until it changes. Only a read removes one, because a message may come from a node that is behind.
+ * An item stays the same object until it changes. Only a read removes one, because a message may come from a node that is behind.
  */
 export class Mine {
   /** The running holds. @type {Items["holds"][]} */
@@ -36,7 +36,7 @@ export class Mine {
   bookings = [];
   /** The newest entry of the waiting list, in any status. @type {Items["entries"][]} */
   entries = [];
-  /** Whether the server has been heard. */
+  /** Whether the items have been loaded at least once. */
   known = false;
   /** Whether nothing is read, because the buyer is in the crowd of a waiting room. `refresh()` reads anyway. */
   paused = false;
@@ -44,7 +44,7 @@ export class Mine {
   error = null;
 
   /** The last message, while the subscription stands. @type {import('../client/live.js').HolderNews|null} */
-  #news = null;
+  #lastMessage = null;
   /** By id: the revision that an item was read for. @type {Map<string, string>} */
   #revisions = new Map();
   #listsDue = false;
@@ -67,7 +67,7 @@ export class Mine {
    */
   constructor(o) {
     this.o = o;
-    /** Set while the buyer has something, so that they see it even in a crowd. It says nothing about what that is. */
+    /** The storage key of a flag that is set while the buyer has any item, so that the items are fetched even in a crowd. */
     this.hint = `usher.has.${o.event.event_id}`;
   }
 
@@ -79,7 +79,7 @@ export class Mine {
     store.removeItem(released);
     const inCrowd = () => live.state === 'idle';
     const poll = () => {
-      if (this.#news || !mayRead() || globalThis.document?.visibilityState === 'hidden') return;
+      if (this.#lastMessage || !mayRead() || globalThis.document?.visibilityState === 'hidden') return;
       const waits = this.entries.some((e) => e.status === 'waiting');
       if (inCrowd() ? waits || (!this.known && store.getItem(this.hint)) : !this.known || this.#hasAny) this.refresh();
       else if (!this.known && !this.paused && !this.#reading) {
@@ -97,18 +97,18 @@ export class Mine {
     };
     live.onState((state) => {
       if (state === 'live') return;
-      if (this.#news) pollIn(POLL_EVERY); // a server's clients lose it together, and most are back by then
-      else if (state === 'connecting' && this.paused) pollIn(PATIENCE);
-      this.#news = null;
+      if (this.#lastMessage) pollIn(POLL_EVERY); // a server's clients lose it together, and most are back by then
+      else if (state === 'connecting' && this.paused) pollIn(READ_DELAY_MS);
+      this.#lastMessage = null;
     });
     live.watchHolder(event.event_id, holderId, (news) => {
-      this.#news = news;
+      this.#lastMessage = news;
       this.#sync();
     }, () => {
-      this.#news = null;
+      this.#lastMessage = null;
       poll();
     });
-    pollIn(PATIENCE);
+    pollIn(READ_DELAY_MS);
     globalThis.document?.addEventListener('visibilitychange', poll, { signal });
   }
 
@@ -166,7 +166,7 @@ export class Mine {
 
   async #read() {
     const { signal } = this.o;
-    const [news, lists, notes] = [this.#news, this.#listsDue, this.#notes];
+    const [news, lists, notes] = [this.#lastMessage, this.#listsDue, this.#notes];
     this.#due = this.#listsDue = false;
     clearTimeout(this.#retry);
     try {
@@ -180,7 +180,7 @@ export class Mine {
       if (signal?.aborted) return;
       if (!(error instanceof UsherError)) throw error;
       this.error = error;
-      if (error.retryable) this.#retry = later(() => (this.#news && !lists ? this.#sync() : this.refresh()), pollDelay(PATIENCE, error), signal);
+      if (error.retryable) this.#retry = later(() => (this.#lastMessage && !lists ? this.#sync() : this.refresh()), pollDelay(READ_DELAY_MS, error), signal);
     }
   }
 
@@ -194,9 +194,10 @@ export class Mine {
     const told = news?.[kind] ?? {};
     const gone = news && !(news.truncated && kind === 'bookings') ? [...have.keys()].filter((key) => !told[key]) : [];
     const changed = [...Object.keys(told).filter((key) => told[key] !== this.#revisions.get(key)), ...gone];
-    // A call may reach another node than the message came from. The first read must also work without a leader, as at the door.
+    // Read changes from the leader, since another node may lag behind the message. The first read must work without a leader, so that
+    // tickets can be shown at the door.
     const o = { signal, holderId, consistency: this.known && changed.length > 0 ? 'leader' : undefined };
-    if (list || changed.length > BY_ID) {
+    if (list || changed.length > MAX_READS_BY_ID) {
       const page = await usher[all]({ event_id: event.event_id, holder_id: holderId, ...(kind !== 'entries' && { limit: 1000 }) }, o).catch(nullIfUnknown);
       const same = (item) => !changed.includes(item[id]) && JSON.stringify(have.get(item[id])) === JSON.stringify(item);
       return (page?.items ?? []).map((item) => (same(item) ? have.get(item[id]) : item));
@@ -219,7 +220,7 @@ export class Mine {
   }
 }
 
-/** An item was erased or forgotten, or an older server lacks a list. @param {UsherError} error */
+/** Turns a 404 into null: the item was erased or forgotten, or an older server lacks the list. @param {UsherError} error */
 function nullIfUnknown(error) {
   if (error.status === 404) return null;
   throw error;

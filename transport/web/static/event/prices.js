@@ -50,17 +50,20 @@ export class Prices {
     return own ? this.#offered((type) => entry(own.ticket_types, type), chosen) : this.typesOfCategory(this.#categoryOfSeat(i), chosen);
   }
 
-  /** The same for a place in an area. @param {number} k @param {string} [chosen] */
+  /** Returns the ticket types to offer for a place in area `k`. @param {number} k @param {string} [chosen] */
   typesOfArea(k, chosen) {
     return this.typesOfCategory(this.#categoryOfArea(k), chosen);
   }
 
-  /** The same for a category. @param {string} name @param {string} [chosen] */
+  /** Returns the ticket types to offer for a category. @param {string} name @param {string} [chosen] */
   typesOfCategory(name, chosen) {
     return this.#offered((type) => entry(entry(this.event.ticket_types, type), name), chosen);
   }
 
-  /** A type without a price here costs the standard price. That is meaningful only if it has no prices at all, or if another type needs it. */
+  /**
+   * Returns the ticket types to offer. A type for which `priceOf` has no price would cost the standard price. It is offered only if
+   * it is already chosen, has no price anywhere, or is required by another type's rule.
+   */
   #offered(priceOf, chosen) {
     const { ticket_types = {}, ticket_rules = {}, seat_prices = {} } = this.event;
     const needed = Object.values(ticket_rules).flatMap((rule) => rule.needs ?? []);

@@ -2,14 +2,14 @@ import { pollDelay } from '../client/backoff.js';
 import { later } from '../elements/dom.js';
 
 /** Without a subscription, the page polls the event at a random interval of 1 to 2 times this many milliseconds, so that pages do not all poll at once. */
-const ASK_EVERY = 30_000;
+const POLL_INTERVAL_MS = 30_000;
 /** The first delay before the event is read again, if a cache or a node that is behind had an older one, in milliseconds. It doubles. */
-const BEHIND = 1500;
+const STALE_RETRY_MS = 1500;
 
 /** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. */
 export class Settings {
   /** The last message, while the subscription stands. @type {import('../client/live.js').SettingsNews|null} */
-  #news = null;
+  #lastMessage = null;
   #timer;
 
   /**
@@ -27,23 +27,23 @@ export class Settings {
   /** Subscribes, and polls while there is no subscription. @param {import('../client/live.js').Live} live @param {() => boolean} wanted  whether anyone needs a poll now */
   follow(live, wanted) {
     const { event, signal } = this.o;
-    const poll = () => !this.#news && wanted() && this.ask();
+    const poll = () => !this.#lastMessage && wanted() && this.ask();
     const pollLater = () => later(async () => {
       await poll();
       pollLater();
-    }, ASK_EVERY * (1 + Math.random()), signal);
-    live.onState((state) => state !== 'live' && (this.#news = null));
-    live.watchSettings(event.event_id, (news) => this.#told(news), () => (this.#news = null));
+    }, POLL_INTERVAL_MS * (1 + Math.random()), signal);
+    live.onState((state) => state !== 'live' && (this.#lastMessage = null));
+    live.watchSettings(event.event_id, (news) => this.#onMessage(news), () => (this.#lastMessage = null));
     pollLater();
     globalThis.document?.addEventListener('visibilitychange', poll, { signal });
   }
 
   /** @param {import('../client/live.js').SettingsNews} news */
-  #told(news) {
-    this.#news = news;
+  #onMessage(news) {
+    this.#lastMessage = news;
     if (news.epoch !== this.o.event.epoch) this.o.onEpoch?.();
     else if (news.event) this.#apply(news.event);
-    else this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, BEHIND);
+    else this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, STALE_RETRY_MS);
   }
 
   /** Reads the event until it has the version of a message. @param {import('../client/live.js').SettingsNews} news @param {number} delay  milliseconds @param {number} backoff  before the next read */
@@ -53,7 +53,7 @@ export class Settings {
     if (!lacks()) return;
     this.#timer = later(async () => {
       if (lacks()) await this.ask();
-      if (news === this.#news) this.#catchUp(news, pollDelay(backoff), Math.min(2 * backoff, ASK_EVERY));
+      if (news === this.#lastMessage) this.#catchUp(news, pollDelay(backoff), Math.min(2 * backoff, POLL_INTERVAL_MS));
     }, delay, this.o.signal);
   }
 
@@ -87,7 +87,12 @@ export function changeWords(words, before, now, { keeps, warned }) {
   return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && keeps && words.text('event.held_prices'));
 }
 
-/** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event */
+/**
+ * Returns the note after an event's date that says that it was cancelled or moved; '' if it was neither.
+ *
+ * @param {import('../texts/words.js').Words} words
+ * @param {import('../usher.js').EventInfo} event
+ */
 export function fateWords(words, event) {
   if (event.status === 'cancelled') return words.text('event.cancelled');
   const [, date, ...time] = event.event_id.replace(/_\d+$/, '').split(':'); // the id keeps the date that the event was created with

@@ -12,9 +12,9 @@ export const SEAT_RADIUS = SEAT_PITCH * 0.42;
 export const REACH = SEAT_PITCH * 0.6;
 
 /** A chart keeps its scale if its seat distance differs from SEAT_PITCH by less than this factor. */
-const NEAR_ENOUGH = 1.3;
+const SCALE_TOLERANCE = 1.3;
 /** The seat distance is the median of about this many pairs of neighbours. */
-const PAIRS = 5000;
+const SAMPLE_PAIRS = 5000;
 
 /**
  * Returns the factor for a chart's coordinates: 1 if the seat distance is already correct, or cannot be measured.
@@ -26,7 +26,7 @@ const PAIRS = 5000;
 export function unitOf({ n, x, y, row }, json) {
   const tops = tableTops(json);
   const distances = [];
-  const step = Math.max(1, Math.floor(n / PAIRS));
+  const step = Math.max(1, Math.floor(n / SAMPLE_PAIRS));
   for (let i = 1; i < n; i += step) {
     const d = row[i] === row[i - 1] ? Math.hypot(x[i] - x[i - 1], y[i] - y[i - 1]) : 0;
     if (d > 0) distances.push(Math.min(d, roomAt(tops[row[i]], x[i], y[i])));
@@ -34,7 +34,7 @@ export function unitOf({ n, x, y, row }, json) {
   if (distances.length === 0) return 1;
   distances.sort((a, b) => a - b);
   const factor = SEAT_PITCH / distances[distances.length >> 1];
-  return factor < NEAR_ENOUGH && factor > 1 / NEAR_ENOUGH ? 1 : factor;
+  return factor < SCALE_TOLERANCE && factor > 1 / SCALE_TOLERANCE ? 1 : factor;
 }
 
 /** @typedef {{kind: string, x?: number, y?: number, width: number, height: number, rotation?: number}} Top */
@@ -46,8 +46,9 @@ function tableTops({ sections, drawings }) {
 }
 
 /**
- * Returns the largest seat distance that suits a chair beside a table. A few chairs around one stand far apart, and would hide it if
- * that gave them their size. A chair that is pushed under the top may still be a third of its width.
+ * Returns an upper limit for the seat distance at a table; Infinity if there is none. Seats are sized by their distance, so a few
+ * chairs far apart would be drawn large enough to hide the table. The limit follows from the gap between the chair and the table top,
+ * and is at least a third of the top's shorter side.
  *
  * @param {Top|undefined} top @param {number} x @param {number} y
  */

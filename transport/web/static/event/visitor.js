@@ -1,4 +1,4 @@
-/** Where this tab keeps the token. Others get one of their own from the shop. */
+/** The token's key in this tab's session storage. Other tabs get their own token from the shop. */
 const KEY = 'usher.token';
 
 /**

@@ -1,6 +1,6 @@
 /** Colours as 0xRRGGBB numbers: how to read, write, mix and compare them. */
 
-/** @param {string} text #rgb, #rrggbb or anything a canvas understands @returns {number} */
+/** @param {string} text #rgb, #rrggbb or rgb(); anything else gives grey @returns {number} */
 export function parse(text) {
   const short = /^#([0-9a-f])([0-9a-f])([0-9a-f])$/i.exec(text.trim());
   if (short) return parseInt(short.slice(1).map((h) => h + h).join(''), 16);

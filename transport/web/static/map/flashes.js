@@ -5,7 +5,7 @@ import { SEAT_RADIUS } from '../event/units.js';
 import { css } from './colour.js';
 
 /** The most rings at once. More are a blur, and each is a layer for the browser. */
-const MOST = 60;
+const MAX_RINGS = 60;
 
 /**
  * Rings that grow and fade around seats that others just took or gave back. They are elements that the browser animates (map.css): a canvas
@@ -24,10 +24,10 @@ export class Flashes {
     const { chart, element } = this;
     const far = view.pitch < floor.layout.seatsFrom;
     const seat = SEAT_RADIUS * view.scale;
-    const radius = seat + 1 + (far ? 4 : Math.max(8, seat * 0.9)); // at its end
+    const radius = seat + 1 + (far ? 4 : Math.max(8, seat * 0.9)); // at the end of the animation
     const seen = view.visible();
     const shown = changed.filter((i) => floor.hasSeatIn(i, seen) && !(far && floor.labels.covers(grown(floor.boxOf(i), 3 / view.scale))));
-    for (const i of shown.slice(0, MOST - element.childElementCount)) {
+    for (const i of shown.slice(0, MAX_RINGS - element.childElementCount)) {
       const { x, y } = view.toScreen(chart.x[i], chart.y[i]);
       const colour = { [AVAILABLE]: categories[chart.category[i]], [HELD]: theme.held }[this.seats.state[i]] ?? theme.muted;
       Object.assign(element.appendChild(h('i')).style, { left: `${x - radius}px`, top: `${y - radius}px`, width: `${2 * radius}px`, color: css(colour) });

@@ -64,7 +64,7 @@ export class Floor {
     labels.draw(g, view, dpr, look);
   }
 
-  /** Paints offscreen. It has labels of its own, so that those on the screen keep their places. */
+  /** Paints offscreen, to warm up fonts and code. It uses separate labels, so that those on the screen keep their places. */
   rehearse(g, view, dpr, look) {
     this.paint(g, view, dpr, look, new Labels(this.sale, this.ground));
   }
@@ -87,7 +87,13 @@ export class Floor {
     return boxAt(x[i], y[i]);
   }
 
-  /** Returns what changes with the state of seats: they themselves, or from afar their sections, which have fills, counts and badges. @param {number[]} seats @param {number} pitch */
+  /**
+   * Returns the boxes to repaint when these seats change state: the seats, or when zoomed out their whole sections. `pitch` is the
+   * distance between neighbouring seats in CSS pixels.
+   *
+   * @param {number[]} seats
+   * @param {number} pitch
+   */
   changedBy(seats, pitch) {
     const { section } = this.sale.chart;
     const here = seats.filter((i) => this.has(i));

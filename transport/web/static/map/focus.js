@@ -1,13 +1,14 @@
 /** How long a pointer must rest before what is under it counts as looked at, milliseconds. */
-const REST = 150;
+const DWELL_MS = 150;
 /** The shortest time between two messages, milliseconds. The server reads at most 20 a second. */
-const GAP = 250;
+const MIN_INTERVAL_MS = 250;
 /** The largest number of seats in one focus. */
-const MOST = 64;
+const MAX_SEATS = 64;
 
 /**
- * Tells the server what the buyer looks at, for the event's heat: the seat or section under the pointer or with the keyboard's
- * focus, otherwise the chosen seats.
+ * Reports the buyer's focus to the server: the seat or section under the pointer or the keyboard's focus, otherwise the selected
+ * seats. The server uses it for the heat map, which shows how contested seats are. It responds with the number of people who are
+ * viewing the same seats, and the buyer's chance (0…1) of getting them. Seats and sections are chart indexes; −1 means none.
  */
 export class Focus {
   /**
@@ -19,34 +20,34 @@ export class Focus {
     this.chart = chart;
     this.send = send;
     this.target = null;
-    this.gone = false;
+    this.gone = false; // whether reporting is suspended
     this.chosen = [];
-    this.sent = { seat: -1, text: 'null' };
-    this.sentAt = -GAP;
-    /** @type {{viewers: number, chance: number}|null} viewers and chance of the focus that was sent last */
+    this.sent = { seat: -1, text: 'null' }; // the last focus sent: the seat pointed at, and the message as JSON
+    this.sentAt = -MIN_INTERVAL_MS;
+    /** The server's response to the last focus sent; null until it arrives. @type {{viewers: number, chance: number}|null} */
     this.look = null;
     this.timer = null;
   }
 
-  /** @param {{seat: number, section: number}|null} target */
+  /** Sets the seat or section that the buyer points at. @param {{seat: number, section: number}|null} target */
   hover(target) {
     this.target = target;
-    this.#soon();
+    this.#scheduleSend();
   }
 
-  /** @param {boolean} away whether the page is hidden */
+  /** Suspends or resumes reporting. @param {boolean} away whether the page is hidden */
   away(away) {
     this.gone = away;
-    this.#soon();
+    this.#scheduleSend();
   }
 
-  /** @param {Iterable<number>} seats */
+  /** Sets the selected seats. @param {Iterable<number>} seats */
   chose(seats) {
-    this.chosen = [...seats].slice(0, MOST);
-    this.#soon();
+    this.chosen = [...seats].slice(0, MAX_SEATS);
+    this.#scheduleSend();
   }
 
-  /** @param {{viewers: number, chance: number}|null} look */
+  /** Stores the server's response to the last focus sent. @param {{viewers: number, chance: number}|null} look */
   told(look) {
     this.look = look;
   }
@@ -56,7 +57,7 @@ export class Focus {
     return seat >= 0 && this.sent.seat === seat ? this.look : null;
   }
 
-  #wanted() {
+  #currentFocus() {
     const { target, chart, chosen } = this;
     if (this.gone) return null;
     if (target?.seat >= 0) return { seat_ids: [chart.ids[target.seat]] };
@@ -64,13 +65,13 @@ export class Focus {
     return chosen.length ? { seat_ids: chosen.map((i) => chart.ids[i]) } : null;
   }
 
-  #soon() {
+  #scheduleSend() {
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.#say(), Math.max(REST, this.sentAt + GAP - performance.now()));
+    this.timer = setTimeout(() => this.#sendIfChanged(), Math.max(DWELL_MS, this.sentAt + MIN_INTERVAL_MS - performance.now()));
   }
 
-  #say() {
-    const at = this.#wanted();
+  #sendIfChanged() {
+    const at = this.#currentFocus();
     const text = JSON.stringify(at);
     if (text === this.sent.text) return;
     this.sent = { seat: at ? this.target?.seat ?? -1 : -1, text };

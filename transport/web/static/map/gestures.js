@@ -2,14 +2,14 @@
 const SLOP = 6;
 const FINGER_SLOP = 10;
 /** The second tap of a double tap follows within so many milliseconds and CSS pixels. */
-const DOUBLE = { ms: 300, apart: 28 };
-/** The speed of a pointer that is let go is that of its last so many milliseconds. */
-const FLING_MS = 90;
+const DOUBLE_TAP = { ms: 300, apart: 28 };
+/** A fling's speed is measured over this many milliseconds before the pointer is released. */
+const FLING_WINDOW_MS = 90;
 const PAN_STEP = 80;
 
 /**
- * Turns mouse, touch, pen and keyboard events on the map into a few actions. Unless the map is greedy, it leaves to the page what scrolls
- * that: the wheel without Ctrl or ⌘, and one finger that moves up or down (`touch-action` in map.css).
+ * Turns mouse, touch, pen and keyboard events on the map into a few actions. The wheel without Ctrl or ⌘, and one finger that moves
+ * up or down, scroll the page instead (`touch-action` in map.css). A map with the attribute `greedy` takes those gestures too.
  *
  * @param {HTMLElement} element
  * @param {object} on
@@ -65,7 +65,7 @@ function pointers(element, on) {
     if (before) return pinch(before, spread(down));
     if (!now.dragging && Math.hypot(here.x - now.start.x, here.y - now.start.y) <= (event.pointerType === 'touch' ? FINGER_SLOP : SLOP)) return;
     const from = now.dragging ? was : now.start; // the chart stays under the pointer
-    now = { ...now, tap: false, dragging: true, trail: [...now.trail.filter(({ at }) => event.timeStamp - at < FLING_MS), { ...here, at: event.timeStamp }] };
+    now = { ...now, tap: false, dragging: true, trail: [...now.trail.filter(({ at }) => event.timeStamp - at < FLING_WINDOW_MS), { ...here, at: event.timeStamp }] };
     element.classList.add('dragging');
     on.pan(here.x - from.x, here.y - from.y);
   });
@@ -76,7 +76,7 @@ function pointers(element, on) {
   };
 
   const tap = ({ pointerType, timeStamp }, { x, y }) => {
-    const second = timeStamp - lastTap.at < DOUBLE.ms && Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE.apart;
+    const second = timeStamp - lastTap.at < DOUBLE_TAP.ms && Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE_TAP.apart;
     lastTap = { x, y, at: second ? -Infinity : timeStamp };
     on.tap(x, y, pointerType === 'touch', second);
   };
@@ -86,7 +86,7 @@ function pointers(element, on) {
     if (!here) return;
     down.delete(event.pointerId);
     element.classList.remove('dragging');
-    const first = now.trail.find(({ at }) => event.timeStamp - at < FLING_MS);
+    const first = now.trail.find(({ at }) => event.timeStamp - at < FLING_WINDOW_MS);
     const ms = event.timeStamp - first?.at;
     if (event.type === 'pointerup' && now.tap) tap(event, here);
     else if (event.type === 'pointerup' && down.size === 0 && ms > 0) on.fling((here.x - first.x) / ms, (here.y - first.y) / ms);

@@ -3,9 +3,9 @@ import { isDark } from './drawings/palette.js';
 import { Painter, pathThrough } from './drawings/painter.js';
 
 /**
- * What is drawn under the seats: the chart's drawings, the standing areas and the sections. In the overview a section's fill shows how many
- * seats are left: the category's colour fades a little, and a sold-out one is grey. One whose free seats all have other prices than the buyer wants is
- * hollow. Under seats, only an outline that the chart has drawn remains.
+ * Draws what lies under the seats: the chart's drawings, the standing areas and the sections. In the overview (zoomed out too far for
+ * single seats), a section's colour fades as it sells, and is grey when it is sold out. A section whose free seats are all outside
+ * the price filter has no fill. Zoomed in, a section is drawn only if the chart has a shape for it.
  */
 export class Ground {
   /** @param {import('./floor.js').Sale} sale @param {import('./layout/layout.js').Layout} layout @param {import('./drawings/pictures.js').Pictures} pictures */
@@ -31,7 +31,7 @@ export class Ground {
     this.painter.paint(g, view, look.theme, ({ role, section, area }) => {
       if (role === 'area' && area >= 0) return this.ofArea(area, look);
       if (role !== 'section' || !layout.outlines.has(section)) return undefined;
-      return overview ? this.ofSection(section, look) : this.#plate(section, look);
+      return overview ? this.ofSection(section, look) : this.#coloursUnderSeats(section, look);
     });
     for (const { k, box } of layout.areas.filter(({ drawn }) => !drawn)) {
       const { fill, stroke } = this.ofArea(k, look);
@@ -58,7 +58,7 @@ export class Ground {
     }
   }
 
-  #plate(s, { theme, categories, seeThrough = false }) {
+  #coloursUnderSeats(s, { theme, categories, seeThrough = false }) {
     const colour = categories[this.sale.chart.sections[s].category];
     if (seeThrough) return { stroke: colour };
     return { fill: mix(theme.ground, 0xffffff, isDark(theme) ? 0.05 : 0.8), stroke: mix(theme.ground, colour, 0.35) };

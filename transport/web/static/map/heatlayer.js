@@ -1,13 +1,14 @@
 import { mix } from './colour.js';
 
-/** Seats that nobody looks at have this part of a cool colour, whatever their category. map.css has the same for the key. */
+/** The colour of seats without heat, and its share when mixed with the background. map.css has the same for the legend. */
 const CALM = { colour: 0x5b8bc9, part: 0.5 };
 /** The part of the heat's colour in the fill of a seat that is not free. */
-const TAKEN = 0.6;
+const TAKEN_HEAT_SHARE = 0.6;
 
 /**
- * How contested seats and sections are, and how that is drawn. A free seat has the colour of its class. Other seats have a shade of it
- * under their usual mark. Zoomed out, sections are filled with the colour of their class. The others have one calm colour.
+ * The heat of seats and sections, which says how contested they are, as a class from 0 (quiet) to 7. A free seat has the colour of
+ * its class, and a taken seat a shade of it under its usual mark. Zoomed out, sections have the colour of their class. Class 0 is
+ * drawn in CALM.
  */
 export class HeatLayer {
   /** @param {import('../event/chart.js').Chart} chart */
@@ -40,10 +41,14 @@ export class HeatLayer {
     return this.on ? categories.map(() => mix(theme.ground, CALM.colour, CALM.part)) : categories;
   }
 
-  /** Returns the sprites' looks: for each state one a class. None while the heat is hidden. @param {import('./theme.js').Theme} theme */
+  /**
+   * Returns the sprite styles for seats with heat, ordered by seat state and then by class. None while the heat is hidden.
+   *
+   * @param {import('./theme.js').Theme} theme
+   */
   looks(theme) {
     if (!this.on) return [];
-    const taken = (fill, mark, shape) => theme.heat.map((colour) => ({ fill: mix(fill, colour, TAKEN), mark, shape }));
+    const taken = (fill, mark, shape) => theme.heat.map((colour) => ({ fill: mix(fill, colour, TAKEN_HEAT_SHARE), mark, shape }));
     return [
       ...theme.heat.map((fill) => ({ fill, shape: 'plain' })),
       ...taken(theme.held, theme.heldInk, 'ring'),

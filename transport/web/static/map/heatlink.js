@@ -1,8 +1,8 @@
 import { HeatSwitch } from './heatswitch.js';
 
 /**
- * Connects the heat's switch with the map and the server. The heat is subscribed to only while it is shown, and the buyer's focus is
- * reported only while the heat is offered.
+ * Connects the switch of the heat map, which shows how contested seats are, with the map and the server. The heat is subscribed to
+ * only while the switch is on. The seats that the buyer views (`focus`) are reported only while the page offers the switch.
  *
  * @param {HTMLElement} host  gets the switch
  * @param {object} o

@@ -1,9 +1,9 @@
 import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 
-const KEPT = 'usher.heat';
+const STORAGE_KEY = 'usher.heat';
 
-/** The button that shows the heat, and its colour legend. While it is off, the server sends no heat. */
+/** The button that toggles the heat map (how contested seats are), and its legend. While it is off, the server sends no heat. */
 export class HeatSwitch {
   /**
    * @param {HTMLElement} host
@@ -31,7 +31,7 @@ export class HeatSwitch {
   restore() {
     let kept = null;
     try {
-      kept = this.store?.getItem(KEPT);
+      kept = this.store?.getItem(STORAGE_KEY);
     } catch { /* storage is forbidden */ }
     if (kept === 'on') this.set(true);
   }
@@ -42,7 +42,7 @@ export class HeatSwitch {
     this.scale.hidden = !on;
     this.show(0);
     try {
-      this.store?.setItem(KEPT, on ? 'on' : 'off');
+      this.store?.setItem(STORAGE_KEY, on ? 'on' : 'off');
     } catch { /* storage is forbidden */ }
     this.onSwitch(on);
   }

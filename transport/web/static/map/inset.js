@@ -4,12 +4,12 @@ import { Viewport } from './viewport.js';
 
 /** The longest side of the picture: a part of the map's shorter side, within limits, CSS pixels. */
 const SIDE = { part: 0.24, least: 84, most: 148 };
-/** The inset appears when the map is so much larger than its window. */
+/** The inset appears at this multiple of the scale at which the whole floor fits. */
 const FROM_ZOOM = 1.5;
 /** The least size of the frame, CSS pixels. */
 const SMALLEST_FRAME = 8;
 
-/** Says where the buyer is when zoomed in: a small picture of the floor with a frame around what the map shows, and the section's name. */
+/** The minimap shown when zoomed in: a small picture of the floor with a frame around the visible part, and the section's name. */
 export class Inset {
   /** The view of the picture; null if that is out of date. @type {Viewport|null} */
   #view = null;
@@ -27,7 +27,7 @@ export class Inset {
     this.element = host.appendChild(h('div.inset', { 'aria-hidden': 'true', hidden: true }, this.picture, this.name));
   }
 
-  /** Has the picture painted again when it is next shown. */
+  /** Invalidates the picture, so that it is repainted when it is next shown. */
   spoil() {
     this.#view = null;
   }

@@ -10,9 +10,9 @@ import { LabelPlan, SMALL, SYMBOLS_FROM } from './layout/labelplan.js';
 /** The seat distance from which there is room for seat numbers, CSS pixels. */
 const NUMBERS_FROM = 21;
 /** The font size in which texts are measured. */
-const MEASURED = 16;
+const MEASURE_FONT_PX = 16;
 /** The blue of the International Symbol of Access. */
-const ACCESS = 0x155fb4;
+const ACCESS_BLUE = 0x155fb4;
 
 /** Draws the texts and symbols on the map: the labels where a LabelPlan has put them, and what is written on seats. */
 export class Labels {
@@ -45,7 +45,7 @@ export class Labels {
     g.textBaseline = 'middle';
     if (this.#plan?.scale !== view.scale || this.counted !== sale.counts) {
       this.counted = sale.counts;
-      this.#plan = new LabelPlan(this.layout, view.scale, (text) => this.#width(text), (count, area) => this.#left(count, area));
+      this.#plan = new LabelPlan(this.layout, view.scale, (text) => this.#width(text), (count, area) => this.#availabilityText(count, area));
     }
     if (view.pitch >= this.flagsFrom) this.#seats(view, look);
     if (view.pitch >= SYMBOLS_FROM) this.#wheelchairs(view, look);
@@ -60,20 +60,24 @@ export class Labels {
 
   #width(text) {
     if (!this.#widths.has(text)) {
-      this.g.font = `600 ${MEASURED}px ${FONT}`;
-      this.#widths.set(text, this.g.measureText(text).width / MEASURED);
+      this.g.font = `600 ${MEASURE_FONT_PX}px ${FONT}`;
+      this.#widths.set(text, this.g.measureText(text).width / MEASURE_FONT_PX);
     }
     return this.#widths.get(text);
   }
 
   /** Returns the line below a name, for so many free seats or places. */
-  #left(count, area) {
+  #availabilityText(count, area) {
     const { words, counts } = this.sale;
     const left = counts || count === 0 ? words.left(count) : '';
     return area && count > 0 ? (left ? words.text('area.standing', { what: left }) : words.text('area.title')) : left;
   }
 
-  /** @param {import('./layout/labelplan.js').Label} label */
+  /**
+   * Draws a label. `of` is the index of its section, area or row, and `two` says that it has a second line, for availability.
+   *
+   * @param {import('./layout/labelplan.js').Label} label
+   */
   #label({ kind, of, text, size, box, inside, two }, view, look) {
     const { g, ground, sale: { chart, seats, range, words } } = this;
     const { theme } = look;
@@ -81,7 +85,7 @@ export class Labels {
     const { x, y } = view.toScreen(middle.x, middle.y);
     if (kind === 'wheelchair') {
       const isFree = (i) => chart.section[i] === of && seats.state[i] === AVAILABLE;
-      if (this.layout.wheelchairs.some(isFree)) this.#symbol(x, y, size / 2, ACCESS);
+      if (this.layout.wheelchairs.some(isFree)) this.#symbol(x, y, size / 2, ACCESS_BLUE);
       return;
     }
     const under = inside ? (kind === 'area' ? ground.ofArea(of, look) : ground.ofSection(of, look)).fill : theme.ground;
@@ -94,7 +98,7 @@ export class Labels {
     const [count, other] = kind === 'area' ? [seats.free[of] ?? chart.areas[of].capacity, !range.hasArea(of)] : [range.left(of), range.excludes(of)];
     const room = (box.right - box.left) * view.scale;
     g.font = `400 ${SMALL}px ${FONT}`;
-    const lines = other ? [words.text('filter.outside')] : [this.#left(count, kind === 'area'), this.#left(count, false)];
+    const lines = other ? [words.text('filter.outside')] : [this.#availabilityText(count, kind === 'area'), this.#availabilityText(count, false)];
     g.fillText(lines.find((line) => g.measureText(line).width <= room) ?? '', x, y + size * 0.5 + 1.5);
   }
 
@@ -134,7 +138,7 @@ export class Labels {
         const state = seats.state[i];
         const x = chart.x[i] * view.scale + view.tx;
         const y = chart.y[i] * view.scale + view.ty;
-        // Booked and blocked seats have their own mark where the number would be.
+        // States above 1 (held) are booked and blocked. Those seats have their own mark where the number would be.
         if (state > 1 || range.outside[i] || x < -2 * r || y < -2 * r || x > view.width + 2 * r || y > view.height + 2 * r) continue;
         if (chart.flags[i] & ACCESSIBLE && state === AVAILABLE) continue;
         if (chart.flags[i] & (COMPANION | RESTRICTED)) this.#flag(chart.flags[i], x, y, r + Math.min(2, view.pitch / 10), theme);

@@ -13,10 +13,10 @@ import { readTheme, reducedMotion } from './theme.js';
 import { Tiles } from './tiles.js';
 import { Viewport } from './viewport.js';
 
-/** Seat distance after a zoom to a seat, and the least one after a zoom to a section. */
-const COMFORTABLE = 26;
+/** The pitch (the distance between neighbouring seats, in CSS pixels) after a zoom to a seat, and the least after one to a section. */
+const SEAT_ZOOM_PITCH = 26;
 const SECTION_PITCH = TOUCHABLE + 1;
-/** How the map moves: for how many milliseconds, and which part of the way it has made after a part of the time. */
+/** The duration and easing of the two animations: a flight to a target, and the glide after a drag. */
 const FLIGHT = { ms: 420, ease: (t) => (t < 0.5 ? 4 * t ** 3 : 1 - (2 - 2 * t) ** 3 / 2) };
 const GLIDE = { ms: 650, ease: (t) => 1 - (1 - t) ** 3 };
 /** More than two device pixels for each CSS pixel cannot be seen, and cost time. */
@@ -28,7 +28,7 @@ const ZOOM_PAUSE = 150;
 /** The map counts as moving for this long after the buyer has moved it, milliseconds. */
 const MOVE_PAUSE = 500;
 /** With more changes than this, it is cheaper to paint all tiles again than to find those that have one. */
-const MANY = 300;
+const MAX_TRACKED_CHANGES = 300;
 
 /**
  * The seat map: one floor of the chart in tiles, with rings on top. It moves as it is told, and paints what has changed in the
@@ -49,9 +49,9 @@ export class SeatMap {
   #zoomedAt = -Infinity;
   #movedAt = -Infinity;
   /** Seat distances that are painted once as a warm-up. The first time takes ten times as long: fonts are loaded, and code is compiled. */
-  #rehearsals = [COMFORTABLE, TOUCHABLE, 4];
+  #warmUpPitches = [SEAT_ZOOM_PITCH, TOUCHABLE, 4];
   /** The seats that the buyer has last turned to, until they move the map. @type {number[]} */
-  #watched = [];
+  #seatsKeptInView = [];
   #pictures = new Pictures(() => this.repaint());
   /** `view`: the map is not yet painted sharp where it now is. `pointed`: its rings are out of date. */
   dirty = { view: true, pointed: true };
@@ -105,12 +105,13 @@ export class SeatMap {
     const { view } = this;
     const { paddingTop, paddingLeft, paddingBottom } = getComputedStyle(this.host);
     const margins = { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) };
-    if (width === view.width && this.#watched.length > 0) {
-      // The sheet has grown with the buyer's choice. The chart stays where it is, because a finger may be on its way to the next seat.
+    if (width === view.width && this.#seatsKeptInView.length > 0) {
+      // Only the height has changed, as when the basket grows. The chart stays put, because the buyer may be about to tap the next
+      // seat.
       Object.assign(view, { height, margins, covered: this.#covered() });
-      this.#keepWatched();
+      this.#keepSeatsInView();
     } else {
-      if (this.move) view.set(this.move.next ?? this.move.goal); // its middle is that of the former size
+      if (this.move) view.set(this.move.next ?? this.move.goal); // finish the animation first: its target assumes the old size
       this.move = null;
       view.resize(width, height, margins, this.#covered());
     }
@@ -129,14 +130,14 @@ export class SeatMap {
   }
 
   /** Aims again at the seats that the map is flying to, or moves up just enough to keep them above the buttons. */
-  #keepWatched() {
+  #keepSeatsInView() {
     const { view, chart } = this;
-    const seats = this.#watched;
+    const seats = this.#seatsKeptInView;
     const lowest = view.toScreen(0, Math.max(...seats.map((i) => chart.y[i]))).y;
     const edge = view.height - view.covered;
     if (this.move) this.showSeats(seats);
     else if (lowest > edge - view.pitch) this.moveTo({ scale: view.scale, tx: view.tx, ty: view.ty + edge - view.margins.bottom - view.pitch - lowest });
-    this.#watched = seats;
+    this.#seatsKeptInView = seats;
   }
 
   /** A window that is dragged to another monitor keeps its size, but may get another density. */
@@ -163,7 +164,7 @@ export class SeatMap {
 
   /** Paints again what shows the state of these seats. @param {number[]} changed */
   showStates(changed) {
-    this.#spoil(changed.length > MANY ? null : this.floor.changedBy(changed, this.tiles.pitch));
+    this.#spoil(changed.length > MAX_TRACKED_CHANGES ? null : this.floor.changedBy(changed, this.tiles.pitch));
   }
 
   /** Paints seats again whose heat has changed. @param {number[]|null} changed  null: all may have changed */
@@ -204,7 +205,7 @@ export class SeatMap {
     this.view.set(this.view.fitted(this.view.box));
     this.tiles.clear();
     this.inset.spoil();
-    this.#watched = [];
+    this.#seatsKeptInView = [];
     this.steering.point(null);
     this.#invalidate();
     this.events.onFloor(index);
@@ -224,12 +225,12 @@ export class SeatMap {
     view.covered = this.#covered();
     const pitch = view.fitScale(box) * SEAT_PITCH;
     const { x, y } = pitch >= SECTION_PITCH ? middleOf(box) : middle;
-    this.moveTo(pitch >= SECTION_PITCH && pitch < 1.4 * COMFORTABLE ? view.fitted(box) : view.around(x, y, (pitch < SECTION_PITCH ? COMFORTABLE * 0.85 : COMFORTABLE * 1.4) / SEAT_PITCH));
+    this.moveTo(pitch >= SECTION_PITCH && pitch < 1.4 * SEAT_ZOOM_PITCH ? view.fitted(box) : view.around(x, y, (pitch < SECTION_PITCH ? SEAT_ZOOM_PITCH * 0.85 : SEAT_ZOOM_PITCH * 1.4) / SEAT_PITCH));
   }
 
   /** Zooms in on a point of the chart until its seats are easy to hit. @param {{x: number, y: number}} at */
   showAround({ x, y }) {
-    this.moveTo(this.view.around(x, y, COMFORTABLE / SEAT_PITCH));
+    this.moveTo(this.view.around(x, y, SEAT_ZOOM_PITCH / SEAT_PITCH));
   }
 
   /** @param {number} i */
@@ -246,13 +247,13 @@ export class SeatMap {
     const box = here.map((i) => this.floor.boxOf(i)).reduce(union, null);
     if (this.move || !this.#inSight(box)) {
       const { x, y } = middleOf(box);
-      const goal = view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, COMFORTABLE / SEAT_PITCH)));
-      // A long way is flown from above, or the buyer would not know where they have landed.
+      const goal = view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, SEAT_ZOOM_PITCH / SEAT_PITCH)));
+      // For a distant target, zoom out first, so that the buyer sees where the map goes.
       const both = union(boxAt(view.middle.x, view.middle.y), box);
       if (view.fitScale(both) < view.scale / 3 && !reducedMotion()) this.moveTo(view.fitted(both), FLIGHT, goal);
       else this.moveTo(goal);
     }
-    this.#watched = here;
+    this.#seatsKeptInView = here;
   }
 
   /** Reports whether the seats in a box can be told apart, and are clear of the buttons, the inset and what covers the map. */
@@ -266,7 +267,7 @@ export class SeatMap {
 
   /** Keeps a seat in sight if something comes to cover it. @param {number} i */
   watch(i) {
-    this.#watched = [i];
+    this.#seatsKeptInView = [i];
   }
 
   zoom(factor) {
@@ -278,7 +279,7 @@ export class SeatMap {
   jumpTo(to) {
     if (to.scale !== this.view.scale) this.#zoomedAt = performance.now();
     this.move = null;
-    this.#watched = [];
+    this.#seatsKeptInView = [];
     this.view.set(to);
     this.#moved();
   }
@@ -302,7 +303,7 @@ export class SeatMap {
     const { view } = this;
     const goal = view.copy();
     goal.set(target);
-    this.#watched = [];
+    this.#seatsKeptInView = [];
     if (reducedMotion()) view.set(goal);
     else this.move = { from: view.copy(), goal, start: performance.now(), way, next };
     this.#moved();
@@ -317,7 +318,7 @@ export class SeatMap {
   // ---- drawing
 
   #moved() {
-    this.#rehearsals.length = 0; // too late
+    this.#warmUpPitches.length = 0; // a warm-up would now only delay real frames
     this.steering.point(null); // what was under the pointer moves away
     this.#movedAt = performance.now();
     this.#invalidate();
@@ -327,7 +328,7 @@ export class SeatMap {
     return performance.now() - this.#movedAt < MOVE_PAUSE;
   }
 
-  /** See Tiles.spoil. @param {import('../event/chart.js').Box[]|null} boxes */
+  /** Marks the tiles that touch these boxes for repainting; null marks all. @param {import('../event/chart.js').Box[]|null} boxes */
   #spoil(boxes, urgent = false) {
     if (boxes?.length === 0) return;
     this.tiles.spoil(boxes, urgent);
@@ -361,13 +362,13 @@ export class SeatMap {
     if (dirty.view) this.inset.follow(view, this.floor, dpr, this.look);
     Object.assign(dirty, { view: !sharp, pointed: false });
     if (this.move || more) this.#schedule();
-    if (sharp && this.#rehearsals.length > 0) this.#rehearse();
+    if (sharp && this.#warmUpPitches.length > 0) this.#warmUp();
   }
 
-  #rehearse() {
+  #warmUp() {
     const { x, y, n } = this.chart;
-    const scale = this.#rehearsals.pop() / SEAT_PITCH;
-    if (this.#rehearsals.length === 0) this.inset.paint(this.view, this.floor, this.dpr, this.look);
+    const scale = this.#warmUpPitches.pop() / SEAT_PITCH;
+    if (this.#warmUpPitches.length === 0) this.inset.paint(this.view, this.floor, this.dpr, this.look);
     this.tiles.rehearse(this.dpr, (g, view) => this.floor.rehearse(g, Object.assign(view, view.around(x[n >> 1] ?? 0, y[n >> 1] ?? 0, scale)), this.dpr, this.look));
     this.#schedule();
   }

@@ -110,7 +110,7 @@ export class MapPanel {
     visit.on('show', (seats) => this.#showSeats([seats].flat()), signal);
     visit.on('covered', () => this.map.uncover(), signal);
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
-    this.#showList(chart.n === 0); // standing places are counted there
+    this.#showList(chart.n === 0); // a chart with only standing areas starts with the list open
     this.#foldWhenLeft();
     this.followHeat = connectHeat(this.heatBox, { visit, map: this.map, focus: this.focus, signal, offered: () => this.#shows('heat') && !sale.cancelled, onLook: (look) => this.#showLook(look) });
     this.readSwitches();
@@ -158,11 +158,15 @@ export class MapPanel {
 
   #toggleList() {
     this.#showList(this.pane.hidden);
-    // Not by a finger, because the keyboard would cover the list.
+    // Focus the search field only for keyboard users: on a touch screen, the on-screen keyboard would cover the list.
     if (!this.pane.hidden && this.areaBox.hidden && this.listButton.matches(':focus-visible')) this.listBox.querySelector('input').focus();
   }
 
-  /** Without this, the way to the checkout would lead through all further rows and sections. @param {KeyboardEvent} event */
+  /**
+   * Closes the list on Escape. Otherwise keyboard users would have to tab through all remaining rows to reach the checkout.
+   *
+   * @param {KeyboardEvent} event
+   */
   #leaveList(event) {
     event.preventDefault(); // a dialog of the page's stays open
     this.#showList(false);

@@ -58,7 +58,7 @@ export class PriceFilter {
     this.#count();
   }
 
-  /** Says how many seats are in the range. It does not follow each sale, or a screen reader would never stop. */
+  /** Shows how many free seats are in the range. It is not updated at each sale, because screen readers announce every update. */
   #count() {
     const { chart, range, words } = this;
     const count = chart.sections.reduce((n, _, s) => n + range.left(s), 0);

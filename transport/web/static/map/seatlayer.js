@@ -78,6 +78,7 @@ export class SeatLayer {
     if (any) layOver(g);
   }
 
+  /** Returns the index of a seat's sprite. Their order: the fixed ones of LOOK, one per category, then one per state and heat class. */
   #lookOf(i) {
     const { chart, seats, heat, range } = this.sale;
     if (range.outside[i]) return LOOK.OTHER_PRICE;
@@ -94,6 +95,7 @@ export class SeatLayer {
     const x = Math.floor(fx);
     const y = Math.floor(fy);
     if (x <= -size || y <= -size || x >= width || y >= height) return;
+    // Small sprites come in phases × phases variants, one for each subpixel position.
     const at = look * sprites.perLook + (phases === 1 ? 0 : Math.floor((fy - y) * phases) * phases + Math.floor((fx - x) * phases));
     const offsets = sprites.offsets[at];
     const values = sprites.values[at];

@@ -7,7 +7,7 @@ const LARGE = 6;
 /** Held seats have their ring from this smaller radius on, because their colour is the easiest to mistake for a category's. */
 const RINGED = 3.4;
 
-/** Looks that are the same for every category. A free seat's look is FIRST_CATEGORY + its category. */
+/** Indexes of the looks that all categories share. A look is a seat's colour and shape. A free seat's is FIRST_CATEGORY + its category. */
 export const LOOK = Object.freeze({ HELD: 0, BOOKED: 1, BLOCKED: 2, OTHER_PRICE: 3, FIRST_CATEGORY: 4 });
 
 /** The pixels of every look at one size: for each look, offsets into the frame buffer and the values to write there. */

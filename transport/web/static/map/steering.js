@@ -1,8 +1,8 @@
 import { gestures } from './gestures.js';
 
-/** For how long what a finger has tapped is described, milliseconds. */
-const TAPPED_MS = 2500;
-/** The speeds at which a drag that is let go glides on, CSS pixels a millisecond. */
+/** How long the tooltip stays after a tap, in milliseconds. */
+const TAP_TOOLTIP_MS = 2500;
+/** A drag released above the speed `least` glides on, at no more than `most`. In CSS pixels per millisecond. */
 const FLING = { least: 0.25, most: 4 };
 /** What a double tap changes the size by. */
 const DOUBLE_ZOOM = 2;
@@ -13,7 +13,7 @@ const DOUBLE_ZOOM = 2;
 export class Steering {
   /** What the last tap hit, and where in the chart. @type {{hit: import('./layout/layout.js').Hit, at: {x: number, y: number}}|undefined} */
   #tapped;
-  /** Set while the last tap is described. */
+  /** Hides the tooltip of the last tap; undefined if none is shown. */
   #timer;
 
   /** @param {import('./map.js').SeatMap} map */
@@ -46,11 +46,11 @@ export class Steering {
   #tap(x, y, touch, second) {
     const { map } = this;
     const { view, events, chart } = map;
-    if (map.move) return; // what is under the pointer is only passing, as at the second tap on a section
+    if (map.move) return; // the map is being animated, so the tap would hit something by chance
     const hit = this.#hit(x, y, touch);
     const { seat, section, area } = hit;
     const at = seat < 0 ? view.toWorld(x, y) : { x: chart.x[seat], y: chart.y[seat] };
-    // The first tap does not wait for a second, so the second takes back what the first has picked. Two quick taps on two seats pick both.
+    // A tap toggles its seat at once, so a double tap toggles it back before zooming. Quick taps on two seats select both.
     const double = second && area < 0 && seat === this.#tapped?.hit.seat && (touch || seat < 0);
     this.#tapped = { hit, at };
     if (seat >= 0) {
@@ -58,23 +58,23 @@ export class Steering {
       events.onSeat(seat);
     } else if (area >= 0) events.onArea(area);
     if (double) map.moveTo(view.zoomed(x, y, DOUBLE_ZOOM));
-    else if (seat >= 0 || area >= 0) this.#describe(touch);
+    else if (seat >= 0 || area >= 0) this.#showTapTooltip(touch);
     else if (section < 0) this.point(null);
     else if (view.pitch < map.floor.layout.seatsFrom) map.showSection(section, at);
     else map.showAround(at);
   }
 
-  /** A finger cannot hover, so it is shown what it has tapped. */
-  #describe(touch) {
+  /** Shows the tooltip for what was tapped, because a finger cannot hover. */
+  #showTapTooltip(touch) {
     if (!touch) return;
     const { hit, at } = this.#tapped;
     this.point({ ...hit, ...this.map.view.toScreen(at.x, at.y) });
-    this.#timer = setTimeout(() => this.point(null), TAPPED_MS);
+    this.#timer = setTimeout(() => this.point(null), TAP_TOOLTIP_MS);
   }
 
-  /** Keeps the description of a tap at its place after the map has changed its size. */
+  /** Repositions the tooltip of a tap after the map has been resized. */
   follow() {
-    this.#describe(this.#timer !== undefined);
+    this.#showTapTooltip(this.#timer !== undefined);
   }
 
   /** @param {Target|null} target  what is under the pointer */

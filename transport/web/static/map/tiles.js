@@ -5,12 +5,12 @@ import { Viewport } from './viewport.js';
 
 /** The side of a tile, device pixels. The fullest one takes about 2 ms to paint. */
 const TILE = 384;
-/** A tile reaches this far over its neighbours, device pixels. Otherwise a sheet that is scaled shows seams. */
+/** A tile overlaps its neighbours by this many device pixels. Otherwise scaled tiles show seams. */
 const OVERLAP = 2;
-/** The most tiles in one frame. The browser needs about a millisecond to take each over, which the clock here does not see. */
-const MOST_TILES = 2;
+/** The browser needs about a millisecond to take over each tile, which the frame's time budget cannot measure. */
+const MAX_TILES_PER_FRAME = 2;
 /** The most canvases that are kept for reuse. Each keeps its 0.6 MB, because to empty it takes as long as to paint it. */
-const MOST_SPARE = 48;
+const MAX_SPARE = 48;
 /** How far beyond the window tiles are painted in advance, device pixels. */
 const AHEAD = TILE / 2;
 /** How far beyond the chart's box there may be names of rows, CSS pixels. */
@@ -18,7 +18,7 @@ const BEYOND = 160;
 /** A tile is painted again for other buyers' changes at most this often, milliseconds: while the map rests, and while it moves. */
 const REPAINT_AT_REST = 200;
 const REPAINT_IN_MOTION = 1000;
-/** During a zoom, a sheet serves until the scale differs by this factor. One that is not finished by the square of it is given up. */
+/** During a zoom, tiles are stretched by up to this factor before new ones are painted, or by its square while some are missing. */
 const STRETCH = 1.3;
 
 /**
@@ -41,7 +41,7 @@ export class Tiles {
    * Tiles are painted here, and handed over as bitmaps: Chromium without a GPU copies each 2D canvas of the page in every frame, changed or
    * not. willReadFrequently keeps the work on this thread, where the clock sees it.
    */
-  #easel = new OffscreenCanvas(TILE + OVERLAP, TILE + OVERLAP).getContext('2d', { willReadFrequently: true });
+  #offscreen = new OffscreenCanvas(TILE + OVERLAP, TILE + OVERLAP).getContext('2d', { willReadFrequently: true });
 
   /** @param {HTMLElement} host @param {(g: OffscreenCanvasRenderingContext2D, view: Viewport, dpr: number) => void} paint  fills a tile; `view` is its part of the chart */
   constructor(host, paint) {
@@ -61,7 +61,7 @@ export class Tiles {
   }
 
   /**
-   * Has tiles painted again.
+   * Marks tiles as stale, so that they are repainted.
    *
    * @param {Box[]|null} boxes  what has changed; null: all
    * @param {boolean} [urgent]  the buyer has caused the change, and waits for it
@@ -95,7 +95,7 @@ export class Tiles {
     const unpainted = ({ key }) => sheet.tiles.get(key)?.stale ?? true;
     const oldEnough = Math.max(0, performance.now() - (moving ? REPAINT_IN_MOTION : REPAINT_AT_REST));
     const due = wanted.filter((t) => unpainted(t) && paintedAt(t) <= oldEnough).sort((a, b) => paintedAt(a) - paintedAt(b));
-    for (const { key, column, line } of due.slice(0, MOST_TILES)) {
+    for (const { key, column, line } of due.slice(0, MAX_TILES_PER_FRAME)) {
       this.#paint(sheet.tiles.get(key) ?? this.#add(sheet, key, column, line), sheet.dpr);
       if (performance.now() > until) break;
     }
@@ -110,10 +110,10 @@ export class Tiles {
     return { sharp, more: !sharp || wanted.some(unpainted) };
   }
 
-  /** Paints an offscreen tile. */
+  /** Paints an offscreen tile and discards it, as a warm-up. */
   rehearse(dpr, paint) {
-    paint(this.#easel, Object.assign(new Viewport(null), { width: TILE / dpr, height: TILE / dpr }));
-    this.#easel.canvas.transferToImageBitmap().close();
+    paint(this.#offscreen, Object.assign(new Viewport(null), { width: TILE / dpr, height: TILE / dpr }));
+    this.#offscreen.canvas.transferToImageBitmap().close();
   }
 
   /** Returns the sheet to paint on. During a zoom a new one is coarse, which is up to four times as quick. */
@@ -145,8 +145,8 @@ export class Tiles {
 
   /** @param {Tile} tile */
   #paint(tile, dpr) {
-    this.paint(this.#easel, tile.view, dpr);
-    tile.canvas.getContext('bitmaprenderer').transferFromImageBitmap(this.#easel.canvas.transferToImageBitmap());
+    this.paint(this.#offscreen, tile.view, dpr);
+    tile.canvas.getContext('bitmaprenderer').transferFromImageBitmap(this.#offscreen.canvas.transferToImageBitmap());
     tile.stale = false;
     tile.paintedAt = performance.now();
   }
@@ -155,7 +155,7 @@ export class Tiles {
   #remove(sheet, key) {
     const { canvas } = sheet.tiles.get(key);
     canvas.remove();
-    if (this.#spare.length < MOST_SPARE) this.#spare.push(canvas);
+    if (this.#spare.length < MAX_SPARE) this.#spare.push(canvas);
     sheet.tiles.delete(key);
   }
 

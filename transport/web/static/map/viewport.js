@@ -3,7 +3,7 @@ import { SEAT_PITCH } from '../event/chart.js';
 
 /** The distance of two seats on the screen at the closest zoom, CSS pixels. */
 const CLOSEST_PITCH = 46;
-/** The same for a house that is so small that it is still shown whole. */
+/** The largest seat distance when a small chart is enlarged to fit the window, CSS pixels. */
 const LARGEST_PITCH = 64;
 
 /**

@@ -22,16 +22,19 @@ const MAX_NAME = 128;
 const EMAIL = /^[^\s@,;<>]+@[^\s@,;<>.]+(\.[^\s@,;<>.]+)+$/;
 const ORDER_FIELD = /^(email|buyer_name|accepted_terms|names\..+)$/;
 
-/** What the buyer enters besides the payment, as the event's `checkout` says. Draws nothing. */
+/**
+ * The buyer's name, email, ticket names and consent to the terms, as far as the event's `checkout` setting asks for them. Draws
+ * nothing.
+ */
 export class Details {
-  /** Whether a field has stopped the last payment. Otherwise none is marked. */
-  #tried = false;
+  /** Whether validation failed at the last attempt to pay. Errors are shown only then. */
+  #showProblems = false;
 
   /** @param {import('../checkout/checkout.js').Checkout} checkout @param {Storage} session */
   constructor(checkout, session) {
     this.checkout = checkout;
     this.draft = new Draft(session, checkout.event, checkout.holderId);
-    /** Counts the payments that a field has stopped. The form moves the focus at each. */
+    /** Counts the failed validations. After each, the form focuses the first invalid field. */
     this.stops = 0;
   }
 
@@ -49,13 +52,22 @@ export class Details {
     ].filter(Boolean);
   }
 
-  /** Returns a field as it was typed. That of the terms is their address if the present ones are accepted. @param {string} field */
+  /**
+   * Returns a field as it was typed. For `accepted_terms` it is the URL of the current terms if they are accepted, else ''.
+   *
+   * @param {string} field
+   */
   value(field) {
     const text = this.draft.values[field] ?? '';
     return field === 'accepted_terms' && text !== this.checkout.event.checkout?.terms_url ? '' : text;
   }
 
-  /** Stores what was typed. A first ticket that needs a name has the buyer's, until it gets another. @param {string} field @param {string} text */
+  /**
+   * Stores what was typed. The buyer's name is copied to the first ticket that requires a name, until that one is edited.
+   *
+   * @param {string} field
+   * @param {string} text
+   */
   set(field, text) {
     const first = field === 'buyer_name' && this.questions.find((q) => q.place && q.required)?.field;
     this.draft.change({ [field]: text, ...(first && this.value(first) === this.value(field) && { [first]: text }) });
@@ -105,7 +117,7 @@ export class Details {
 
   /** The sentences to show next to the fields. */
   get problems() {
-    return this.#tried ? this.#problemsOf(this.request()) : new Map();
+    return this.#showProblems ? this.#problemsOf(this.request()) : new Map();
   }
 
   /** Returns the request's fields if the buyer may pay with them. Otherwise it tells the buyer and the page, and returns null. @param {OrderDetails} [given] */
@@ -113,7 +125,7 @@ export class Details {
     const { checkout: c } = this;
     const body = this.request(given);
     const [first] = this.#problemsOf(body);
-    this.#tried = false;
+    this.#showProblems = false;
     if (!first) return body;
     const [field, detail] = first;
     this.#stop();
@@ -133,7 +145,7 @@ export class Details {
   }
 
   #stop() {
-    this.#tried = true;
+    this.#showProblems = true;
     this.stops++;
   }
 }

@@ -4,13 +4,13 @@ import { digest } from '../elements/buyer.js';
 const PREFIX = 'usher.order.';
 
 /** What was typed longer ago than this is deleted, milliseconds. */
-const OLD = 3_600_000;
+const MAX_AGE_MS = 3_600_000;
 
 /**
  * What a buyer has typed into the checkout, by field. It survives a reload and a declined card.
  *
- * It is personal data in a place that no erasure reaches. So only this tab stores it, and only until the booking is made, another buyer
- * is in the page, or it is old.
+ * This is personal data that an erasure on the server cannot delete. So only this tab stores it, and only until the booking is made,
+ * another buyer logs in, or MAX_AGE_MS has passed.
  */
 export class Draft {
   /** @param {Storage} session @param {import('../usher.js').EventInfo} event @param {string} holderId */
@@ -21,7 +21,7 @@ export class Draft {
     /** @type {Record<string, string>} */
     this.values = {};
     for (const [name, { at, buyer, values }] of entries(session, PREFIX)) {
-      if (!(Date.now() - at < OLD) || (name === this.name && buyer !== this.buyer)) session.removeItem(name);
+      if (!(Date.now() - at < MAX_AGE_MS) || (name === this.name && buyer !== this.buyer)) session.removeItem(name);
       else if (name === this.name) this.#assign(values);
     }
   }

@@ -17,7 +17,7 @@ const INPUTS = {
 export class OrderForm {
   /** @type {Map<string, Row>} by field */
   #rows = new Map();
-  #built = '';
+  #builtKey = '';
 
   /** @param {import('../checkout/checkout.js').Checkout} checkout */
   constructor(checkout) {
@@ -31,8 +31,8 @@ export class OrderForm {
     const { questions, problems, stops } = c.details;
     const labels = questions.map((q) => this.#label(q));
     const wanted = JSON.stringify([questions, labels, c.event.checkout?.terms_url]);
-    if (wanted !== this.#built) this.#build(questions, labels);
-    this.#built = wanted;
+    if (wanted !== this.#builtKey) this.#build(questions, labels);
+    this.#builtKey = wanted;
     for (const [name, { input, error }] of this.#rows) {
       const value = c.details.value(name);
       if (input.type === 'checkbox') input.checked = value !== '';
@@ -42,7 +42,8 @@ export class OrderForm {
       error.textContent = problems.get(name) ?? '';
       error.hidden = !problems.has(name);
     }
-    // After a rejection by the server, the problem shows only once the event's new settings have arrived.
+    // `stops` counts failed validations: after a new one, focus the first invalid field. If the server rejected a field, that field
+    // is known only once the event's new settings have arrived.
     const first = stops !== this.stops && this.#rows.get([...problems.keys()][0]);
     if (first) {
       this.stops = stops;

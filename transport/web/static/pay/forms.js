@@ -22,7 +22,7 @@ import { StripeForm } from './stripe.js';
 const SLOW_CARD = 12_000;
 
 /**
- * Returns a text that differs when an element needs another form.
+ * Returns a key that changes whenever the element needs another payment form.
  *
  * @param {import('../elements.js').UsherCheckout} element
  */
@@ -43,7 +43,8 @@ export function payForm(element, words) {
 }
 
 /**
- * Returns the form that shows the bank's question, whichever is chosen: a page with several ways to pay may have another one after a reload.
+ * Returns the form that shows a bank's authentication challenge. That may be Stripe's even if another form is chosen, because the
+ * page may have switched the payment method after a reload.
  *
  * @param {import('../elements.js').UsherCheckout} element @param {import('../texts/words.js').Words} words @param {PayForm} chosen @returns {PayForm}
  */

@@ -10,7 +10,8 @@ const UNITS = { ISK: 100, UGX: 100, MGA: 0.01 };
 const inStripeUnits = ({ amount, currency }) => ({ amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase() });
 
 /**
- * Returns the option of Elements that limits the payment methods. Since Endive, the older one throws.
+ * Returns the name of the Elements option that limits the payment methods. From the Stripe.js release "Endive" on, the old name
+ * throws.
  * @param {number|string} version  of Stripe.js: 3, or the name of a release. Those are in alphabetical order
  */
 const methodsOption = (version) => (typeof version === 'string' && version >= 'endive' ? 'allowedPaymentMethodTypes' : 'paymentMethodTypes');

@@ -6,8 +6,9 @@ import { later } from '../elements/dom.js';
 const CHECK_EVERY = 60_000;
 
 /**
- * Keeps the map of a crowded event from opening a websocket. A buyer in the queue has a live map whenever the ticket has a websocket. A
- * visitor without a place has one unless a crowd is waiting: otherwise everybody would connect before joining.
+ * Keeps the seat map from opening a websocket while more than CROWD people are in the event's waiting room: otherwise every visitor
+ * would connect before joining the queue. For a buyer who is waiting, the map is live only while their queue ticket needs a websocket
+ * anyway.
  */
 export class Crowd {
   /** Assumed until the progress document says otherwise. */
@@ -26,7 +27,7 @@ export class Crowd {
     this.#check();
   }
 
-  /** Call it when the place has changed. */
+  /** Tells the connection whether maps can do without a websocket. Call it when the buyer's place in the queue has changed. */
   update() {
     this.o.live.letMapsWait(this.#crowded || Boolean(this.o.queue?.waits));
   }

@@ -29,7 +29,7 @@ export async function queuePanel(element, frame, visit, signal) {
   const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
   const view = new QueueView(box, {
     words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, open: () => sheet.open(), over: () => room.isOver(),
-    // The checkout knows where the tickets are. Beside a queue that is no sheet, they are in sight anyway.
+    // The button that leads to the checkout's tickets is needed only while the queue is a bottom sheet. Otherwise they are in view.
     hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
     wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,

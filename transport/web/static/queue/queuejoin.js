@@ -11,8 +11,8 @@ export function invitationIn(hash) {
 }
 
 /**
- * The form that a buyer fills in before joining a queue. It asks for what the event needs: an invitation, a tier, and the wanted nights of
- * a series. It is built once, and so keeps the buyer's input.
+ * The form that a buyer fills in before joining a queue. It asks for what the event needs: an invitation, a tier, and the wanted
+ * events of a series ("nights") in order of preference. It is built once, and so keeps the buyer's input.
  */
 export class QueueJoin {
   /** @param {{words: import('../texts/words.js').Words, tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */
@@ -24,7 +24,7 @@ export class QueueJoin {
     this.nights = [...nights].sort((a, b) => Number(b.event_id === eventId) - Number(a.event_id === eventId)).map((night) => ({ ...night, wanted: true }));
     this.code = invited && h('input', { id: 'queue-invitation', type: 'text', value: code, autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, maxlength: 80 });
     this.list = h('ol.nights');
-    this.#order();
+    this.#renderNights();
     this.element = h('div.wish-list', {}, this.code && this.#invitation(), this.tiers.length > 0 && this.#tierSelect(), this.nights.length > 1 && this.#nightList());
     /** Whether the form has any field. */
     this.asks = this.element.hasChildNodes();
@@ -50,14 +50,14 @@ export class QueueJoin {
     return h('fieldset', {}, h('legend', {}, this.words.text('queue.nights')), this.list);
   }
 
-  #order() {
+  #renderNights() {
     this.list.replaceChildren(...this.nights.map((night, k) => this.#night(night, k)));
   }
 
   #night(night, k) {
     const id = `night-${k}`;
     const box = h('input', { type: 'checkbox', id, checked: night.wanted, onchange: () => this.#want(night, box) });
-    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': this.words.text('queue.night_up', { night: night.label }), disabled: k === 0, onclick: () => this.#move(k) }, icon('up'));
+    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': this.words.text('queue.night_up', { night: night.label }), disabled: k === 0, onclick: () => this.#moveUp(k) }, icon('up'));
     return h('li', {}, box, h('label', { for: id }, night.label), up);
   }
 
@@ -67,10 +67,10 @@ export class QueueJoin {
     box.checked = night.wanted;
   }
 
-  #move(k) {
+  #moveUp(k) {
     const [night] = this.nights.splice(k, 1);
     this.nights.splice(k - 1, 0, night);
-    this.#order();
+    this.#renderNights();
     // The arrow of the first night is disabled and cannot have the focus, so the checkbox gets it.
     if (k === 1) this.list.querySelector('input')?.focus();
     else focusAgain(this.list, `up-${night.event_id}`);

@@ -110,7 +110,7 @@ export class QueueView {
     return [rest, this.over(), this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
   }
 
-  /** Returns what a closed sheet shows, too. */
+  /** Returns the countdown, the position and any messages. On a phone, these stay visible while the bottom sheet is closed. */
   #facts() {
     const { queue, words } = this;
     const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : queue.state === 'none' && this.#early() && !this.over();
@@ -183,7 +183,7 @@ export class QueueView {
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
     const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
     const join = (when = '') => button(kind + when, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
-    // Nobody joins without having seen the form.
+    // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
     return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
   }
 

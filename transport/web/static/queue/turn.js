@@ -1,4 +1,7 @@
-/** The parts of a buyer's turn that the queue shows, and that the checkout shows in its place while it is the sheet. */
+/**
+ * The countdown of a buyer's turn (their admission), and the control for leaving the queue. The queue shows them, and so does the
+ * checkout while its bottom sheet hides the queue.
+ */
 import { button } from '../elements/controls.js';
 import { Countdown } from '../elements/countdown.js';
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
@@ -13,7 +16,7 @@ export function turnCountdown(words, { state, place }, clock, choosing = false) 
   return new Countdown(words, { text: words.text(text), label: words.text(label), left: () => clock.left(place.expires_at), deadline: true });
 }
 
-/** The way out of the queue. It is a quiet link, and asks first: one wrong tap must not lose a place that took an hour to reach. */
+/** The link that leaves the queue. It asks for confirmation: one wrong tap must not lose a place that took an hour to reach. */
 export class Leave {
   element = h('div.leave');
   #asking = false;

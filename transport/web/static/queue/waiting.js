@@ -54,7 +54,7 @@ export class WaitingRoom {
   }
 
   async start() {
-    await Promise.all([this.queue.restore(), this.#learnDraw()]);
+    await Promise.all([this.queue.restore(), this.#fetchDraw()]);
     this.#changed();
   }
 
@@ -86,7 +86,8 @@ export class WaitingRoom {
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
       this.phase = this.queue.place.phase;
-      if (!this.draw || this.phase === 'line') this.#learnDraw(); // until then it has nothing new, and is not cacheable
+      // The draw changes only when the line has formed, and its response is not cacheable before then.
+      if (!this.draw || this.phase === 'line') this.#fetchDraw();
     }
     this.onChange();
     return this.#enter();
@@ -104,7 +105,7 @@ export class WaitingRoom {
     const { queue, event } = this;
     const { place } = queue;
     if (queue.state !== 'admitted' || this.gone || document.visibilityState === 'hidden') return;
-    if (this.returnUrl) return this.#handOver();
+    if (this.returnUrl) return this.#redirectToShop();
     if (place.session_started) return;
     if (place.event_id && place.event_id !== event.event_id) {
       this.gone = true;
@@ -117,7 +118,7 @@ export class WaitingRoom {
   }
 
   /** Sends the buyer back to the shop. The server makes the URL with the token, because it knows which URLs are allowed. */
-  #handOver() {
+  #redirectToShop() {
     const { place } = this.queue;
     if (place.redirect_url) {
       this.gone = true;
@@ -128,7 +129,7 @@ export class WaitingRoom {
     this.queue.ask();
   }
 
-  async #learnDraw() {
+  async #fetchDraw() {
     if (!this.event.waiting_room.lobby || !this.event.onsale_at || this.draw?.seed) return; // without an opening time there is no draw
     try {
       const options = { attempts: 2, shared: true }; // the whole lobby asks, and a token would cost each buyer a preflight

@@ -2,7 +2,7 @@
 const SLOP = 8;
 
 /**
- * Lets a finger or a mouse pull the sheet up and down by anything but its details, which scroll.
+ * Lets a finger or a mouse drag the bottom sheet up and down. A drag cannot start in its `.details`, which scroll instead.
  *
  * @param {HTMLElement} frame
  * @param {object} o
@@ -12,14 +12,19 @@ const SLOP = 8;
  * @param {AbortSignal} o.signal
  */
 export function followDrags(frame, { enabled, onMove, onEnd, signal }) {
-  /** @type {{id: number, y: number, height: number, turn: number, up?: boolean}|null} */
+  /**
+   * `y` and `height` are from the start of the drag. `turn` is the y at which the direction `up` was last measured.
+   *
+   * @type {{id: number, y: number, height: number, turn: number, up?: boolean}|null}
+   */
   let drag = null;
   const end = () => {
     if (drag?.up !== undefined) onEnd(drag.up);
     drag = null;
   };
   frame.addEventListener('pointerdown', ({ target, pointerId: id, clientY: y, button }) => {
-    const inDetails = !frame.contains(/** @type {Node} */ (target)) || /** @type {Element} */ (target).closest('.details, dialog'); // not contained: slotted
+    // A target outside the frame is the page's slotted content, which counts as details.
+    const inDetails = !frame.contains(/** @type {Node} */ (target)) || /** @type {Element} */ (target).closest('.details, dialog');
     if (enabled() && button === 0 && !inDetails) drag = { id, y, turn: y, height: frame.offsetHeight };
   }, { signal });
   addEventListener('pointermove', ({ pointerId, clientY: y }) => {

@@ -1,6 +1,6 @@
 /**
- * Decides which element matters now. That one becomes the bottom sheet on a phone, and says what the tab's title shows. A page has one
- * bottom and one title, so this state belongs to the module and not to a visit.
+ * Picks the element with the highest rank, the queue or the checkout. It becomes the bottom sheet on a phone, and supplies the status
+ * in the tab's title. A page has only one sheet and one title, so this state belongs to the module.
  */
 import { TabTitle } from './tabtitle.js';
 
@@ -10,10 +10,10 @@ import { TabTitle } from './tabtitle.js';
 const TICK = 500;
 
 /**
- * Room at the end of the page, so that its last line can be scrolled above the sheet. The layer lets every rule of the page's win.
+ * Adds space at the end of the page, so that its last line can be scrolled above the sheet. The page's own rules override the layer.
  * `--_usher-overflow` is how far the content reaches beyond a body of fixed height.
  */
-const ROOM = `@layer usher {
+const BOTTOM_SPACE_CSS = `@layer usher {
   html { scroll-padding-bottom: var(--usher-sheet-height) }
   @media screen { html::after { content: ""; display: block; height: calc(var(--usher-sheet-height) + var(--_usher-overflow)) } }
 }`;
@@ -56,7 +56,7 @@ function publish(height) {
   const { body, documentElement: { style } } = document;
   const overflow = height && document.compatMode === 'CSS1Compat' && getComputedStyle(body).overflowY === 'visible' ? body.scrollHeight - body.clientHeight : 0;
   for (const [name, px] of Object.entries({ '--usher-sheet-height': height, '--_usher-overflow': overflow })) style.setProperty(name, height ? `${px}px` : '');
-  if (!room) (room = new CSSStyleSheet()).replaceSync(ROOM);
+  if (!room) (room = new CSSStyleSheet()).replaceSync(BOTTOM_SPACE_CSS);
   const others = document.adoptedStyleSheets.filter((s) => s !== room);
   if (document.adoptedStyleSheets.includes(room) !== height > 0) document.adoptedStyleSheets = height ? [...others, room] : others;
   for (const { visit } of sheets) {

@@ -75,7 +75,10 @@ export class Sheet {
 
   // ---- for page.js
 
-  /** Reports whether the element can be a sheet. A yes is kept until the window's width changes: a sheet has no box in the page to go by, and a keyboard must not end it. */
+  /**
+   * Reports whether the element can be a sheet. A positive result is cached until the window's width changes, because a docked sheet
+   * cannot be measured in the page, and an on-screen keyboard must not undock it.
+   */
   fits() {
     const hasMap = this.visit.has('map');
     const layout = `${document.documentElement.clientWidth} ${hasMap}`;
@@ -129,7 +132,8 @@ export class Sheet {
   #listen(signal) {
     const { frame, element } = this;
     const on = (target, name, fn) => target.addEventListener(name, fn, { signal });
-    // Goes by the event's path and not by the DOM, from which a button's own handler may have removed the button. What is slotted is the page's.
+    // Reports whether an event passed through a matching element, ignoring slotted content. It uses the event's path, because a
+    // button's handler may have removed the button from the DOM.
     const passes = (event, selector) => {
       const path = event.composedPath();
       const inside = path.slice(0, path.indexOf(frame));

@@ -6,7 +6,7 @@
  */
 
 /** Errors in the page, or in the link that led to it. The buyer cannot correct them. */
-const FAULTS = new Set([
+const PAGE_FAULTS = new Set([
   'bad_chart', 'bad_notice', 'bad_request', 'chart_in_use', 'cluster_refused', 'event_deleted', 'event_exists', 'event_in_use', 'feed_reset',
   'http_only', 'method_not_allowed', 'node_removed', 'not_acceptable', 'not_found', 'origin_not_allowed', 'precondition_failed', 'quota_exceeded',
   'skip_refused', 'till_closed', 'too_large', 'too_many_changes', 'too_many_invitations', 'too_many_keys', 'too_many_subscriptions', 'too_many_vouchers',
@@ -43,7 +43,7 @@ function textOfCode(words, error) {
   if (code === 'bad_answer' && error.outcome === 'applied') return words.text('error.bad_answer.applied');
   if (code === 'idempotency_full') return words.text('error.overloaded');
   if (code === 'halted') return words.text('error.internal');
-  if (FAULTS.has(code)) return words.text('failure.page');
+  if (PAGE_FAULTS.has(code)) return words.text('failure.page');
   return words.has(`error.${code}`) ? words.text(`error.${code}`) : null;
 }
 

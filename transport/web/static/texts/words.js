@@ -24,9 +24,9 @@ const CATALOGUES = {
 /** The scripts that are written from right to left, by their codes in ISO 15924. */
 const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
 
-/** The name of a table, booth or box that needs no such word before it. */
+/** Matches the name of a table, booth or box that already says what it is, and so needs no prefix such as "Table". */
 const SAYS_ITS_KIND = /(^|\P{L})(table|tisch|mesa|booth|box|loge|palco)(\P{L}|$)/iu;
-/** The same for a section. */
+/** Matches the name of a section that needs no prefix "Section". */
 const SAYS_SECTION = /^(section|sect(eu|o)r|sektor|block?|bloque|box|loge|palco)(\P{L}|$)/iu;
 
 const VALUE = /\{(\w+)\}/;
@@ -217,7 +217,7 @@ export class Words {
     return this.seat(namesOf(chart, i));
   }
 
-  /** The same without a chart. @param {SeatNames} names */
+  /** Names a seat as place() does, but without a chart. @param {SeatNames} names */
   seat({ section, row, number, kind }) {
     if (section && !kind && !SAYS_SECTION.test(section)) return this.text('seat.place', { section, row, number });
     return this.list([...this.#rowIn(section, row, kind), kind !== 'booth' && this.text('seat.number', { number })]);

@@ -3,8 +3,8 @@ import { later } from '../elements/dom.js';
 
 /** @typedef {{side: number, path: string}} Code  a QR code: its width in modules, with the quiet zone, and its dark modules as an SVG path */
 
-/** The first delay before a code that could not be loaded is retried, in milliseconds. It doubles up to the second. */
-const [AGAIN, AGAIN_AT_MOST] = [1000, 30_000];
+/** The backoff for a code that could not be loaded. It doubles with each attempt. */
+const [RETRY_MS, MAX_RETRY_MS] = [1000, 30_000];
 
 /** Reads the server's image. Only numbers are taken from it, so it needs no parser that Trusted Types would forbid. @param {string} svg @returns {Code} */
 export function readCode(svg) {
@@ -31,7 +31,7 @@ export class Codes {
   of(ticketId) {
     if (!this.#codes.has(ticketId)) {
       this.#codes.set(ticketId, 'loading');
-      this.#load(ticketId, AGAIN);
+      this.#load(ticketId, RETRY_MS);
     }
     return this.#codes.get(ticketId);
   }
@@ -49,7 +49,7 @@ export class Codes {
       code = readCode(await this.usher.ticketCode(id, { signal }));
     } catch (error) {
       // Even `ticket_ended` is retried: a node that lags says so of a ticket that was just bought.
-      later(() => this.#codes.get(id) === 'failed' && this.#load(id, Math.min(2 * delay, AGAIN_AT_MOST)), pollDelay(delay, error), signal);
+      later(() => this.#codes.get(id) === 'failed' && this.#load(id, Math.min(2 * delay, MAX_RETRY_MS)), pollDelay(delay, error), signal);
     }
     if (signal.aborted || !this.#codes.has(id)) return;
     this.#codes.set(id, code);

@@ -18,19 +18,20 @@ export class BasketTickets {
   }
 
   /** The page's own <usher-tickets>, unless it is hidden, as in a closed dialog. */
-  get #elsewhere() {
-    return [...this.newest.wallet.elements].find((element) => element.checkVisibility?.() ?? element.getClientRects().length > 0); // a closed <details> has boxes
+  get #visibleTicketsElement() {
+    // Prefer checkVisibility: the content of a closed <details> still has client rects.
+    return [...this.newest.wallet.elements].find((element) => element.checkVisibility?.() ?? element.getClientRects().length > 0);
   }
 
   /** Whether there is anything to show of earlier bookings. */
   get any() {
-    return !this.others.empty && !this.#elsewhere;
+    return !this.others.empty && !this.#visibleTicketsElement;
   }
 
   /** Scrolls the page to the tickets, and gives them the focus. */
   #show() {
     const { basket } = this;
-    const elsewhere = this.#elsewhere;
+    const elsewhere = this.#visibleTicketsElement;
     this.#open ||= !elsewhere;
     basket.render();
     basket.sheet.open(false);
@@ -39,14 +40,14 @@ export class BasketTickets {
     (elsewhere ?? start)?.scrollIntoView();
   }
 
-  /** Returns the tickets that were just booked, or the way to them. */
+  /** Returns the tickets that were just booked, or a button that leads to the page's <usher-tickets>. */
   booked() {
     const { words } = this.basket;
-    const show = () => (this.#elsewhere ? this.#show() : this.basket.render()); // the page may have hidden it since
-    return this.#elsewhere ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
+    const show = () => (this.#visibleTicketsElement ? this.#show() : this.basket.render()); // the page may have hidden it since
+    return this.#visibleTicketsElement ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
   }
 
-  /** Returns the button of a closed sheet for a buyer who has come back for their tickets: nothing is on sale, or they are at the door. */
+  /** Returns the button that opens the bottom sheet at the buyer's tickets. It is shown when there is nothing to buy. */
   opener() {
     const { sheet, words, checkout: c } = this.basket;
     const show = () => {

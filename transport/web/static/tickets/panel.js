@@ -49,7 +49,12 @@ export class TicketsPanel {
     visit.openChart().then(view.wallet.changed, () => {}); // without it, the tickets have the chart's own names
   }
 
-  /** Tickets that are known stay, whatever happens to the connection or the token: the buyer may be at the door. @returns {[state: string, ...content: HTMLElement[]]} */
+  /**
+   * Returns the panel's state and content. Loaded tickets stay even if the connection or the token is lost: the buyer may be at the
+   * door.
+   *
+   * @returns {[state: string, ...content: HTMLElement[]]}
+   */
   #content() {
     const { view, visit, visit: { words, mine, trouble } } = this;
     const hint = (text) => h('p.hint', {}, text);

@@ -1,7 +1,7 @@
 import { h } from '../elements/dom.js';
 
 /** Hides the page while its tickets are printed, and undoes a layout that would cut them off after one sheet. */
-const ALONE = `#usher-print{display:none}@media print{@page{margin:12mm}#usher-print{display:block!important}body>:not(#usher-print),html::after{display:none!important}
+const PRINT_CSS = `#usher-print{display:none}@media print{@page{margin:12mm}#usher-print{display:block!important}body>:not(#usher-print),html::after{display:none!important}
 html,body{display:block!important;position:static!important;height:auto!important;margin:0!important;padding:0!important;overflow:visible!important;background:none!important;color-scheme:light!important}}`;
 
 /** Ends the printing that is in progress. @type {AbortController|undefined} */
@@ -21,7 +21,7 @@ export function printAlone(frame, cards, signal) {
   root.adoptedStyleSheets = /** @type {ShadowRoot} */ (frame.getRootNode()).adoptedStyleSheets;
   root.append(h('div.frame', { lang: frame.lang, dir: frame.dir }, h('ul.ticket-list', {}, ...cards)));
   const alone = new CSSStyleSheet();
-  alone.replaceSync(ALONE);
+  alone.replaceSync(PRINT_CSS);
   document.adoptedStyleSheets = [...document.adoptedStyleSheets, alone];
   document.body.append(host);
   done.signal.onabort = () => {

@@ -17,7 +17,7 @@ const SWIPE = 40;
  */
 export class TicketsView {
   /** The index of the ticket that a narrow view shows. */
-  #at = 0;
+  #currentIndex = 0;
   /** What was rendered last. @type {HTMLElement|undefined} */
   #shown;
 
@@ -61,13 +61,13 @@ export class TicketsView {
   render() {
     const { wallet, visit: { words } } = this;
     const cards = this.#cards();
-    this.#at = Math.max(0, Math.min(this.#at, cards.length - 1));
-    cards[this.#at]?.classList.add('current');
+    this.#currentIndex = Math.max(0, Math.min(this.#currentIndex, cards.length - 1));
+    cards[this.#currentIndex]?.classList.add('current');
     const opener = (way, key, text) => this.returnable(way).length > 0 && button('link', key, text, () => new ReturnForm(this, way), { disabled: wallet.busy });
-    const listed = this.#bookings.flatMap((booking) => wallet.listedOf(booking).map((item) => this.#listed(booking, item)));
+    const listed = this.#bookings.flatMap((booking) => wallet.listedOf(booking).map((item) => this.#resaleRow(booking, item)));
     return this.#replace(h('div.wallet', {}, h('div.stack', {},
       cards.length > 1 && this.#pager(cards.length),
-      cards.length > 0 && this.#swiped(h('ul.ticket-list', {}, ...cards)),
+      cards.length > 0 && this.#withSwipe(h('ul.ticket-list', {}, ...cards)),
       cards.length > 0 && wallet.valid.length > 0 && h('div.ticket-tools', {},
         button('chip', 'print', words.text('tickets.print'), () => this.print(), { icon: 'print', disabled: !this.#printable(cards) }),
         opener('resale', 'give-back', words.text('resale.open')),
@@ -76,7 +76,11 @@ export class TicketsView {
       ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking)))));
   }
 
-  /** A view has the height of the one before it for a frame. Otherwise the page is shorter while they are swapped, and scrolls up. @param {HTMLElement} view */
+  /**
+   * Gives a new view the previous one's height for one frame. Otherwise the page would shrink during the swap, and scroll up.
+   *
+   * @param {HTMLElement} view
+   */
   #replace(view) {
     view.style.minHeight = `${this.#shown?.offsetHeight ?? 0}px`;
     requestAnimationFrame(() => (view.style.minHeight = ''));
@@ -108,19 +112,19 @@ export class TicketsView {
   #pager(total) {
     const { words } = this.visit;
     const step = (way, by) => iconButton(way, `ticket-${way}`, words.text(`tickets.${way}`), () => this.#turn(by));
-    return h('div.ticket-pager', {}, step('back', -1), h('span', {}, words.text('tickets.nth', { number: this.#at + 1, total })), step('next', 1));
+    return h('div.ticket-pager', {}, step('back', -1), h('span', {}, words.text('tickets.nth', { number: this.#currentIndex + 1, total })), step('next', 1));
   }
 
   /** @param {number} by  the last ticket is followed by the first */
   #turn(by) {
     const { count: total, visit } = this;
-    this.#at = (this.#at + by + total) % total;
-    visit.announce(visit.words.text('tickets.nth', { number: this.#at + 1, total }));
+    this.#currentIndex = (this.#currentIndex + by + total) % total;
+    visit.announce(visit.words.text('tickets.nth', { number: this.#currentIndex + 1, total }));
     this.wallet.changed();
   }
 
   /** @param {HTMLElement} list */
-  #swiped(list) {
+  #withSwipe(list) {
     let from = NaN;
     list.onpointerdown = (e) => (from = e.pointerType === 'touch' && e.isPrimary ? e.clientX : NaN);
     list.onpointerup = (e) => Math.abs(e.clientX - from) > SWIPE && this.#turn(e.clientX < from === (this.visit.words.dir === 'ltr') ? 1 : -1);
@@ -128,7 +132,7 @@ export class TicketsView {
   }
 
   /** @param {Booking} booking @param {import('./wallet.js').Listed} item */
-  #listed(booking, item) {
+  #resaleRow(booking, item) {
     const { wallet, visit, visit: { words } } = this;
     const seat = whereIs(visit, item);
     const sold = item.status === 'sold';

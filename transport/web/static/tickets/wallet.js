@@ -15,7 +15,7 @@ import { refundOf } from './refund.js';
  */
 
 /** The delay before a booking's resale status is read again after a failure, in milliseconds. */
-const AGAIN = 3000;
+const RETRY_MS = 3000;
 
 /** @type {WeakMap<object, Wallet>} by visit */
 const wallets = new WeakMap();
@@ -26,7 +26,10 @@ export function walletOf(visit) {
   return wallets.get(visit);
 }
 
-/** A buyer's tickets for one event, as `visit.mine` has them, and giving them back. Draws nothing: the topic `tickets` says that it has changed. */
+/**
+ * A buyer's tickets for one event, and the calls that cancel them or list them for resale ("give back"). It draws nothing, and
+ * reports changes on the visit's topic `tickets`.
+ */
 export class Wallet {
   /** Whether a write is in flight. */
   busy = false;
@@ -108,7 +111,12 @@ export class Wallet {
     return this.bookings.map((booking) => /** @type {[Booking, Ticket[]]} */ ([booking, this.ticketsOf(booking).filter((t) => ticketIds.has(t.ticket_id))])).filter(([, tickets]) => tickets.length > 0);
   }
 
-  /** Makes calls one after the other, and then reads what they have left. @param {["cancel"|"giveBack"|"takeBack", Booking, object][]} calls @returns {Promise<UsherError|null>} */
+  /**
+   * Makes the calls one after the other, and then fetches the bookings again.
+   *
+   * @param {["cancel"|"giveBack"|"takeBack", Booking, object][]} calls
+   * @returns {Promise<UsherError|null>}
+   */
   async #write(calls) {
     const { usher, holderId, mine, o } = this.visit;
     this.busy = true;
@@ -169,7 +177,7 @@ export class Wallet {
       if (resale.of === booking) resale.items = items;
       this.changed();
     } catch (error) {
-      if (error.retryable) later(() => resale.of === booking && this.#readResale(booking), pollDelay(AGAIN, error), signal);
+      if (error.retryable) later(() => resale.of === booking && this.#readResale(booking), pollDelay(RETRY_MS, error), signal);
     }
   }
 }

@@ -28,12 +28,12 @@ export class WaitlistView {
     follow();
   }
 
-  get #idle() {
+  get #basketEmpty() {
     return this.checkout.phase === 'choosing' && this.checkout.choice.total === 0;
   }
 
   get #joinable() {
-    return this.#idle && this.list.mayJoin && this.element.getAttribute('waitlist')?.trim().toLowerCase() !== 'off';
+    return this.#basketEmpty && this.list.mayJoin && this.element.getAttribute('waitlist')?.trim().toLowerCase() !== 'off';
   }
 
   /** Whether the form is shown, in place of the search for the best seats. A buyer who has tickets has come for those, and gets only a link. */
@@ -43,10 +43,10 @@ export class WaitlistView {
 
   /** Whether the waiting list is all that the buyer can do here. */
   get leads() {
-    return this.checkout.sale.state === 'out' && (this.asks || (this.#idle && this.list.waits));
+    return this.checkout.sale.state === 'out' && (this.asks || (this.#basketEmpty && this.list.waits));
   }
 
-  /** Whether there is something to show even to a buyer whose turn it is not. */
+  /** Whether the waiting list is shown even to a buyer whom the waiting room has not admitted. */
   get matters() {
     return this.list.waits || (this.#joinable && this.checkout.sale.state === 'out');
   }
@@ -56,7 +56,7 @@ export class WaitlistView {
     const { checkout: c, words } = this;
     if (c.phase === 'held' && c.offer) return words.text('waitlist.offer', { what: c.held.word() });
     if (this.leads) return words.text(this.list.waits ? 'waitlist.waiting' : 'sale.title.out');
-    return this.#idle && this.matters && !c.isOpen() && !this.basket.tickets.any ? words.text('waitlist.title') : '';
+    return this.#basketEmpty && this.matters && !c.isOpen() && !this.basket.tickets.any ? words.text('waitlist.title') : '';
   }
 
   /** Returns the buyer's position, for the head of the basket. */
@@ -84,7 +84,7 @@ export class WaitlistView {
   /** Returns the button that declines an offer. */
   decline() {
     const { checkout: c, words } = this;
-    return button('quiet', 'decline', words.text('waitlist.decline'), () => this.#ask('decline', 'waitlist.decline', 'waitlist.decline_warning', 'cancel.keep', () => c.release()), { disabled: c.busy });
+    return button('quiet', 'decline', words.text('waitlist.decline'), () => this.#confirm('decline', 'waitlist.decline', 'waitlist.decline_warning', 'cancel.keep', () => c.release()), { disabled: c.busy });
   }
 
   /** @param {boolean} open */
@@ -113,7 +113,7 @@ export class WaitlistView {
     return h('p.countdown', {}, h('span.timer', {}, words.text('waitlist.position', { position: (entry.ahead ?? 0) + 1 })), h('span', {}, wanted));
   }
 
-  /** Returns what a waiting buyer has to know, and the way out. */
+  /** Returns the explanation for a buyer who is on the list, and the button to leave it. */
   entry() {
     const { checkout: c, words, list } = this;
     if (!list.waits) return null;
@@ -122,11 +122,20 @@ export class WaitlistView {
       !this.leads && h('h3', {}, words.text('waitlist.waiting')),
       !this.leads && this.#position(),
       h('p.hint', {}, words.sentences(words.text('waitlist.how', { time }), c.event.waiting_room && words.text('waitlist.after_queue'))),
-      c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.#ask('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
+      c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.#confirm('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
   }
 
-  /** Asks before the buyer loses something. The arguments after the key of the asking button are keys of texts. @param {string} key @param {string} action @param {string} warning @param {string} keep @param {() => unknown} act */
-  #ask(key, action, warning, keep, act) {
+  /**
+   * Asks for confirmation, and then calls `act`. `key` identifies the button to refocus. `action`, `warning` and `keep` are text
+   * keys.
+   *
+   * @param {string} key
+   * @param {string} action
+   * @param {string} warning
+   * @param {string} keep
+   * @param {() => unknown} act
+   */
+  #confirm(key, action, warning, keep, act) {
     const { words, basket: { host } } = this;
     const box = dialog(host.parentElement, words, words.text(action), h('p', {}, words.text(warning)), h('div.actions', {},
       button('primary', 'keep', words.text(keep), () => box.close()),

@@ -61,7 +61,11 @@ export class Waitlist {
     });
   }
 
-  /** No request needs to be stored: a holder has one entry, which a page that is loaded again reads. @param {() => Promise<void>} call */
+  /**
+   * Runs a write. Its request is not stored for a retry, because a holder has only one entry, which the page fetches after a reload.
+   *
+   * @param {() => Promise<void>} call
+   */
   #write(call) {
     return this.checkout.act(null, () => call().catch((error) => {
       if (error.code?.startsWith('invitation_')) this.invitation ??= '';

@@ -27,7 +27,13 @@ export const ICONS = {
 /** @type {Map<string, Path2D>} */
 const paths = new Map();
 
-/** Draws an icon around a point. One of a later release is left out. @param {OffscreenCanvasRenderingContext2D} g @param {string} name @param {string} colour */
+/**
+ * Draws an icon centred on a point. An unknown icon, as from a later release, is skipped.
+ *
+ * @param {OffscreenCanvasRenderingContext2D} g
+ * @param {string} name
+ * @param {string} colour
+ */
 export function drawIcon(g, name, x, y, side, colour) {
   if (!Object.hasOwn(ICONS, name)) return;
   if (!paths.has(name)) paths.set(name, new Path2D(ICONS[name]));

@@ -9,10 +9,11 @@ export const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Ne
 /** Texts are set in this size and then scaled, because each new size costs the browser milliseconds. */
 const FONT_SIZE = 32;
 /** A text or an icon that is smaller than this cannot be read, and is left out, CSS pixels. */
-const SMALLEST = 4.5;
-/** The largest text in a shape that gives it no size, and the size that any grows to from afar if the shape has room, CSS pixels. */
-const LARGEST = 22;
-const LEGIBLE = 11;
+const MIN_SIZE_PX = 4.5;
+/** The largest size of a text that has no size of its own, in CSS pixels. */
+const MAX_AUTO_TEXT_PX = 22;
+/** When zoomed out, a text in a shape is enlarged to this size if the shape has room, in CSS pixels. */
+const LEGIBLE_PX = 11;
 /** The opacity of a picture in the dark, where a white plan would glare. */
 const DIMMED = 0.22;
 
@@ -65,7 +66,7 @@ export class Painter {
         const backing = fill === undefined ? this.#backing(d) : d;
         const under = mix(theme.ground, (backing && colours(backing).fill) ?? theme.ground, backing?.opacity ?? 0);
         if (d.text) write(g, d, d.kind === 'text' ? this.#stages.get(d) : d, css(legible(d.textColor, under, theme)), pixel);
-        else if (d.width >= SMALLEST * pixel) drawIcon(g, d.icon, 0, 0, Math.min(d.width, d.height), css(legible(d.fill, under, theme)));
+        else if (d.width >= MIN_SIZE_PX * pixel) drawIcon(g, d.icon, 0, 0, Math.min(d.width, d.height), css(legible(d.fill, under, theme)));
       }
       g.restore();
     }
@@ -113,9 +114,9 @@ export class Painter {
 /** Writes a text around the origin. In a shape it shrinks to fit, and grows to be legible. @param {OffscreenCanvasRenderingContext2D} g @param {Drawing} d @param {Drawing|undefined} shape */
 function write(g, d, shape, colour, pixel) {
   g.font = `600 ${FONT_SIZE}px ${FONT}`;
-  let size = d.textSize || Math.min(LARGEST * pixel, d.height * 0.5);
-  if (shape) size = Math.min(Math.max(size, Math.min(LEGIBLE * pixel, shape.height * 0.8)), (Math.max(d.width, shape.width) * 0.85 * FONT_SIZE) / g.measureText(d.text).width);
-  if (size < SMALLEST * pixel) return;
+  let size = d.textSize || Math.min(MAX_AUTO_TEXT_PX * pixel, d.height * 0.5);
+  if (shape) size = Math.min(Math.max(size, Math.min(LEGIBLE_PX * pixel, shape.height * 0.8)), (Math.max(d.width, shape.width) * 0.85 * FONT_SIZE) / g.measureText(d.text).width);
+  if (size < MIN_SIZE_PX * pixel) return;
   const middle = d.kind === 'polygon' && measure(d.points);
   if (middle && middle.area > 0) g.translate(middle.x - d.x, middle.y - d.y);
   g.scale(size / FONT_SIZE, size / FONT_SIZE);

@@ -4,20 +4,27 @@ import { contrast, inkOn, luminance, mix, parse } from '../colour.js';
 
 const GRASS = 0x3c9a52;
 /** The channels of a grey differ by less than this. */
-const GREY = 28;
+const MAX_GREY_SPREAD = 28;
 
 /** @param {Theme} theme */
 export function isDark({ ground }) {
   return luminance(ground) < 0.2;
 }
 
-/** Returns a chart's colour, which was chosen for a white page, as it is shown. In the dark, greys are reversed and colours dimmed. @param {string} colour @param {Theme} theme @param {number} most  of the ink, or of a colour */
+/**
+ * Adapts a chart's colour, which was chosen for a white page, to the theme. A dark theme inverts greys and dims other colours, by
+ * mixing a share of up to `most` (0…1) into the background.
+ *
+ * @param {string} colour
+ * @param {Theme} theme
+ * @param {number} most  of the ink, or of a colour
+ */
 function adapted(colour, theme, most) {
   const c = parse(colour);
   if (!isDark(theme)) return c;
   const channels = [c >> 16, (c >> 8) & 255, c & 255];
   const [low, high] = [Math.min(...channels), Math.max(...channels)];
-  return high - low < GREY ? mix(theme.ground, theme.ink, Math.min(most * 0.7, Math.sqrt(1 - high / 255) * most)) : mix(theme.ground, c, most * (1 - 0.5 * luminance(c)));
+  return high - low < MAX_GREY_SPREAD ? mix(theme.ground, theme.ink, Math.min(most * 0.7, Math.sqrt(1 - high / 255) * most)) : mix(theme.ground, c, most * (1 - 0.5 * luminance(c)));
 }
 
 /** Returns the colours of a shape; undefined where it has none. @param {import('../../event/drawings.js').Drawing} drawing @param {Theme} theme @returns {{fill?: number, stroke?: number}} */

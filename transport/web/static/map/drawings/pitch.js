@@ -30,12 +30,13 @@ export function markPitch(g, { width, height }, grass, pixel) {
   g.rect(-x, -y, 2 * x, 2 * y);
   g.moveTo(0, -y);
   g.lineTo(0, y);
-  arc(0, 0, 9.15 * narrow);
+  arc(0, 0, 9.15 * narrow); // the centre circle, and then its spot
   arc(0, 0, 0.2);
   for (const side of [-1, 1]) {
+    // The penalty area, the goal area and the goal, in metres.
     for (const [depth, across] of [[16.5, 40.3], [5.5, 18.3], [-1.5, 7.3]]) g.rect(side * x, (-across * narrow) / 2, -side * depth, across * narrow);
     const [toMiddle, open] = [side < 0 ? 0 : Math.PI, Math.acos(5.5 / 9.15)];
-    arc(side * (x - 11), 0, 0.2);
+    arc(side * (x - 11), 0, 0.2); // the penalty spot, and then its arc
     arc(side * (x - 11), 0, 9.15, toMiddle - open, toMiddle + open);
   }
   g.strokeStyle = css(mix(grass, 0xffffff, 0.7));

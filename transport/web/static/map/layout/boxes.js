@@ -1,10 +1,10 @@
 import { overlaps } from '../../event/box.js';
 
 /** A box that spans more cells than this is kept in a list of its own. */
-const MOST_CELLS = 64;
+const MAX_CELLS = 64;
 
 /**
- * Finds things by their boxes. Unlike the seats' Grid it can grow.
+ * A spatial hash that finds items by their bounding boxes. Unlike the seats' Grid, it accepts new items at any time.
  *
  * @template {{box: import('../../event/box.js').Box}} T
  */
@@ -29,10 +29,13 @@ export class Boxes {
     return [...this.#keys(box) ?? this.#cells.keys(), /** @type {const} */ ('large')].some((key) => this.#cells.get(key)?.some((item) => overlaps(item.box, box) && test(item)));
   }
 
-  /** Returns null for too many. Cells far apart may share a key, which only costs time. */
+  /**
+   * Returns the keys of the cells that a box covers; null for more than MAX_CELLS. Distant cells may share a key, which only costs
+   * time.
+   */
   #keys({ left, top, right, bottom }) {
     const [x0, y0, x1, y1] = [left, top, right, bottom].map((at) => Math.floor(at / this.side));
-    if ((x1 - x0 + 1) * (y1 - y0 + 1) > MOST_CELLS) return null;
+    if ((x1 - x0 + 1) * (y1 - y0 + 1) > MAX_CELLS) return null;
     const keys = [];
     for (let y = y0; y <= y1; y++) for (let x = x0; x <= x1; x++) keys.push(y * 4096 + x);
     return keys;

@@ -88,13 +88,13 @@ export class LabelPlan {
   }
 
   /** Returns the half width and height of a text's box, chart units. */
-  #half(text, size, second = '') {
+  #halfSize(text, size, second = '') {
     const width = Math.max(this.widthOf(text) * size, second && this.widthOf(second) * SMALL);
     return [(width / 2 + 1) / this.scale, (size * 0.5 + (second ? SMALL * 0.62 : 0)) / this.scale];
   }
 
   /** Takes a label's box if that is free. @param {Label} label @param {(obstacle: {role?: string, section?: number}) => boolean} [avoids] */
-  #take(label, avoids = ({ role }) => !role) {
+  #placeIfFree(label, avoids = ({ role }) => !role) {
     const { box } = label;
     const { x, y } = middleOf(box);
     const { grid, obstacles } = this.layout;
@@ -107,7 +107,7 @@ export class LabelPlan {
   /** Lists the places for a name within a shape, the largest first. @returns {Generator<{text: string, size: number, box: Box, inside: true, two: boolean}>} */
   * #inside(text, second, { polygons, rim = 0 }, ...spots) {
     for (const [size, below] of [...(second ? SIZES.slice(0, 3) : []).map((px) => [px, second]), ...SIZES.map((px) => [px, ''])]) {
-      const [w, h] = this.#half(text, size, below);
+      const [w, h] = this.#halfSize(text, size, below);
       const margin = (size > SMALL ? size / 8 : size - SMALL) / this.scale - rim; // the smallest may touch the edge
       for (const points of polygons) {
         for (const { x, y } of [measure(points), ...spots]) {
@@ -123,14 +123,17 @@ export class LabelPlan {
     for (const second of [this.countOf(capacity, true), this.countOf(capacity, false), '']) {
       for (const place of this.#inside(name, second, shape, middleOf(shape.box))) {
         if (second && !place.two) break;
-        const label = this.#take({ kind: 'area', of: shape.k, ...place });
+        const label = this.#placeIfFree({ kind: 'area', of: shape.k, ...place });
         if (label) return label;
       }
     }
     return this.#beside({ kind: 'area', of: shape.k, text: cut(name, 28), size: SMALL }, sidesOf(shape.box), () => true);
   }
 
-  /** Either all sections have full names or all short ones, and so with counts and sizes: a mixture would look like two kinds of sections. */
+  /**
+   * Chooses one style for all section labels: full or short names, a second line or none, and the largest font size. A mixture would
+   * look like two kinds of sections.
+   */
   #decideStyle() {
     const all = [...this.layout.outlines];
     const sample = all.filter((_, k) => k % Math.ceil(all.length / SAMPLE) === 0).map(([s, outline]) => ({ section: this.chart.sections[s], outline }));
@@ -147,7 +150,8 @@ export class LabelPlan {
   #section(s, outline) {
     const { chart, layout } = this;
     const section = chart.sections[s];
-    if (!section.title || layout.written.get(section.title.toLowerCase()) * this.scale >= LEGIBLE) return null; // the chart says it itself
+    // The chart already has a legible text with this name.
+    if (!section.title || layout.written.get(section.title.toLowerCase()) * this.scale >= LEGIBLE) return null;
     const text = cut(section.title, 28);
     if (!this.overview) {
       const isNearest = ({ x, y }) => (chart.section[layout.grid.nearest(x, y, 4 * SEAT_PITCH)] ?? s) === s;
@@ -156,7 +160,7 @@ export class LabelPlan {
     }
     const { full, two, largest } = (this.#style ??= this.#decideStyle());
     for (const place of this.#inside(full ? text : shortName(text), two ? this.countOf(section.seats, false) : '', outline, section)) {
-      const label = place.size <= largest && this.#take({ kind: 'section', of: s, ...place });
+      const label = place.size <= largest && this.#placeIfFree({ kind: 'section', of: s, ...place });
       if (label) return label;
     }
     return layout.outlines.size > FEW_SECTIONS ? null : this.#beside({ kind: 'section', of: s, text, size: SMALL }, sidesOf(outline.box), () => true);
@@ -180,7 +184,7 @@ export class LabelPlan {
 
   /** Puts a label next to one of some points, in its direction, where there is room. `own` is the section whose outline it may touch. */
   #beside(label, points, accepts, own = -1) {
-    const [w, h] = label.text ? this.#half(label.text, label.size) : [label.size / 2 / this.scale, label.size / 2 / this.scale];
+    const [w, h] = label.text ? this.#halfSize(label.text, label.size) : [label.size / 2 / this.scale, label.size / 2 / this.scale];
     const { left, right } = grown(this.layout.box, SEAT_PITCH + 10 / this.scale); // what is in view when all of the floor is
     const boxFor = (x, y, dx, dy, gap) => {
       const away = Math.abs(dx) * w + Math.abs(dy) * h + (this.overview ? 0 : SEAT_RADIUS + 1.5) + gap / this.scale;
@@ -189,7 +193,7 @@ export class LabelPlan {
     for (const { x, y, dx, dy } of points) {
       for (const gap of new Set([[5, 12, 19].find((px) => !this.#straddles(own, boxFor(x, y, dx, dy, px))) ?? 5, 5, 1])) {
         const box = boxFor(x, y, dx, dy, gap);
-        const taken = accepts(middleOf(box)) && this.#take({ ...label, box }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
+        const taken = accepts(middleOf(box)) && this.#placeIfFree({ ...label, box }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
         if (taken) return taken;
       }
     }
@@ -210,7 +214,7 @@ export class LabelPlan {
     const label = { kind: 'wheelchair', of: s, text: '', size: this.pitch < 1.2 ? BADGE - 4 : BADGE };
     for (const i of new Set([places[0], places.at(-1)].filter((seat) => seat >= 0))) {
       const [x, y] = [chart.x[i], chart.y[i]];
-      const taken = this.#take({ ...label, box: boxAt(x, y, label.size / 2 / this.scale) }) ?? this.#beside(label, sidesOf(boxAt(x, y)), () => true, s);
+      const taken = this.#placeIfFree({ ...label, box: boxAt(x, y, label.size / 2 / this.scale) }) ?? this.#beside(label, sidesOf(boxAt(x, y)), () => true, s);
       if (taken) return taken;
     }
     return null;
@@ -226,7 +230,7 @@ export class LabelPlan {
     const { x, y } = top ?? { x: mean(chart.x), y: mean(chart.y) };
     const text = cut(name, 14);
     for (const size of SIZES.filter((px) => px <= Math.max(9, this.pitch * 0.7))) {
-      const label = this.#take({ kind: 'table', of: r, text, size, box: boxAt(x, y, ...this.#half(text, size)) });
+      const label = this.#placeIfFree({ kind: 'table', of: r, text, size, box: boxAt(x, y, ...this.#halfSize(text, size)) });
       if (label) return label;
     }
     return null;
@@ -239,17 +243,17 @@ export class LabelPlan {
     const last = first + count - 1;
     const text = cut(name, 14);
     const size = this.pitch < 16 ? 9 : this.pitch < 26 ? SMALL : 13;
-    const [w, h] = this.#half(text, size);
+    const [w, h] = this.#halfSize(text, size);
     const wall = this.layout.tables.get(r);
     for (const side of wall ? sidesOf(wall.box) : []) {
-      const label = this.#take({ kind: 'row', of: r, text, size, box: boxAt(side.x + side.dx * (w + 1), side.y + side.dy * (h + 1), w, h) });
+      const label = this.#placeIfFree({ kind: 'row', of: r, text, size, box: boxAt(side.x + side.dx * (w + 1), side.y + side.dy * (h + 1), w, h) });
       if (label) return [label];
     }
     const end = (i, neighbour, sign) => {
       const length = count > 1 ? Math.hypot(x[i] - x[neighbour], y[i] - y[neighbour]) : 0;
       const [dx, dy] = length ? [(x[i] - x[neighbour]) / length, (y[i] - y[neighbour]) / length] : [sign, 0];
       const away = Math.min((w + SEAT_RADIUS) / Math.abs(dx), (h + SEAT_RADIUS) / Math.abs(dy)) + Math.min(2.5, this.pitch / 10);
-      return this.#take({ kind: 'row', of: r, text, size, box: boxAt(x[i] + dx * away, y[i] + dy * away, w, h * 0.8) });
+      return this.#placeIfFree({ kind: 'row', of: r, text, size, box: boxAt(x[i] + dx * away, y[i] + dy * away, w, h * 0.8) });
     };
     const before = end(first, first + 1, -1);
     return before && (kind || count < 4) ? [before] : [before, end(last, last - 1, 1)];

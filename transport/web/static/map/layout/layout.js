@@ -8,7 +8,7 @@ import { contains } from './polygon.js';
 
 /** The seat distance from which seats are drawn in place of their sections, CSS pixels. */
 const SEATS_FROM = 3.8;
-/** A floor with at most so many seats always shows them if shapes would tell nothing: it has one section, or they lie in each other. */
+/** A floor with at most this many seats draws them at every zoom if it has only one section, or if its sections overlap. */
 const FEW_SEATS = 4000;
 /** The room that the block of a standing area leaves to seats and the names of their rows, chart units. */
 const BESIDE_SEATS = 2 * SEAT_PITCH;
@@ -49,10 +49,14 @@ export class Layout {
     this.tables = new Map(this.drawings.filter(({ role }) => role === 'table').map((d) => [d.row, d]));
     this.areas = chart.areas.flatMap((area, k) => (area.floor === floor ? [this.#shapeOf(k)] : []));
     this.seatsFrom = seats.length > FEW_SEATS || (this.outlines.size > 1 && !this.#entangled(seats)) ? SEATS_FROM : 0;
-    /** What labels keep off. @type {Boxes<{box: Box, points: import('./polygon.js').Point[], role?: string, section?: number}>} */
+    /**
+     * The shapes that labels must not cover.
+     *
+     * @type {Boxes<{box: Box, points: import('./polygon.js').Point[], role?: string, section?: number}>}
+     */
     this.obstacles = new Boxes(200);
     for (const d of this.drawings) if (d.kind === 'text' || d.kind === 'icon' || d.text || (d.role && d.role !== 'section' && d.role !== 'area')) this.obstacles.add(d);
-    /** The size of the largest text of the chart that says something, by that text in lower case. @type {Map<string, number>} */
+    /** The largest font size of each text that the chart draws, by the text in lower case. @type {Map<string, number>} */
     this.written = new Map(this.drawings.filter((d) => d.text).sort((a, b) => a.textSize - b.textSize).map((d) => [d.text.toLowerCase(), d.textSize]));
     for (const { box, polygons } of this.areas) for (const points of polygons) this.obstacles.add({ box, points, role: 'area' });
     for (const [section, { box, polygons }] of this.outlines) for (const points of polygons) this.obstacles.add({ box, points, role: 'section', section });
