@@ -83,7 +83,7 @@ func simulate(args []string) error {
 	return errors.Join(w.search(ctx, jobs), ctx.Err())
 }
 
-// maxSeeds is weeks of CPU time.
+// maxSeeds limits a range of seeds. That many runs take weeks of CPU time.
 const maxSeeds = 1_000_000
 
 // parseArgument returns the jobs of a seed, a range of seeds, a script, or a directory of scripts.

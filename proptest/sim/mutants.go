@@ -16,7 +16,7 @@ import (
 
 const mutantsFile = "testdata/mutants.diff"
 
-// addMutants adds all mutants to the overlay, so that one build serves any pattern, and selects those that match it.
+// addMutants compiles all mutants (deliberate bugs, each behind a switch) into the build, and selects those that match the pattern.
 func (w *world) addMutants(root, pattern string, files map[string][]byte) error {
 	names, err := regexp.Compile(pattern)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// longRun is how many runs must reach every rare path together.
+	// longRun is the number of runs from which a search fails unless it has reached all of plan.RarePaths.
 	longRun = 200
 	// reduceLimit bounds the runs that the reduction of one failure takes.
 	reduceLimit = 100

@@ -24,10 +24,10 @@ import (
 // runLimit ends a run in which a goroutine spins, or virtual time has stopped. A run takes a few seconds.
 const runLimit = 3 * time.Minute
 
-// crash is the check of a run that has ended without a result.
+// crash is the Failure.Check of a run that has ended without a result.
 const crash = "crash"
 
-// world is the program internal/world, built with the overlay.
+// world is the binary of internal/world, which runs one simulation. It is built with a patched Go runtime: see overlay.go.
 type world struct {
 	binary  string
 	mutants []mutation.Mutant // built in, and off unless the environment names one

@@ -18,7 +18,7 @@ const (
 	blockPlaces = 6 // of each area, at first
 )
 
-// BlockHouse is a group with one event, and its model.
+// BlockHouse tests blocks and channels, which take seats and places off general sale. It has two replicas of one event, and a model.
 type BlockHouse struct {
 	property.Dice
 	*twins[*machine.Seats]
@@ -42,8 +42,7 @@ func NewBlockHouse(d property.Dice) (*BlockHouse, error) {
 	return h, err
 }
 
-// expect applies a command to both replicas, as it is in the log. It must be rejected with want, or succeed if that is nil, which done
-// then says.
+// expect applies a command to both replicas. It must be rejected with want, or succeed if want is nil. done reports a success.
 func (h *BlockHouse) expect(want error, c command.Command) (out shard.Result, done bool, err error) {
 	if want != nil {
 		h.Seen[want.Error()]++
@@ -98,24 +97,25 @@ func (h *BlockHouse) compareAreas() error {
 	return nil
 }
 
+// compareLots compares the lots: the places of an area that are off general sale with the same channel, reason and end.
 func (h *BlockHouse) compareLots() error {
 	type key struct {
 		code  uint32
 		label inventory.LotLabel
 		taken bool
 	}
-	has, want := map[key]uint32{}, map[key]uint32{}
+	got, want := map[key]uint32{}, map[key]uint32{}
 	for _, lot := range h.event().Lots() {
 		if !lot.Ended {
-			has[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, false}] += lot.Free
-			has[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, true}] += lot.Taken
+			got[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, false}] += lot.Free
+			got[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, true}] += lot.Taken
 		}
 	}
 	for _, s := range h.where(func(s *spot) bool { return s.off && isPlace(s.code) }) {
 		want[key{s.code, s.label, s.owner != nil}]++
 	}
-	if maps.DeleteFunc(has, func(_ key, n uint32) bool { return n == 0 }); !maps.Equal(has, want) {
-		return fmt.Errorf("the lots are %v, want %v", has, want)
+	if maps.DeleteFunc(got, func(_ key, n uint32) bool { return n == 0 }); !maps.Equal(got, want) {
+		return fmt.Errorf("the lots are %v, want %v", got, want)
 	}
 	return nil
 }

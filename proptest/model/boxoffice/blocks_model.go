@@ -11,9 +11,9 @@ import (
 // spot is a seat, or one place of an area.
 type spot struct {
 	code  uint32 // the seat's number, or the area's code for one place
-	off   bool   // not on general sale, or will not be when it comes back
+	off   bool   // blocked or kept for a channel; if it is taken, that applies again once it is freed
 	label inventory.LotLabel
-	age   int // places that were blocked under one label have the same; higher is newer
+	age   int // orders blocks, higher is newer; places blocked under the same label share it
 	owner *blockOrder
 }
 
@@ -22,7 +22,7 @@ type blockOrder struct {
 	hold, booking uint32
 	expires       int64
 	spots         []*spot // those of a channel first, in the order in which they were taken
-	channel       string  // whose key it has used
+	channel       string  // the channel whose key it was claimed with
 	ofChannel     int     // how many of the spots were taken from the channel
 }
 
@@ -56,6 +56,7 @@ func listOf(spots []*spot) (list []uint32) {
 
 func (s *spot) open() { s.off, s.label = false, inventory.LotLabel{} }
 
+// end returns when the spot's block ends. Blocks without an end sort after all others, and spots on general sale last.
 func (s *spot) end() int64 {
 	if !s.off {
 		return math.MaxInt64
@@ -114,8 +115,8 @@ func (m *blockModel) remove(o *blockOrder) {
 	m.orders = slices.DeleteFunc(m.orders, func(other *blockOrder) bool { return other == o })
 }
 
-// setAside takes spots off general sale.
-func (m *blockModel) setAside(spots []*spot, label inventory.LotLabel) {
+// takeOffSale takes spots off general sale.
+func (m *blockModel) takeOffSale(spots []*spot, label inventory.LotLabel) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
 			s.age = same[0].age
@@ -136,8 +137,8 @@ func (m *blockModel) release(code uint32, match func(inventory.LotLabel) bool) b
 	return len(kept) > 0
 }
 
-// pass ends the holds, blocks and allotments whose time has come.
-func (m *blockModel) pass(now int64, seen map[string]int) {
+// expireDue ends the holds, blocks and allotments whose time has come.
+func (m *blockModel) expireDue(now int64, seen map[string]int) {
 	for _, o := range slices.Clone(m.orders) {
 		if o.booking == 0 && o.expires <= now {
 			m.remove(o)

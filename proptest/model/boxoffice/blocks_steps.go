@@ -19,8 +19,8 @@ func (h *BlockHouse) Actions() map[string]func() error {
 	}
 }
 
-// some returns at least one seat or place.
-func (h *BlockHouse) some() (seatsOf, placesOf []uint32) {
+// randomSeats returns at least one seat or place.
+func (h *BlockHouse) randomSeats() (seatsOf, placesOf []uint32) {
 	kind := h.Roll(5)
 	if kind < 3 {
 		seatsOf = []uint32{uint32(h.Roll(blockSeats))}
@@ -50,7 +50,7 @@ func (h *BlockHouse) someSeatIsTaken(list []uint32) bool {
 
 func (h *BlockHouse) block() error {
 	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
-	if c.Seats, c.Places = h.some(); h.Roll(4) > 0 {
+	if c.Seats, c.Places = h.randomSeats(); h.Roll(4) > 0 {
 		c.Hash = channelKeyOf(c.Label.Channel)
 	}
 	spots, enough := h.find(c.Places, "")
@@ -73,14 +73,14 @@ func (h *BlockHouse) block() error {
 			changed++
 		}
 	}
-	h.setAside(spots, c.Label)
+	h.takeOffSale(spots, c.Label)
 	h.channels[c.Label.Channel] = true
 	return h.retry(c, &out, changed)
 }
 
 func (h *BlockHouse) unblock() error {
 	c := &shard.Restrict{Unblock: true, Label: property.Pick(h.Dice, h.spots...).label, Key: h.NewKey()}
-	c.Seats, c.Places = h.some()
+	c.Seats, c.Places = h.randomSeats()
 	var want error
 	if h.someSeatIsTaken(c.Seats) {
 		want = inventory.ErrSeatsUnavailable
@@ -161,7 +161,7 @@ func (h *BlockHouse) changeChart() error {
 
 func (h *BlockHouse) claim() error {
 	o := &blockOrder{channel: h.someChannel(), expires: h.now + 5*minute}
-	list := slices.Concat(h.some())
+	list := slices.Concat(h.randomSeats())
 	spots, enough := h.find(list, o.channel)
 	c := &shard.Claim{Items: []inventory.Item{{Seats: list, Channel: channelKeyOf(o.channel)}}, TTL: 5 * minute, Holder: []byte("buyer")}
 	out, done, err := h.expect(unavailableUnless(enough), c)
@@ -198,7 +198,7 @@ func (h *BlockHouse) changeHold() error {
 	if o == nil || o.channel != "" && !h.channels[o.channel] {
 		return nil
 	}
-	_, list := h.some()
+	_, list := h.randomSeats()
 	if list = slices.Concat(slices.DeleteFunc(listOf(o.spots), isPlace), list); len(list) == 0 {
 		return nil
 	}
@@ -227,7 +227,7 @@ func (h *BlockHouse) book() error {
 // move moves a booking's seat to one on general sale, which gives the booking another hold.
 func (h *BlockHouse) move() error {
 	o, to := h.someOrder(true), h.spots[h.Roll(blockSeats)]
-	if o == nil || h.isListed(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
+	if o == nil || h.hasTicketList(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
 		return nil
 	}
 	from := listOf(o.spots)[:1]
@@ -259,7 +259,7 @@ func (h *BlockHouse) giveUp() (err error) {
 		h.remove(o)
 	default:
 		one := []uint32{property.Pick(h.Dice, o.spots...).code}
-		if h.isListed(o) {
+		if h.hasTicketList(o) {
 			_, _, err = h.expect(nil, h.changeOf(o, boxoffice.ActionCancel, one[0]))
 		} else {
 			_, _, err = h.expect(nil, &shard.CancelSeats{Booking: o.booking, Seats: one})
@@ -274,7 +274,7 @@ func (h *BlockHouse) giveUp() (err error) {
 // wait lets time pass. The restored replica is the leader, which proposes only what it knows to be due.
 func (h *BlockHouse) wait() (err error) {
 	h.now += int64(1+h.Roll(3)) * minute
-	h.pass(h.now, h.Seen)
+	h.expireDue(h.now, h.Seen)
 	if h.Second.State.NextDue() <= h.now {
 		_, _, err = h.expect(nil, &shard.Expire{Limit: shard.ExpireLimit})
 	}

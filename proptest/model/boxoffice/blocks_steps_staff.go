@@ -74,15 +74,15 @@ func (h *BlockHouse) settle(p *boxoffice.Payment) (paid bool, err error) {
 	return paid, err
 }
 
-// isListed reports whether a booking's tickets are listed, so that positional commands no longer change it.
-func (h *BlockHouse) isListed(o *blockOrder) bool {
+// hasTicketList reports whether the office stores a list of the booking's tickets. Commands must then name tickets, not seats.
+func (h *BlockHouse) hasTicketList(o *blockOrder) bool {
 	return h.Second.Office.Tickets(0, o.booking).Revision != 0
 }
 
-// changeOf returns a command for one of a booking's tickets for a seat or an area.
+// changeOf returns a command that applies an action to the booking's first valid ticket for this seat or area.
 func (h *BlockHouse) changeOf(o *blockOrder, action boxoffice.Action, place uint32) *boxoffice.ChangeTickets {
 	tickets := h.Second.Office.Tickets(0, o.booking)
-	if !h.isListed(o) {
+	if !h.hasTicketList(o) {
 		before := make(map[uint32]uint32)
 		for _, code := range singleCodes(listOf(o.spots)) {
 			tickets.List = append(tickets.List, boxoffice.SoldTicket(code+before[code]))

@@ -22,7 +22,7 @@ func (h *House) Verify() error {
 	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
-// compareBookings checks that exactly the model's bookings stand.
+// compareBookings checks that the replica has exactly the model's active bookings.
 func (h *House) compareBookings(m *machine.Seats) error {
 	e, shown := m.State.Event(0), 0
 	for n := uint32(1); n <= e.Bookings(); n++ {
@@ -46,8 +46,8 @@ func (h *House) compareBookings(m *machine.Seats) error {
 
 func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error {
 	want := places(b.tickets)
-	if has, listed := o.Places(0, n); listed && !slices.Equal(has, want) {
-		return fmt.Errorf("it has paid for %v, want %v", has, want)
+	if got, listed := o.Places(0, n); listed && !slices.Equal(got, want) {
+		return fmt.Errorf("it has paid for %v, want %v", got, want)
 	}
 	for i, p := range want {
 		if name := o.NameOn(boxoffice.TicketRef{Booking: n, Code: p.Seat}); name != b.tickets[i].name {
@@ -89,8 +89,8 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 
 func (h *House) compareDoors(o *boxoffice.Office) error {
 	for _, c := range h.checkins {
-		if has, ok := o.Checkin(0, c.number); !ok || has.Ticket != c.TicketRef || has.Undone != 0 {
-			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, has, c.TicketRef)
+		if got, ok := o.Checkin(0, c.number); !ok || got.Ticket != c.TicketRef || got.Undone != 0 {
+			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, got, c.TicketRef)
 		}
 	}
 	came, inside := make(map[boxoffice.TicketRef]bool), 0
@@ -111,7 +111,8 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 	return nil
 }
 
-// compareWaiting checks who waits, and that the free seats suit none of them, unless the queue holds the list up.
+// compareWaiting checks who is on the waiting list, and that no party waits for seats that are free, unless the waiting room delays
+// it.
 func (h *House) compareWaiting() error {
 	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
@@ -123,14 +124,14 @@ func (h *House) compareWaiting() error {
 		if h.isHeldUp(p) {
 			break
 		}
-		if !h.over && h.suits(p.quantity) {
+		if !h.over && h.hasRoomFor(p.quantity) {
 			return fmt.Errorf("party %d waits for %d seats, and %+v and %+v are free", n, p.quantity, h.event().Counts(), h.event().Area(0))
 		}
 	}
 	return nil
 }
 
-// Thaw completes all payments, and compares the money with the tickets.
+// Thaw makes the final checks of a run: it completes all payments, and compares the money with the tickets.
 func (h *House) Thaw() error {
 	if err := h.settleAll(); err != nil {
 		return err
@@ -138,8 +139,8 @@ func (h *House) Thaw() error {
 	want := int64(0)
 	for n, b := range h.bookings {
 		owed := total(b.tickets) + total(h.givenBack(n)) // the organizer has the money for a seat until it is resold
-		if has := h.paidFor(n); has != owed {
-			return fmt.Errorf("%d are paid for booking %d, want %d", has, n, owed)
+		if got := h.paidFor(n); got != owed {
+			return fmt.Errorf("%d are paid for booking %d, want %d", got, n, owed)
 		}
 		want += owed
 	}

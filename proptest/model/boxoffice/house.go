@@ -61,18 +61,18 @@ func newArchivingReplica() *machine.Seats {
 func (h *House) Actions() map[string]func() error {
 	return map[string]func() error{
 		"buy": h.buy, "buy too": h.buy, "hold": h.hold, "pay": h.pay, "release": h.release, "import": h.importBooking,
-		"provider": h.provide, "provider too": h.provide, "cancel": h.cancel,
+		"provider": h.stepProvider, "provider too": h.stepProvider, "cancel": h.cancel,
 		"move": h.move, "move too": h.move, "give back": h.giveBack, "take back": h.takeBack,
 		"check in": h.checkIn, "undo": h.undoCheckIn, "join": h.join, "leave": h.leave, "queue": h.moveQueue, "upgrade": h.upgrade,
-		"change prices": h.changePrices, "change chart": h.changeChart, "end or go on": h.endOrGoOn, "cancel the event": h.cancelEvent,
+		"change prices": h.changePrices, "change chart": h.changeChart, "end or go on": h.endOrReopenSale, "cancel the event": h.cancelEvent,
 		"change a voucher": h.changeVoucher, "a party's voucher": h.setPartyVoucher, "time passes": h.wait, "restart": h.Restart,
 		"erase": h.erase, "buy again": h.buy, "join too": h.join, "join again": h.join,
 		"a party's voucher too": h.setPartyVoucher, "a party's voucher again": h.setPartyVoucher,
 	}
 }
 
-// apply applies a command to both replicas, as it is in the log. A refusal is no error: it is in the result. The caller tells the
-// model what the command was to do, and then calls follow.
+// apply applies a command to both replicas. A rejection is not an error: it is in the result. The caller then updates the model, and
+// calls follow to add the command's side effects.
 func (h *House) apply(c command.Envelope) (shard.Result, error) {
 	out, err := h.Apply(h.now, c)
 	if err == nil {

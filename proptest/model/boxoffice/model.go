@@ -17,15 +17,15 @@ type model struct {
 	vouchers map[string]boxoffice.Voucher // the event's voucher list
 
 	base      int64  // the price of a standing place now; seats cost more
-	settings  uint32 // their version
+	settings  uint32 // the version of the event's settings
 	inChart   uint32 // the seats below this number are in the chart
 	over      bool   // the sale has ended
 	cancelled bool
 
 	holds    map[uint32]*booking // what a hold would become, by its number
-	bookings map[uint32]*booking // those that stand, by number
+	bookings map[uint32]*booking // those that are not cancelled, by number
 	records  uint32              // booking records that follow has seen
-	resale   []forResale         // in the order in which it was given back
+	resale   []forResale         // the tickets listed for resale, oldest first
 	moves    map[uint32]*move    // that are being paid, by their checkouts
 	parties  map[uint32]*party   // who wait, by number
 	checkins []checkin           // entries and exits that count, in order; their tickets may have ended
@@ -64,8 +64,8 @@ type forResale struct {
 type move struct {
 	number, booking uint32
 	pairs           []boxoffice.Pair
-	has             []ticket // if it succeeds
-	take            []uint32
+	has             []ticket // the booking's tickets if the move succeeds
+	take            []uint32 // the seats and places that it moves to
 }
 
 type party struct {
@@ -128,7 +128,7 @@ func total(tickets []ticket) (sum int64) {
 	return sum
 }
 
-// someBooking returns a booking that stands; nil: there is none.
+// someBooking returns a random active booking, or nil if there is none.
 func (h *House) someBooking() (uint32, *booking) {
 	if len(h.bookings) == 0 {
 		return 0, nil
@@ -166,7 +166,7 @@ func (m *model) isMoving(booking uint32) bool {
 	return false
 }
 
-// sell notes that seats and places are sold, which may be some that were given back. unsold is what the area has left then.
+// sell removes sold seats and places from the resale list. Up to unsold places, which is what the area has left, stay on it.
 func (h *House) sell(codes []uint32, unsold uint32) {
 	for _, code := range codes {
 		seat, stay := code, 0
@@ -190,7 +190,7 @@ func (h *House) unsoldPlaces() uint32 {
 	return a.Capacity - a.Booked
 }
 
-// follow tells the model what has come of the last command by itself: sales, moves and offers.
+// follow updates the model with the side effects of the last command: new bookings, finished moves and waiting list offers.
 func (h *House) follow() error {
 	e := h.event()
 	for ; h.records < e.Bookings(); h.records++ {
@@ -212,7 +212,7 @@ func (h *House) follow() error {
 			return fmt.Errorf("booking %d is of hold %d, which nobody has asked for", n, record.Hold)
 		}
 		unsold := h.unsoldPlaces()
-		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked { // it was not needed
+		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked { // cancelled at once, so its places are free again
 			unsold -= min(unsold, inventory.People([]uint32{last}))
 		}
 		h.sell(sold, unsold)
@@ -248,7 +248,7 @@ func (h *House) followMoves() error {
 	return nil
 }
 
-// rebook gives a booking its new tickets, and whoever is inside with an old one the new one.
+// rebook gives a moved booking its new tickets, and transfers the check-ins of the old tickets to them.
 func (h *House) rebook(mv *move) {
 	h.bookings[mv.booking].tickets = mv.has
 	var counting []checkin

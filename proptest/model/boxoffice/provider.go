@@ -16,7 +16,7 @@ type provider struct {
 
 type payment struct {
 	id                           string
-	checkout                     uint32 // that made it; refunds may have others
+	checkout                     uint32 // that created the payment; its refunds may belong to other checkouts
 	reserved, captured, returned int64
 }
 
@@ -35,18 +35,18 @@ func (p *provider) captured(checkout uint32) int64 {
 	return 0
 }
 
-// luck says how a step at the provider goes.
-type luck int
+// providerOutcome is the random outcome of a call to the provider.
+type providerOutcome int
 
 const (
-	declined luck = iota // or, for a capture, it fails permanently
+	declined providerOutcome = iota // or, for a capture, it fails permanently
 	failed
 	takenAtOnce
 	usual // this and all higher numbers
 )
 
 // answer takes the next step of a checkout, and returns what the provider reports.
-func (p *provider) answer(c *shard.CheckoutInfo, l luck) (shard.Settle, error) {
+func (p *provider) answer(c *shard.CheckoutInfo, l providerOutcome) (shard.Settle, error) {
 	r := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
 	m := &payment{}
 	if i := slices.IndexFunc(p.payments, func(m *payment) bool { return m.id == c.Payment }); i >= 0 {
@@ -74,7 +74,7 @@ func (p *provider) answer(c *shard.CheckoutInfo, l luck) (shard.Settle, error) {
 	return r, nil
 }
 
-func (p *provider) begin(r *shard.Settle, l luck) {
+func (p *provider) begin(r *shard.Settle, l providerOutcome) {
 	m := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
 	switch l {
 	case declined:
@@ -91,17 +91,17 @@ func (p *provider) begin(r *shard.Settle, l luck) {
 	p.payments, r.Payment = append(p.payments, m), []byte(m.id)
 }
 
-// provide lets the provider answer about one open checkout.
-func (h *House) provide() error {
+// stepProvider lets the provider answer about one open checkout.
+func (h *House) stepProvider() error {
 	open := slices.Collect(h.First.State.OpenCheckouts(0))
 	if len(open) == 0 {
 		return nil
 	}
 	c := property.Pick(h.Dice, open...)
-	return h.report(&c, luck(h.Roll(10)))
+	return h.report(&c, providerOutcome(h.Roll(10)))
 }
 
-func (h *House) report(c *shard.CheckoutInfo, l luck) error {
+func (h *House) report(c *shard.CheckoutInfo, l providerOutcome) error {
 	r, err := h.provider.answer(c, l)
 	if err != nil {
 		return err

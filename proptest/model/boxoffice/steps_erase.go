@@ -42,7 +42,7 @@ func (h *House) erase() error {
 		group.EraseItem{Kind: group.EraseBooking, Number: n, Holder: pseudonym})
 }
 
-// eraseRecords erases twice, which must equal once.
+// eraseRecords erases the records, and checks that a second erasure changes nothing.
 func (h *House) eraseRecords(items ...group.EraseItem) error {
 	want := h.holders()
 	for _, it := range items {

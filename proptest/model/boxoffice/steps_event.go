@@ -12,8 +12,8 @@ import (
 // changePrices changes the price of all seats that are held from now on.
 func (h *House) changePrices() error { return h.change(int64(500+500*h.Roll(4)), h.over) }
 
-// endOrGoOn now and then ends the sale, and soon lets it go on.
-func (h *House) endOrGoOn() error {
+// endOrReopenSale ends the sale one time in four, or reopens it if it has ended.
+func (h *House) endOrReopenSale() error {
 	if !h.over && !property.OneIn(h.Dice, 4) {
 		return nil
 	}

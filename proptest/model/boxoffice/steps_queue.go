@@ -16,7 +16,7 @@ import (
 // nobody's time runs out. Package rooms tests the rest, and invitations.
 type queue struct {
 	state    waitroom.State
-	newest   uint32   // ticket
+	newest   uint32   // the number of the last queue ticket issued
 	visitors []uint32 // the tickets that wait or are admitted
 }
 
@@ -26,6 +26,7 @@ func (h *House) openRoom() error {
 	return err
 }
 
+// isolated reports whether the group's version makes the waiting list wait for the waiting room.
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
 func (h *House) upgrade() error {
@@ -75,7 +76,7 @@ func (h *House) finishRound() error {
 		if steps > 2*len(h.parties) {
 			return fmt.Errorf("the offers to %d parties take more than %d steps", len(h.parties), steps)
 		}
-		out, err := h.Apply(h.now, command.Envelope{Cmd: &shard.Hold{Seats: h.some(1), TTL: minute, Holder: []byte("quick")}})
+		out, err := h.Apply(h.now, command.Envelope{Cmd: &shard.Hold{Seats: h.randomSeats(1), TTL: minute, Holder: []byte("quick")}})
 		if err == nil && !errors.Is(out.Err, boxoffice.ErrOffering) {
 			err = fmt.Errorf("a claim during the offers is answered with %v", out.Err)
 		}

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	voucher          = "SUMMER"
-	voucherMayBeUsed = 2 // by so many holds and bookings at a time
+	voucher        = "SUMMER"
+	maxVoucherUses = 2 // by so many holds and bookings at a time
 )
 
-// some returns so many different seats and standing places, as a booking lists them. Mostly they are free.
-func (h *House) some(count int) (list []uint32) {
+// randomSeats returns count random seats and standing places, as a booking lists them. They are usually free.
+func (h *House) randomSeats(count int) (list []uint32) {
 	var from []uint32
 	anyOfThem := property.OneIn(h.Dice, 5)
 	for seat := range uint32(seats) {
@@ -58,7 +58,7 @@ func (h *House) hold() error {
 
 // claim claims some seats, now and then with the voucher, and returns the hold; 0: it was refused.
 func (h *House) claim() (uint32, error) {
-	b := &booking{tickets: h.priced(h.some(1 + h.Roll(3))), voucher: property.OneIn(h.Dice, 3)}
+	b := &booking{tickets: h.priced(h.randomSeats(1 + h.Roll(3))), voucher: property.OneIn(h.Dice, 3)}
 	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.NewKey()}}
 	var want error
 	if b.voucher {
@@ -160,9 +160,9 @@ func (h *House) importBooking() error {
 	if !property.OneIn(h.Dice, 3) {
 		return nil
 	}
-	b := &booking{tickets: h.priced(h.some(1 + h.Roll(2)))}
+	b := &booking{tickets: h.priced(h.randomSeats(1 + h.Roll(2)))}
 	item := boxoffice.ImportedBooking{Import: shard.Import{Seats: codes(b.tickets), Holder: []byte("old"), Sale: inventory.Sale{Amount: total(b.tickets), Currency: euro}}}
-	h.NewKey() // for another reference
+	h.NewKey() // advances h.Keys, from which newOrder makes a unique reference
 	item.Order = h.newOrder(b, true)
 	for i := range b.tickets {
 		b.tickets[i].paid = 0

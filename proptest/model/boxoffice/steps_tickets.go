@@ -20,7 +20,7 @@ func (h *House) move() error {
 		return nil
 	}
 	going, staying := h.split(b.tickets)
-	coming := h.priced(h.some(len(going)))
+	coming := h.priced(h.randomSeats(len(going)))
 	if slices.ContainsFunc(coming, func(t ticket) bool {
 		return slices.ContainsFunc(going, func(g ticket) bool { return g.seat == t.seat }) || t.seat != place && slices.Contains(codes(staying), t.seat)
 	}) {
@@ -205,8 +205,8 @@ func (h *House) undoCheckIn() error {
 	return err
 }
 
-// suits reports whether so many seats are free, or so many places.
-func (h *House) suits(quantity uint32) bool {
+// hasRoomFor reports whether enough seats, or enough standing places, are free for a party of this size.
+func (h *House) hasRoomFor(quantity uint32) bool {
 	return h.event().Counts().Available >= quantity || h.areFree([]uint32{inventory.AreaCode(0, quantity)})
 }
 
@@ -216,7 +216,7 @@ func (h *House) join() error {
 	p := &party{holder: fmt.Sprint("party ", h.Keys), quantity: uint32(1 + h.Roll(4))}
 	c := &boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: p.quantity, Apart: true}, Holder: []byte(p.holder), Offer: 5 * minute, Key: key}
 	if h.isolated() {
-		if !h.suits(p.quantity) && property.OneIn(h.Dice, 4) {
+		if !h.hasRoomFor(p.quantity) && property.OneIn(h.Dice, 4) {
 			var err error
 			if p.ticket, err = h.visit(key.Hash); err != nil {
 				return err
@@ -230,7 +230,7 @@ func (h *House) join() error {
 		want = inventory.ErrSaleOver
 	case h.isolated() && !h.queue.takesVisitors():
 		want = waitroom.ErrRoomClosed
-	case h.suits(p.quantity):
+	case h.hasRoomFor(p.quantity):
 		want = boxoffice.ErrSeatsLeft
 	}
 	out, done, err := h.expect(want, c)

@@ -15,9 +15,10 @@ const (
 	voucherTickets = 4 // how many tickets may have the voucher, unless the list says otherwise
 )
 
-// changeVoucher changes or withdraws the voucher of the settings, which claims use, or one that only the list has.
+// changeVoucher changes or withdraws a voucher. An event has vouchers in its settings, and in a separate voucher list whose entries
+// override those. Claims use only the voucher that is in the settings.
 func (h *House) changeVoucher() error {
-	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: voucherMayBeUsed}
+	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: maxVoucherUses}
 	v.InSettings, v.Withdrawn = v.Code == voucher, property.OneIn(h.Dice, 4)
 	v.Limits = boxoffice.VoucherLimits{Until: property.Pick(h.Dice, 0, 0, h.now, h.now+10*minute), Tickets: uint32(h.Roll(5)), PerUse: uint32(h.Roll(4))}
 	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.NewKey()}
@@ -44,7 +45,7 @@ func (h *House) changeVoucher() error {
 	return h.follow()
 }
 
-// rewriteVouchers notes that the settings have taken over what the list said about their voucher.
+// rewriteVouchers notes that a change of the settings has dropped the voucher list's override.
 func (h *House) rewriteVouchers() {
 	delete(h.vouchers, voucher)
 	for _, p := range h.parties {
@@ -67,10 +68,10 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	return u
 }
 
-// currentTerms returns the terms for so many tickets with the voucher, and why the log must reject them. They replace a hold; 0:
-// none.
+// currentTerms returns the terms for buying tickets with the voucher, and the error that the log must reject them with, if any.
+// replaced is a hold whose use of the voucher does not count, or 0.
 func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
-	t := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: voucherMayBeUsed}
+	t := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: maxVoucherUses}
 	v, listed := h.vouchers[voucher]
 	if t.Limits.Tickets = voucherTickets; listed {
 		t.Discount, t.Limits = boxoffice.Discount{Listed: true, Percent: v.Percent}, v.Limits
@@ -81,7 +82,7 @@ func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms
 		return t, boxoffice.ErrSettingsChanged
 	case l.Until != 0 && h.now >= l.Until:
 		return t, boxoffice.ErrVoucherExpired
-	case used.Uses == voucherMayBeUsed, l.Tickets > 0 && used.Tickets >= l.Tickets:
+	case used.Uses == maxVoucherUses, l.Tickets > 0 && used.Tickets >= l.Tickets:
 		return t, boxoffice.ErrVoucherUsedUp
 	case l.Tickets > 0 && used.Tickets+t.Tickets > l.Tickets, l.PerUse > 0 && t.Tickets > l.PerUse:
 		return t, boxoffice.ErrVoucherTooSmall
@@ -172,7 +173,7 @@ func (h *House) compareVouchers(o *boxoffice.Office) error {
 	if !maps.Equal(got, h.vouchers) {
 		return fmt.Errorf("the vouchers are %+v, want %+v", got, h.vouchers)
 	}
-	if used := o.VoucherUsage(0, voucher); used != h.usage(0) || used.Uses > voucherMayBeUsed {
+	if used := o.VoucherUsage(0, voucher); used != h.usage(0) || used.Uses > maxVoucherUses {
 		return fmt.Errorf("the voucher's usage is %+v, want %+v", used, h.usage(0))
 	}
 	for n, b := range h.holds {

@@ -23,7 +23,7 @@ type twins[M machine.Machine] struct {
 	Keys             uint32 // how many idempotency keys were made
 
 	newSecond func() M
-	due       [2]shard.DueCache // as a leader keeps one, also while its state is replaced
+	due       [2]shard.DueCache // one for each replica; like a leader's, it survives a restore
 }
 
 // newTwins calls newSecond for the second replica, and again at each restart.
@@ -75,8 +75,8 @@ func (p *twins[M]) Check() error {
 }
 
 // checkDue compares the cached due times of a shard group with a walk over all its events.
-func checkDue(of machine.Machine, cache *shard.DueCache) error {
-	m, ok := of.(*machine.Seats)
+func checkDue(replica machine.Machine, cache *shard.DueCache) error {
+	m, ok := replica.(*machine.Seats)
 	if !ok {
 		return nil
 	}
@@ -113,9 +113,9 @@ func (p *twins[M]) NewKey() (k inventory.Key) {
 	return k
 }
 
-// PutChart stores a chart with one row of seats and areas of these capacities, and its plan. had is 0 for a new event.
-// For a change of chart, it is how many seats the event began with.
-func (p *twins[M]) PutChart(now int64, seats, had uint32, capacities ...uint32) (chart, plan [32]byte, err error) {
+// PutChart stores a chart with one row of seats and areas of these capacities, and its plan. originalSeats is 0 for a new event. For
+// a change of chart, it is how many seats the event began with.
+func (p *twins[M]) PutChart(now int64, seats, originalSeats uint32, capacities ...uint32) (chart, plan [32]byte, err error) {
 	spec := seating.PlanSpec{Categories: 1, Sections: 1}
 	for _, n := range capacities {
 		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: n})
@@ -124,8 +124,8 @@ func (p *twins[M]) PutChart(now int64, seats, had uint32, capacities ...uint32) 
 	for i := range seats {
 		spec.Seats, numbers = append(spec.Seats, seating.PlanSeat{Row: i == 0, X: int32(i) * 10}), append(numbers, i)
 	}
-	if had > 0 {
-		spec.Numbers = seating.NumbersOf(had, numbers)
+	if originalSeats > 0 {
+		spec.Numbers = seating.NumbersOf(originalSeats, numbers)
 	}
 	var sums [2][32]byte
 	for i, doc := range [][]byte{fmt.Append(nil, "chart ", seats, capacities), spec.Encode()} {

@@ -20,7 +20,7 @@ var (
 	chartVenues = map[string]string{"a": "a", "a.x": "a", "a.b": "a.b", "a.b.x": "a.b", "c": "c"}
 )
 
-// Venues is a directory and a group, with their model.
+// Venues tests the ownership and quotas of charts, drafts and events. It has a directory, one group, and their model.
 type Venues struct {
 	property.Dice
 	replicas [2]*twins[machine.Machine] // by group
@@ -44,7 +44,7 @@ type venueEvent struct {
 	nonce     [16]byte
 	no        uint32
 	series    *venueEvent // the first event of its series
-	seats     int64       // with what was reserved
+	seats     int64       // counted against the quota, including seats reserved for a change
 	inGroup   bool
 	active    bool // in the directory
 	booked    bool
@@ -52,7 +52,7 @@ type venueEvent struct {
 	removedAt int64 // from the directory
 }
 
-// NewVenues returns a world in which a.b has a key, and nothing else exists.
+// NewVenues returns an empty cluster, except for an API key of the venue a.b.
 func NewVenues(d property.Dice) (*Venues, error) {
 	w := &Venues{
 		Dice: d, now: 1_800_000_000_000, Seen: make(property.Tally),

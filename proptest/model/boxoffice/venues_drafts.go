@@ -31,7 +31,7 @@ func (w *Venues) pickDocument() directory.DraftDocument {
 	return directory.DraftDocument{Sum: draftDocument(n).Sum, Bytes: n}
 }
 
-// pickRevision returns what an editor takes for a draft's revision. Mostly that is right.
+// pickRevision returns the revision that an editor believes the draft to have. It is usually the right one.
 func (w *Venues) pickRevision(id string) uint64 {
 	switch r := w.drafts[id]; {
 	case property.OneIn(w, 4):
@@ -42,7 +42,7 @@ func (w *Venues) pickRevision(id string) uint64 {
 	return 0
 }
 
-// saveDraft makes a new save. Its revision and its name are its number, so it is the retry of no other.
+// saveDraft makes a new save. Its revision and name are unique, so it cannot be mistaken for a retry.
 func (w *Venues) saveDraft() error {
 	by, id, _ := w.pickChart()
 	n := len(w.saves) + 1

@@ -122,7 +122,7 @@ func (w *Venues) setQuota() error {
 	return err
 }
 
-// place places a new event. All events name one series.
+// place makes the first step of creating an event: the directory assigns it to a group. All events use the same series name.
 func (w *Venues) place() error {
 	if len(w.charts) == 0 {
 		return nil

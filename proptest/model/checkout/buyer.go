@@ -230,7 +230,7 @@ func (x *Run) cancel() error {
 	if x.Roll(8) == 0 {
 		old := &shard.Cancel{Event: event, Booking: b.Number}
 		if b.Checkout == 0 {
-			return nil // the old command knows nothing of this booking's money
+			return nil // shard.Cancel would not refund a booking that has no checkout
 		}
 		_, err := x.do(old)
 		return err

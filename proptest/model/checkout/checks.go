@@ -11,8 +11,8 @@ import (
 
 // Verify checks what must hold after each step.
 func (x *Run) Verify() error {
-	if x.provider.wrong != nil {
-		return x.provider.wrong
+	if x.provider.violation != nil {
+		return x.provider.violation
 	}
 	if err := x.house.Check(); err != nil {
 		return fmt.Errorf("the state fails its own check: %w", err)
@@ -196,8 +196,8 @@ func (x *Run) checkTotals() error {
 	return nil
 }
 
-// tail is how long, in milliseconds, calls may still be on their way after failures have stopped.
-const tail = 600_000
+// maxCallDelay is how long, in milliseconds, calls may still be on their way after failures have stopped.
+const maxCallDelay = 600_000
 
 // finish stops all failures: pending calls arrive, time passes, and the leader continues until nothing is
 // left to do. That must end, with the right result.
@@ -207,7 +207,7 @@ func (x *Run) finish() error {
 		x.leaders = []*process{{since: x.now}}
 	}
 	if x.rates.silent {
-		x.notices = slices.DeleteFunc(x.notices, func(n pendingNotice) bool { return !n.sure })
+		x.notices = slices.DeleteFunc(x.notices, func(n pendingNotice) bool { return !n.essential })
 	}
 	if err := x.closeDisputes(); err != nil {
 		return err
@@ -216,7 +216,7 @@ func (x *Run) finish() error {
 	for pause := int64(100); ; {
 		before := x.house.ChangeCount()
 		x.provider.finishRefunds(true)
-		late, err := x.deliverCalls(x.now >= from+tail)
+		late, err := x.deliverCalls(x.now >= from+maxCallDelay)
 		if err == nil {
 			err = x.finishRound()
 		}
@@ -235,7 +235,7 @@ func (x *Run) finish() error {
 			return x.checkTotals()
 		}
 		step := pause
-		if left := from + tail - x.now; left > 0 {
+		if left := from + maxCallDelay - x.now; left > 0 {
 			step = min(pause, left)
 		}
 		x.now += step

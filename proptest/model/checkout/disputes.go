@@ -90,7 +90,7 @@ func (x *Run) covered(d *deposit) int64 {
 	return x.house.Disputes().Totals(d.chargeback.DisputedPayment).Covered
 }
 
-// refuseDisputed judges a new refund. After a loss the provider would make it, so only Usher prevents paying twice.
+// refuseDisputed rejects a refund during a dispute. After a lost dispute a provider allows it, so the run fails if Usher pays twice.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == shard.DisputeOpen:

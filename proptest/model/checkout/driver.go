@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// process is a process that executes the checkouts, perhaps without knowing that another one leads.
+// process simulates a leader that executes the checkouts. It may not know yet that it has been replaced.
 type process struct {
 	since int64 // log time when it began to lead
 	jobs  []*job
@@ -134,7 +134,8 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 		}
 		return false, nil
 	case jobAnswered:
-		if nothing := (*payment.NotDoneError)(nil); !errors.As(j.answer.Err, &nothing) { // a call that was certainly not executed does not change unsure
+		// A call that was certainly not executed leaves mustLookUp as it is.
+		if notDone := (*payment.NotDoneError)(nil); !errors.As(j.answer.Err, &notDone) {
 			j.mustLookUp = j.answer.Err == errNoAnswer
 		}
 		v := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())

@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// reserveAgain does what the engine does about a late payment for several events before the log has the
-// provider's report. The process may crash after it; the next one then finds the new hold by its key.
+// reserveAgain handles a payment that arrives after its multi-event hold has expired. Like the engine, it claims the seats again, and
+// puts the new hold (Anew) or the failure (Gone) into the report. After a crash, the next leader finds that hold by its key.
 func (x *Run) reserveAgain(j *job) error {
 	money := j.report.Word == shard.ReportAuthorized || j.report.Word == shard.ReportCaptured
 	old, known := x.house.Event(j.info.Event).HoldInfo(j.info.Hold)
@@ -21,7 +21,7 @@ func (x *Run) reserveAgain(j *job) error {
 		part, _ := x.house.Event(p.Event).HoldInfo(p.Hold)
 		c.Items = append(c.Items, inventory.Item{Event: p.Event, Seats: part.Seats})
 	}
-	for n := byte(0); len(c.Items) > 0; n++ {
+	for n := byte(0); len(c.Items) > 0; n++ { // tries the next key if this one's hold has ended too
 		c.Key = inventory.Key{Hash: [16]byte{'l', 'a', 't', 'e', byte(j.n >> 8), byte(j.n), n}}
 		out, err := x.do(c)
 		if err != nil {

@@ -36,7 +36,7 @@ type fakeProvider struct {
 	reportsRefunded bool            // a fully refunded payment has the status Refunded, not Captured
 	singleUse       bool            // the buyer's payment options work for one charge only: a retry is refused
 	slowRefunds     int             // how many of 4 refunds need some time and may fail
-	wrong           error           // a call that a process should never have made
+	violation       error           // a call that a process should never have made
 }
 
 func newProvider(x *Run) *fakeProvider {
@@ -53,10 +53,10 @@ func (t *fakeProvider) find(charge, id string) *deposit {
 	return nil
 }
 
-func (d *deposit) payment(frank bool) payment.Payment {
+func (d *deposit) payment(showRefunded bool) payment.Payment {
 	p := payment.Payment{ID: d.id, Status: d.status, Amount: d.amount, Refunded: d.refunded, Returning: d.returning}
 	switch {
-	case d.status == payment.Captured && frank && d.captured > 0 && d.refunded == d.captured:
+	case d.status == payment.Captured && showRefunded && d.captured > 0 && d.refunded == d.captured:
 		p.Status = payment.Refunded
 	case d.status == payment.Declined:
 		p.Reason = "insufficient funds"
@@ -65,8 +65,8 @@ func (d *deposit) payment(frank bool) payment.Payment {
 }
 
 func (t *fakeProvider) fail(format string, args ...any) {
-	if t.wrong == nil {
-		t.wrong = fmt.Errorf(format, args...)
+	if t.violation == nil {
+		t.violation = fmt.Errorf(format, args...)
 	}
 }
 
@@ -150,14 +150,14 @@ func (t *fakeProvider) captureMoney(d *deposit) {
 	d.status, d.captureCount, d.captured = payment.Captured, d.captureCount+1, d.captured+d.amount.Amount
 }
 
-// notify sends a webhook. With sure, nobody would learn of the change without it.
-func (t *fakeProvider) notify(d *deposit, sure bool) {
-	if t.x.rates.silent && !sure {
+// notify sends a webhook. An essential one is never dropped, because nothing else would reveal the change.
+func (t *fakeProvider) notify(d *deposit, essential bool) {
+	if t.x.rates.silent && !essential {
 		return
 	}
 	t.x.tally["notices made"]++
 	t.x.notices = append(t.x.notices, pendingNotice{
-		Notice: payment.Notice{ID: fmt.Sprint("evt_", t.x.tally["notices made"]), Charge: d.charge, Payment: d.payment(t.reportsRefunded)}, sure: sure,
+		Notice: payment.Notice{ID: fmt.Sprint("evt_", t.x.tally["notices made"]), Charge: d.charge, Payment: d.payment(t.reportsRefunded)}, essential: essential,
 	})
 }
 

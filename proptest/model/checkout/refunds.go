@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// refund is a refund of a deposit.
+// refund is a refund of a payment at the fake provider.
 type refund struct {
 	amount int64
 	state  refundState
@@ -63,8 +63,7 @@ func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 	t.notify(d, false)
 }
 
-// finishRefunds lets some or all pending refunds arrive or fail. For a failed refund, an operator makes another one
-// at the provider, as the alarm says.
+// finishRefunds lets some or all pending refunds arrive or fail. It also plays the operator, who replaces a failed refund by hand.
 func (t *fakeProvider) finishRefunds(all bool) {
 	for _, d := range t.deposits {
 		for _, key := range slices.Sorted(maps.Keys(d.refunds)) {

@@ -42,11 +42,11 @@ type Run struct {
 
 // failureRates is how often things fail in a run: once in this many times; 0: never.
 type failureRates struct {
-	call, report, death int
+	call, report, death int  // of provider calls, of writing their results to the log, and of leaders
 	silent              bool // the provider sends only webhooks that nothing else can replace
 }
 
-// forCall returns a higher risk for calls that are rare.
+// forCall returns the failure rate for a kind of call. Captures and refunds are rare, so they fail more often.
 func (r *failureRates) forCall(a saga.Ask) int {
 	if a == saga.Capture || a == saga.Refund {
 		return min(r.call, 2)
@@ -66,7 +66,7 @@ type purchase struct {
 	charge           string // the provider's key of the charge
 }
 
-// Steps is the length of a run before its end begins.
+// Steps is the number of random steps in a run, after which the failures stop.
 const Steps = 120
 
 const startTime = int64(1_700_000_000_000)

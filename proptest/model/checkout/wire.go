@@ -70,9 +70,8 @@ func (x *Run) call(j *job) {
 	}
 }
 
-// refusal returns the error for a call that the provider refuses. A refusal must stay true. So the provider
-// does not answer if it may still execute the call later, as with a charge, or the void of a payment that
-// is not authorized.
+// refusal returns the error for a call that the provider rejects. A rejection is final, so a call that the provider may still execute
+// later gets no response instead: a charge, or the void of a payment that is not authorized.
 func (x *Run) refusal(s saga.Step) error {
 	d := x.provider.find(s.Call.Charge, s.Call.PaymentID)
 	if s.Ask == saga.Authorize || s.Ask == saga.Void && (d == nil || d.status != payment.Authorized) {
@@ -125,10 +124,10 @@ func (x *Run) reportLate() error {
 	return err
 }
 
-// pendingNotice is a webhook on its way. With sure, nobody would learn of the change without it.
+// pendingNotice is a provider webhook in flight. An essential one is never dropped, because nothing else would reveal the change.
 type pendingNotice struct {
 	payment.Notice
-	sure bool
+	essential bool
 }
 
 // deliverNotice delivers one of the provider's webhooks, not always the oldest. It may come again or get lost. Now
@@ -145,7 +144,7 @@ func (x *Run) deliverNotice() error {
 	switch x.Roll(6) {
 	case 0: // it will come again
 	case 1:
-		if !n.sure {
+		if !n.essential {
 			x.notices = slices.Delete(x.notices, i, i+1)
 			return nil
 		}

@@ -79,7 +79,7 @@ func (x *Run) joinMany() error { return x.joinSome(10 + x.Roll(60)) }
 
 func (x *Run) joinSome(n int) error {
 	no, m := x.room()
-	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) {
+	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) { // one time in 20, the wrong kind of join for this room
 		return x.joinGuests(no, m, n)
 	}
 	c := &waitroom.Join{Room: no}

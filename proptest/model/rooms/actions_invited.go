@@ -85,7 +85,7 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 	for _, v := range m.Invitations {
 		info := waitroom.InvitationInfo{Invitation: waitroom.Invitation{Code: v.Text, Seats: v.Seats}, Holder: v.Holder, Ticket: v.Ticket}
 		want = append(want, info)
-		if found, ok := r.Invitation(plain(v.Text)); !ok || found != info {
+		if found, ok := r.Invitation(normalizeCode(v.Text)); !ok || found != info {
 			return fmt.Errorf("invitation %q is %+v, model %+v", v.Text, found, info)
 		}
 	}

@@ -29,7 +29,7 @@ func (x *Run) party() error {
 }
 
 type partyResult struct {
-	seats, newest, own uint32
+	seats, newest, own uint32 // the seats that its invitations allow; the room's last ticket; the party's own ticket, or 0
 	err                error
 }
 
@@ -63,8 +63,8 @@ func (m *Model) isInvited(holder string) bool {
 	return !m.Cfg.Invited || slices.ContainsFunc(m.Invitations, func(v *Invitation) bool { return v.Holder == holder })
 }
 
-// compareParties checks for each event who holds up a party: one that has joined now or some tickets ago, as a stranger or as
-// the holder of the first ticket in its way.
+// compareParties checks HoldsUp: a party on the waiting list gets no offer while an earlier queue ticket, other than its own, is
+// active. It tries several values for the last ticket at the time of joining (newest) and for the party's ticket (own).
 func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	for night, event := range m.Events {
 		var ahead []uint32

@@ -7,12 +7,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// cachedDue keeps the due time of some rooms as their group's leader does.
+// cachedDue caches the time at which the waiting rooms next have work to do, as their group's leader does.
 type cachedDue struct {
 	of     *waitroom.Rooms
 	writes *shard.Writes
 	cache  shard.DueCache
-	left   map[uint32]bool // by event, at the last check
+	left   map[uint32]bool // whether each event had seats left at the last check
 }
 
 // check compares the cached time with a walk over all rooms.

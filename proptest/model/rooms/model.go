@@ -20,12 +20,12 @@ type Model struct {
 	Message     string
 	Phase       waitroom.Phase
 	Pace, KeyNo uint32
-	Eras        []uint32 // first ticket of each era
+	Eras        []uint32 // the first ticket of each era; a restore from a backup begins a new era
 	Since       int64    // since when it has admitted without interruption; 0: it does not admit
 
 	Tickets []*Ticket // ticket n is at index n-1
 	Lanes   []*Lane
-	Clock   uint64 // the clock that the lanes share
+	Clock   uint64 // counts general admissions; the lanes' turns are scheduled on it
 
 	Invitations []*Invitation // in the order in which they were added
 
@@ -35,7 +35,7 @@ type Model struct {
 	DrawAt int64
 	Digest [32]byte
 
-	Credit, CreditAt   int64
+	Credit, CreditAt   int64   // the token bucket that paces admissions, and when it was last refilled
 	Admissions, GaveUp []int64 // times of admissions; times at which a holder left the line
 	GaveUpNear         []int64 // times at which a holder near the front left
 }
@@ -54,8 +54,8 @@ type Ticket struct {
 
 // Lane has a lane's places and its share of the admissions.
 type Lane struct {
-	General, Lane      uint64 // Lane admissions for every General ones
-	Base, Served, Last uint64
+	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
+	Base, Served, Last uint64   // the Clock from which its share counts; its admissions since; when the last one was due
 	Line               []uint32 // tickets in the order of their places, including those that have left
 }
 
@@ -66,7 +66,7 @@ type Hold struct{ Event, Hold uint32 }
 type Stock struct {
 	SoldOut map[uint32]bool // events with nothing left
 	Ended   map[uint32]bool // events whose sale has ended
-	Kept    map[Hold]bool
+	Kept    map[Hold]bool   // holds that are still held
 }
 
 // NewStock returns a stock in which every event has seats left.

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// admitOnTheWay is how many holders a command for another purpose may admit.
+// admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
 
 // Join gives places in the queue.
@@ -43,7 +43,7 @@ func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	return waitroom.Joined{Ticket: t.No, New: true}
 }
 
-// validNights reports whether n is a valid set of the room's events, with its first four in an order.
+// validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set.
 func (m *Model) validNights(n waitroom.Nights) bool {
 	set := int(n.Set())
 	if set >= 1<<len(m.Events) {
@@ -93,7 +93,7 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 		return 0, waitroom.ErrOtherEvent
 	}
 	if t.inside() && t.Deadline <= now {
-		m.endInTime(t)
+		m.endExpired(t)
 	}
 	switch t.State {
 	case waitroom.InLobby, waitroom.Waiting:

@@ -12,17 +12,17 @@ type Invitation struct {
 	Text   string // as it was written first
 	Seats  uint32
 	Holder string // who has used it; "": nobody yet
-	Ticket uint32 // which the holder had then
+	Ticket uint32 // the holder's queue ticket when they used it
 }
 
-// plain returns a code without what does not count.
-func plain(code string) string { return strings.ToUpper(separators.Replace(code)) }
+// normalizeCode normalizes a code: case, spaces and hyphens do not matter.
+func normalizeCode(code string) string { return strings.ToUpper(separators.Replace(code)) }
 
 var separators = strings.NewReplacer(" ", "", "-", "")
 
 func (m *Model) invitation(code string) *Invitation {
 	for _, v := range m.Invitations {
-		if plain(v.Text) == plain(code) {
+		if normalizeCode(v.Text) == normalizeCode(code) {
 			return v
 		}
 	}
@@ -31,7 +31,7 @@ func (m *Model) invitation(code string) *Invitation {
 
 // Invite adds invitations, or changes their seats.
 func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
-	if !m.Cfg.Invited || slices.ContainsFunc(list, func(v waitroom.Invitation) bool { return plain(v.Code) == "" || v.Seats > 1000 }) {
+	if !m.Cfg.Invited || slices.ContainsFunc(list, func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }) {
 		return 0, waitroom.ErrBadRequest
 	}
 	for _, v := range list {

@@ -2,7 +2,8 @@ package rooms
 
 import "github.com/usherhq/usher/waitroom"
 
-// waitingIn returns the tickets of a lane that wait, now or after the draw, in order.
+// waitingIn returns the tickets of a lane that wait, now or after the draw, in order. Lane 0 is the general line, and each tier has a
+// lane of its own.
 func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	for _, n := range m.Lanes[lane].Line {
 		if t := m.ticket(n); t.State == waitroom.Waiting || t.State == waitroom.InLobby {
@@ -20,7 +21,7 @@ func (m *Model) enqueue(t *Ticket) {
 	t.State, t.Place = waitroom.Waiting, uint32(len(l.Line))
 }
 
-// beginWaiting resets the account of an empty lane.
+// beginWaiting restarts the share of an empty lane, so that it cannot save up admissions while nobody waits in it.
 func (m *Model) beginWaiting(lane int) {
 	if l := m.Lanes[lane]; len(m.waitingIn(lane)) == 0 {
 		l.Base, l.Served = max(m.Clock, l.Last), 0
@@ -49,12 +50,11 @@ func (m *Model) advanceClock(lane int) {
 	m.Clock = max(m.Clock, l.Last)
 }
 
-// earliest returns the lane, among those that have returns true for, whose first ticket is due first; -1:
-// none.
-func (m *Model) earliest(has func(lane int) bool) int {
+// earliest returns the eligible lane whose first ticket is due first, or -1 if there is none.
+func (m *Model) earliest(eligible func(lane int) bool) int {
 	best, at := -1, uint64(0)
 	for i, l := range m.Lanes {
-		if !has(i) {
+		if !eligible(i) {
 			continue
 		}
 		due := m.Clock + 1
@@ -71,7 +71,7 @@ func (m *Model) earliest(has func(lane int) bool) int {
 // next returns the next ticket to admit; nil if there is none, or if the draw has not revealed it yet.
 func (m *Model) next() *Ticket {
 	fronts := make([]*Ticket, len(m.Lanes))
-	unsaid := make([]bool, len(m.Lanes))
+	frontUnknown := make([]bool, len(m.Lanes))
 	for i := range m.Lanes {
 		here := m.waitingIn(i)
 		hidden := m.isUndrawn(i)
@@ -84,9 +84,9 @@ func (m *Model) next() *Ticket {
 				break
 			}
 		}
-		unsaid[i] = fronts[i] == nil && hidden && len(here) > 0
+		frontUnknown[i] = fronts[i] == nil && hidden && len(here) > 0
 	}
-	lane := m.earliest(func(i int) bool { return fronts[i] != nil || unsaid[i] })
+	lane := m.earliest(func(i int) bool { return fronts[i] != nil || frontUnknown[i] })
 	if lane < 0 {
 		return nil
 	}

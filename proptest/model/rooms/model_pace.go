@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// One admission costs 60,000 of credit. A pace of n gives n credit each ms. The most that can be saved is
-// the credit of one second, or of one admission if that is more.
+// Admissions are paced by a token bucket. A pace of n admissions a minute adds n credit each ms, so one admission costs 60,000. The
+// bucket holds the credit of one second, or of one admission if that is more.
 const creditPerAdmission = 60_000
 
 func (m *Model) creditCap() int64 { return max(creditPerAdmission, int64(m.Pace)*1000) }
@@ -84,11 +84,11 @@ func (m *Model) expire(now int64, limit int) {
 		return cmp.Or(cmp.Compare(a.Deadline, b.Deadline), cmp.Compare(a.No, b.No))
 	})
 	for _, t := range over[:min(limit, len(over))] {
-		m.endInTime(t)
+		m.endExpired(t)
 	}
 }
 
-func (m *Model) endInTime(t *Ticket) {
+func (m *Model) endExpired(t *Ticket) {
 	if t.State == waitroom.Admitted {
 		m.end(t, waitroom.Lapsed)
 	} else {

@@ -48,7 +48,7 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 	if err := w.checkVersion(&was); err != nil {
 		return err
 	}
-	var let []int // indexes of the tickets that were admitted
+	var justAdmitted []int // indexes of the tickets that were admitted
 	for i, t := range w.tickets {
 		before := waitroom.Waiting
 		if i < len(was.tickets) {
@@ -58,19 +58,19 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 		case before > waitroom.Waiting && t.State < before:
 			return fmt.Errorf("ticket %d goes from state %d back to %d", i+1, before, t.State)
 		case before <= waitroom.Waiting && (t.State == waitroom.Admitted || t.State == waitroom.InShop):
-			let = append(let, i)
+			justAdmitted = append(justAdmitted, i)
 			w.admitted = append(w.admitted, x.now)
 		case i < len(was.tickets) && was.tickets[i].Place != 0 && was.tickets[i].Place != t.Place:
 			return fmt.Errorf("a place in line may not change, but ticket %d had place %d and now has %d", i+1, was.tickets[i].Place, t.Place)
 		}
 	}
-	if len(let) == 0 {
+	if len(justAdmitted) == 0 {
 		return nil
 	}
 	if err := w.checkLimits(x.now); err != nil {
 		return err
 	}
-	return w.checkOrder(r, let)
+	return w.checkOrder(r, justAdmitted)
 }
 
 // checkVersion checks that every change increases the version, since readers rely on it.
@@ -112,9 +112,9 @@ func (w *watchedRoom) checkLimits(now int64) error {
 
 // checkOrder checks that nobody was admitted before a holder with a lower place in the same lane, unless nothing
 // is left for that holder.
-func (w *watchedRoom) checkOrder(r *waitroom.Room, let []int) error {
+func (w *watchedRoom) checkOrder(r *waitroom.Room, justAdmitted []int) error {
 	last := map[uint8]uint32{}
-	for _, i := range let {
+	for _, i := range justAdmitted {
 		last[w.tickets[i].Lane] = max(last[w.tickets[i].Lane], w.tickets[i].Place)
 	}
 	for i, t := range w.tickets {

@@ -31,7 +31,7 @@ func (x *Run) Actions() map[string]func() error {
 		"checkout again":  paid(x.checkout),
 		"untimely report": one(x.anyReport), "untimely report more": one(x.anyReport), "untimely reports": one(x.anyReport), "trim": paid(one(x.cancelSome)), "trim more": paid(one(x.cancelSome)),
 		"deliver": paid(one(x.deliver)), "set dead letter": paid(one(x.setAside)), "set dead letter more": paid(one(x.setAside)), "end": paid(one(x.endPayment)),
-		"time": x.Wait, "clock back": x.clockBack, "sweep": x.Sweep, "grind": x.grind, "grind bundles": x.grindBundles, "grind checkouts": paid(x.grindCheckouts),
+		"time": x.Wait, "clock back": x.clockBack, "sweep": x.Sweep, "grind": x.churnHolds, "grind bundles": x.churnBundles, "grind checkouts": paid(x.churnCheckouts),
 		"reload": x.reload, "restore": x.restore, "freeze": x.freeze, "thaw": x.Thaw,
 	}
 }
@@ -85,7 +85,7 @@ func (x *Run) Sweep() error {
 	return nil
 }
 
-// prepare claims seats for a bundle that is not decided yet, in this group or another.
+// prepare claims seats for a bundle (a multi-event hold) that is not decided yet, in this group or another.
 func (x *Run) prepare() error {
 	c := *x.claim().(*shard.Claim)
 	c.Any, c.Key, c.Txn = false, inventory.Key{}, x.txn()
@@ -97,9 +97,9 @@ func (x *Run) prepare() error {
 	return x.Do(&c)
 }
 
-// grind grants and releases up to 70 holds of one event, so that some are forgotten, which happens 64 at a
+// churnHolds grants and releases up to 70 holds of one event, so that some are forgotten, which happens 64 at a
 // time.
-func (x *Run) grind() error {
+func (x *Run) churnHolds() error {
 	no, e := x.event()
 	for range x.Roll(70) {
 		err := x.Do(&shard.Hold{Event: no, Seats: x.seats(e, 2), TTL: inventory.MinTTL, Holder: []byte("grinder"), Admitted: true})
@@ -113,8 +113,8 @@ func (x *Run) grind() error {
 	return nil
 }
 
-// grindBundles does the same with claims on two events, so that bundles are forgotten.
-func (x *Run) grindBundles() error {
+// churnBundles does the same with claims on two events, so that bundles are forgotten.
+func (x *Run) churnBundles() error {
 	for range x.Roll(70) {
 		c := &shard.Claim{TTL: inventory.MinTTL, Holder: []byte("grinder"), Admitted: true}
 		for no, e := range x.m.Events[:min(2, len(x.m.Events))] {

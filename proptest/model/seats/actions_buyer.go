@@ -95,7 +95,7 @@ func (x BuyerRun) offer() error {
 	return x.Do(&Offer{Item: x.crowd(), Holder: x.Holder(), TTL: x.TTL()})
 }
 
-// commit makes a bundle with a hold here and one in another group, and tries to keep it.
+// commit makes a multi-event hold with one part here and one in another group, and sometimes extends it as far as it can.
 func (x BuyerRun) commit() error {
 	it := x.crowd()
 	if err := x.Do(&shard.Begin{Event: it.Event, Groups: []uint16{2}, Wait: 3_000, Key: x.key()}); err != nil || x.last.Bundle != shard.BundleOpen {

@@ -61,7 +61,7 @@ func (x *Run) holdMore(no uint32, e *ModelEvent, gone *ModelHold) error {
 	return x.Do(&shard.Hold{Event: no, Seats: free, TTL: inventory.MaxTTL, Holder: []byte(gone.Holder), Admitted: true})
 }
 
-// fillKeys fills a small table of keys. A paid hold must be booked all the same.
+// fillKeys fills an event's idempotency table, if that is small. A paid hold must be booked even then.
 func (x *Run) fillKeys(no uint32, e *ModelEvent) error {
 	for range min(e.Create.MaxKeys, 9) {
 		x.keys++
@@ -174,9 +174,9 @@ func (x *Run) likelyReport(k *ModelCheckout) shard.Report {
 	return shard.Report(1 + x.Roll(7))
 }
 
-// grindCheckouts pays for one hold many times without success, so that some checkouts are forgotten, which
+// churnCheckouts pays for one hold many times without success, so that some checkouts are forgotten, which
 // happens 64 at a time.
-func (x *Run) grindCheckouts() error {
+func (x *Run) churnCheckouts() error {
 	no, e := x.event()
 	hold := &shard.Hold{Event: no, Seats: x.seats(e, 1), TTL: inventory.MaxTTL, Holder: []byte("grinder"), Admitted: true}
 	if err := x.Do(hold); err != nil || x.last.Err != nil {

@@ -29,9 +29,9 @@ type tokensGiven struct {
 }
 
 const (
-	// newSlot is the least time in ms between two restores of the same backup.
-	newSlot = 20 * 60 * 1000
-	slot0   = int64(1_767_225_600_000) // 2026-01-01
+	// Restores derive their fencing tokens from the time, in slots of slotLength ms since slot0. Each restore needs a slot of its own.
+	slotLength = 20 * 60 * 1000
+	slot0      = int64(1_767_225_600_000) // 2026-01-01
 )
 
 // restore either makes a backup, or returns to the last one and begins a new era.
@@ -47,7 +47,7 @@ func (x *Run) restore() error {
 	x.restores++
 	seed := [32]byte{9}
 	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
-	at := slot0 + int64(1<<20+x.restores)*newSlot // beyond the highest base of a new event
+	at := slot0 + int64(1<<20+x.restores)*slotLength // beyond the highest base of a new event
 	epochs := x.epochs()
 	s, err := load(x.saved.bytes)
 	if err == nil {
@@ -81,7 +81,7 @@ func (x *Run) epochs() map[[16]byte]string {
 // restored begins a new era. Its tokens are higher than those of all earlier holds, including lost ones,
 // and than those of other restores of the same backup.
 func (e *ModelEvent) restored(at int64) {
-	base := max(e.base()+1<<32, uint64((at-slot0)/newSlot)<<32)
+	base := max(e.base()+1<<32, uint64((at-slot0)/slotLength)<<32)
 	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// BundleRun has several shard groups, each with its own clock and its own model, and holds over them. A
-// coordinator makes one step at a time, and may crash between any two. Its commands may arrive twice, late,
-// or after its crash. A driver finishes what is left, as the leader of a group does.
+// BundleRun tests bundles, which are holds over several events, across groups that each have their own clock and model. One group,
+// the bundle's home, decides its state. A coordinator makes one step at a time, and may crash between any two. Its commands may
+// arrive twice, late, or after its crash. A driver finishes what is left, as the leader of a group does.
 type BundleRun struct {
 	property.Dice
 	runs         []*Run // group n is runs[n-1]

@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// allowedStates lists the allowed states of a bundle in another group, by its state in the home group. The other
-// group may be behind, but never ahead.
+// allowedStates maps the state of a bundle (a multi-event hold) in its home group, which decides it, to the states that it may have
+// in the other groups, its guests. A guest may be behind, but never ahead.
 var allowedStates = map[shard.BundleState][]shard.BundleState{
 	shard.BundleOpen:      {shard.BundleOpen},
 	shard.BundleHeld:      {shard.BundleOpen, shard.BundleHeld},

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// coordinator makes one hold over several groups, one command a step: begin in the home group, prepare in
-// all groups in ascending order, commit or give up, and tell the other groups.
+// coordinator makes a bundle, which is one hold over several groups, by two-phase commit with one command a step. It begins in the
+// home group, which decides, prepares in all groups in ascending order, commits or aborts, and tells the other groups.
 type coordinator struct {
 	home   uint16
 	send   sender
@@ -133,7 +133,7 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	for _, g := range out.Granted {
 		p := shard.Part{Group: w.group, Event: g.Event, Hold: g.Hold}
 		if w.group == c.home {
-			p.Group = 0
+			p.Group = 0 // in a part, 0 means the group that stores the bundle
 		}
 		parts = append(parts, p)
 	}

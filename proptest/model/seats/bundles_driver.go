@@ -11,14 +11,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// busy returns a group's unfinished bundles in the order of their numbers.
+// busy returns a group's unfinished bundles (multi-event holds) in the order of their numbers.
 func (x *BundleRun) busy(group uint16) []shard.BundleInfo {
 	list := x.state(group).BusyBundles(nil)
 	slices.SortFunc(list, func(a, b shard.BundleInfo) int { return cmp.Compare(a.Number, b.Number) })
 	return list
 }
 
-// drive makes one step for one unfinished bundle of a random group.
+// drive makes one step for one unfinished bundle of a random group, as its leader does after a coordinator has crashed.
 func (x *BundleRun) drive() error {
 	group := uint16(1 + x.Roll(len(x.runs)))
 	list := x.busy(group)
@@ -37,7 +37,7 @@ type sender func(to uint16, op Op) (shard.Result, bool, error)
 // advanceBundle makes the next step that a bundle needs.
 func (x *BundleRun) advanceBundle(group uint16, b shard.BundleInfo, send sender) error {
 	switch {
-	case b.Home != 0:
+	case b.Home != 0: // another group, its home, decides it
 		return x.advanceGuest(group, b, send)
 	case b.State == shard.BundleOpen:
 		_, _, err := send(group, &shard.Decide{Bundle: b.Number, Late: true})
@@ -78,7 +78,7 @@ func (x *BundleRun) Finish() error {
 		}
 	}
 	x.delayed = nil
-	if err := errors.Join(x.finishCheckouts(), x.finishAll(4_001)); err != nil {
+	if err := errors.Join(x.finishCheckouts(), x.finishAll(4_001)); err != nil { // just past the longest Begin.Wait
 		return err
 	}
 	if err := x.checkAgreed(); err != nil {

@@ -5,8 +5,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// reserveAgain reserves the seats of a late payment in several groups again, and sets the result in the
-// provider's report. If send loses commands, it may give up on the way; then the report has no result.
+// reserveAgain handles a payment that arrives after its multi-event hold (a bundle) has expired. It claims the seats again, and puts
+// the new hold (Anew) or the failure (Gone) into the report. If send loses too many commands, it gives up and sets neither.
 func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *shard.Settle, send sender) error {
 	old := x.runs[group-1].m.Events[c.Event].Find(c.Hold)
 	if old == nil || old.Bundle == nil {
@@ -52,7 +52,7 @@ func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordi
 	for i := range x.runs {
 		w := wanted{group: uint16(i + 1)}
 		for _, p := range old.Bundle.Parts {
-			if at := p.Group; at == w.group || at == 0 && w.group == home {
+			if at := p.Group; at == w.group || at == 0 && w.group == home { // group 0 stands for home, the deciding group
 				w.items = append(w.items, inventory.Item{Event: p.Event, Seats: x.runs[i].m.Events[p.Event].Find(p.Part.Hold).Seats})
 			}
 		}

@@ -142,7 +142,7 @@ func (a *providerAccount) refund(step, amount int64) shard.Report {
 }
 
 // finishCheckouts handles open checkouts until none is left. In its first rounds commands may be lost, in the
-// last ones none: a fuzzer's dice that are used up would otherwise lose every command.
+// last ones none: once a fuzzer's input is used up, its rolls would otherwise lose every command.
 func (x *BundleRun) finishCheckouts() error {
 	for round := range 20 {
 		send := x.send

@@ -133,7 +133,7 @@ func (m *Model) compareFeed(s *shard.State) error {
 	return nil
 }
 
-// compareAside compares the changes that a webhook refused.
+// compareAside compares a webhook's dead letters: the changes that its receiver rejected.
 func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 	var got []ModelAside
 	for a := range s.AsideChanges(subscriber) {

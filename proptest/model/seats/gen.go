@@ -100,7 +100,7 @@ func (g *gen) token(e *ModelEvent, hold uint32) uint64 {
 	return e.token(hold)
 }
 
-// target returns a hold of an event; now and then it is the first hold of a bundle.
+// target returns a hold of an event. Sometimes it is the first hold of a bundle (a multi-event hold), which stands for all of it.
 func (g *gen) target() (no uint32, e *ModelEvent, n uint32) {
 	if b := g.homeBundle(); b != nil {
 		p := b.Parts[0]

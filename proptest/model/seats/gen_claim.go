@@ -171,7 +171,7 @@ func (g *gen) allot() Op {
 	return &shard.Allot{Event: no, Seats: g.seats(e, 2), Name: []byte{name}, Hash: hash, Reason: []byte("why")[:g.Roll(4)], Key: g.key()}
 }
 
-// txn returns a bundle that this group knows, or an unknown one.
+// txn returns the id of a bundle (a multi-event hold), usually one that this group knows. Home 0 means that this group decides it.
 func (g *gen) txn() shard.Txn {
 	if b := g.someBundle(); b != nil && g.Roll(3) > 0 {
 		if b.Home == 0 {

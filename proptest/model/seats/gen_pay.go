@@ -190,7 +190,7 @@ func (g *gen) deliver() Op {
 	if property.OneIn(g.Dice, 2) {
 		c.Subscriber[0] = byte(g.Roll(maxSubscriber))
 	}
-	switch n := c.Subscriber[0]; { // without a roll of their own, so that the other actions keep theirs
+	switch n := c.Subscriber[0]; { // no extra roll, which would change what existing seeds generate
 	case c.Gone && n%2 == 1 && n > 1:
 		return &shard.KeyFeed{Secret: [16]byte{n}}
 	case n >= 4 && c.Seq%2 == 1:

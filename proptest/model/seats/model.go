@@ -11,7 +11,7 @@ import (
 )
 
 // Model is what the events of a group must be: lists and maps, in which every result is found by a search
-// through everything. It follows the contract (api/README.md and the documentation of shard) and shares only types
+// through everything. It follows the contract (docs/api and the documentation of shard) and shares only types
 // and constants with shard, so the two can agree only if both are right.
 //
 // Every command is checked in the same order: the event exists; the key is known; the event has room for
@@ -21,8 +21,8 @@ type Model struct {
 	Charts  map[[32]byte]uint32            // complete charts, with their number of seats
 	Plans   map[[32]byte]*seating.PlanSpec // the charts that are plans
 	Events  []*ModelEvent
-	Bundles []*ModelBundle
-	Version uint32 // see shard.Upgrade
+	Bundles []*ModelBundle // the multi-event holds
+	Version uint32         // see shard.Upgrade
 
 	Checkouts []*ModelCheckout
 	Endings   []shard.EndingInfo
@@ -49,8 +49,8 @@ type ModelEvent struct {
 
 // ModelEra is an era, which begins with a restore.
 type ModelEra struct {
-	Holds int // number of holds before it
-	Base  uint64
+	Holds int    // number of holds before it
+	Base  uint64 // added to a hold's number to give its fencing token
 }
 
 // ModelChannel is a channel: seats for buyers who know its key.

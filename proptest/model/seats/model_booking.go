@@ -45,7 +45,7 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 		}
 		return
 	}
-	if !h.refuseWhilePaying(out) {
+	if !h.checkNotPaying(out) {
 		return
 	}
 	b := m.sellAll(now, e, h, c)
@@ -58,7 +58,7 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 
 func negative(amount int64) bool { return amount < 0 }
 
-// sellAll turns a hold into a booking, with all of its bundle.
+// sellAll turns a hold into a booking. If it is part of a bundle (a multi-event hold), the other parts are booked too.
 func (m *Model) sellAll(now int64, e *ModelEvent, h *ModelHold, c *shard.Book) *ModelBooking {
 	b := e.sell(now, h, *c)
 	if h.Bundle != nil {
@@ -86,7 +86,7 @@ func (m *Model) sellRest(now int64, b *ModelBundle, first *ModelBooking, c *shar
 		switch {
 		case i == 0:
 			p.Amount, p.Booking = c.Amount, first.Number
-		case p.Group == 0:
+		case p.Group == 0: // in this group
 			p.Booking = m.Events[p.Event].sell(now, p.Hold, shard.Book{Amount: p.Amount, Currency: c.Currency, Payment: c.Payment}).Number
 		}
 	}

@@ -8,11 +8,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// bundlesTogether is how many bundles with consecutive numbers are forgotten together. All of them must
+// bundlesPerChunk is how many bundles with consecutive numbers are forgotten together. All of them must
 // have ended at least Retention ago, and no group may still have to be told.
-const bundlesTogether = 64
+const bundlesPerChunk = 64
 
-// ModelBundle is a bundle of holds. The model never removes bundles, but marks them as forgotten.
+// ModelBundle is a multi-event hold, with one hold (a part) for each event. Its home group decides its state. A part's Group is 0 if
+// it is in this group. The model never removes bundles, but marks them as forgotten.
 type ModelBundle struct {
 	Number    uint32
 	State     shard.BundleState
@@ -20,9 +21,9 @@ type ModelBundle struct {
 	At        uint32 // its number in the home group
 	Parts     []ModelPart
 	Pending   []uint16 // groups that do not know its present state yet
-	Since     int64    // while open: when it began
+	Since     int64    // while open: in the home group the deadline of its commit, elsewhere when it was prepared
 	EndedAt   int64
-	Life      inventory.Life // of its events in other groups
+	Life      inventory.Life // how long its events in other groups let a hold last
 	Key       inventory.Key  // while open, in the home group
 	Forgotten bool
 }
@@ -158,11 +159,11 @@ func (b *ModelBundle) busy() bool {
 // bundlesForgettable returns when the 64 bundles from index first can be forgotten; math.MaxInt64 if that
 // is not known yet.
 func (m *Model) bundlesForgettable(first int) int64 {
-	if len(m.Bundles) < first+bundlesTogether || m.Bundles[first].Forgotten {
+	if len(m.Bundles) < first+bundlesPerChunk || m.Bundles[first].Forgotten {
 		return math.MaxInt64
 	}
 	last := int64(0)
-	for _, b := range m.Bundles[first : first+bundlesTogether] {
+	for _, b := range m.Bundles[first : first+bundlesPerChunk] {
 		if b.State != shard.BundleEnded || len(b.Pending) > 0 {
 			return math.MaxInt64
 		}
@@ -172,9 +173,9 @@ func (m *Model) bundlesForgettable(first int) int64 {
 }
 
 func (m *Model) forgetBundles(now int64, left int) int {
-	for first := 0; first < len(m.Bundles) && left > 0; first += bundlesTogether {
+	for first := 0; first < len(m.Bundles) && left > 0; first += bundlesPerChunk {
 		if m.bundlesForgettable(first) <= now {
-			for _, b := range m.Bundles[first : first+bundlesTogether] {
+			for _, b := range m.Bundles[first : first+bundlesPerChunk] {
 				b.Forgotten = true
 			}
 			left--

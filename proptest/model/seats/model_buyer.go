@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has what limits buyers: the seats that they hold at a time, the life of holds, and their shares of the
-// idempotency table.
+// This file models the limits on buyers: how many seats they hold at a time, how long a hold may last with all its extensions (its
+// life), and their shares of the idempotency table.
 
 // Offer is a call of shard.State.Offer.
 type Offer struct {
@@ -44,8 +44,8 @@ func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Resul
 }
 
 const (
-	hour   = 3_600_000
-	noLife = math.MaxInt64 / 2 // a life without an end, to which a time can still be added
+	hour          = 3_600_000
+	unlimitedLife = math.MaxInt64 / 2 // a life without an end, to which a time can still be added
 )
 
 // life returns for how many milliseconds the event lets a caller keep a hold.
@@ -56,11 +56,11 @@ func (e *ModelEvent) life(buyer bool) int64 {
 	case buyer:
 		return 2 * hour
 	}
-	return noLife
+	return unlimitedLife
 }
 
-// cut returns the TTL that a new hold gets in this event.
-func (e *ModelEvent) cut(ttl int64) int64 {
+// capTTL caps the TTL of a new hold at the event's limit. A TTL of over an hour needs a permission, and is exempt.
+func (e *ModelEvent) capTTL(ttl int64) int64 {
 	if ttl > hour {
 		return ttl
 	}
@@ -140,14 +140,14 @@ func (e *ModelEvent) refuseKey(k *inventory.Key) error {
 	return nil
 }
 
-// charge adds a record that no request finds to the share of a buyer, if there is room.
+// charge uses up one entry of a buyer's share of the idempotency table, if there is room. No request matches that entry.
 func (e *ModelEvent) charge(now int64, k *inventory.Key) {
 	if k.Buyer() != 0 && e.refuseKey(k) == nil {
 		e.Answers = append(e.Answers, ModelAnswer{Key: inventory.Key{Print: k.Print}, At: now})
 	}
 }
 
-// sameRequest compares fingerprints. That of a buyer has only its first half.
+// sameRequest compares the fingerprints of two requests. In a buyer's key, only the first 16 bytes are the fingerprint.
 func sameRequest(a, b inventory.Key) bool {
 	if a.Buyer() != 0 || b.Buyer() != 0 {
 		clear(a.Print[16:])

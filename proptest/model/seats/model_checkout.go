@@ -157,8 +157,8 @@ func (m *Model) addCheckout(k ModelCheckout) *ModelCheckout {
 	return &k
 }
 
-// refuseWhilePaying refuses a command that is not possible while the hold is being paid.
-func (h *ModelHold) refuseWhilePaying(out *shard.Result) bool {
+// checkNotPaying puts a rejection into out if the hold is being paid. It reports whether the command may proceed.
+func (h *ModelHold) checkNotPaying(out *shard.Result) bool {
 	if h.Paying != 0 {
 		out.Err, out.Number, out.Checkout = shard.ErrPaymentOpen, h.Paying, shard.CheckoutPaying
 	}
@@ -194,17 +194,17 @@ func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 	k.State, k.EndedAt, k.Taken, k.Refunding, k.Next = st, now, false, 0, 0
 }
 
-// checkoutsTogether is how many checkouts with consecutive numbers are forgotten together. All of them must
+// checkoutsPerChunk is how many checkouts with consecutive numbers are forgotten together. All of them must
 // have been complete for at least Retention. Those that were captured in time need no wait, because the
 // booking has all their data.
-const checkoutsTogether = 64
+const checkoutsPerChunk = 64
 
 func (m *Model) checkoutsForgettable(first int) int64 {
-	if len(m.Checkouts) < first+checkoutsTogether || m.Checkouts[first].Forgotten {
+	if len(m.Checkouts) < first+checkoutsPerChunk || m.Checkouts[first].Forgotten {
 		return never
 	}
 	at := int64(0)
-	for _, k := range m.Checkouts[first : first+checkoutsTogether] {
+	for _, k := range m.Checkouts[first : first+checkoutsPerChunk] {
 		switch {
 		case k.Busy():
 			return never
@@ -218,9 +218,9 @@ func (m *Model) checkoutsForgettable(first int) int64 {
 }
 
 func (m *Model) forgetCheckouts(now int64, left int) {
-	for first := 0; first < len(m.Checkouts) && left > 0; first += checkoutsTogether {
+	for first := 0; first < len(m.Checkouts) && left > 0; first += checkoutsPerChunk {
 		if m.checkoutsForgettable(first) <= now {
-			for _, k := range m.Checkouts[first : first+checkoutsTogether] {
+			for _, k := range m.Checkouts[first : first+checkoutsPerChunk] {
 				k.Forgotten = true
 			}
 			left--

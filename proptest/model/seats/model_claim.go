@@ -274,7 +274,7 @@ func (e *ModelEvent) house(channel int) *house {
 func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shard.Result) {
 	ends := now + c.TTL
 	for _, k := range picks {
-		ends = min(ends, now+m.Events[c.Items[k.item].Event].cut(c.TTL))
+		ends = min(ends, now+m.Events[c.Items[k.item].Event].capTTL(c.TTL))
 	}
 	var b *ModelBundle
 	switch {

@@ -7,9 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// holdsTogether is how many holds with consecutive numbers are forgotten together: when all of them exist
+// holdsPerChunk is how many holds with consecutive numbers are forgotten together: when all of them exist
 // and have ended, Retention after the last one.
-const holdsTogether = 64
+const holdsPerChunk = 64
 
 // never is the due time of something whose time is not known yet.
 const never = int64(math.MaxInt64)
@@ -36,14 +36,14 @@ func (m *Model) sweep(now int64, e *ModelEvent, left *int, out *shard.Result) {
 		e.Answers = e.Answers[1:]
 		*left--
 	}
-	for first := 0; first < len(e.Holds); first += holdsTogether {
-		m.sweepHolds(now, e, e.together(first), left, out)
+	for first := 0; first < len(e.Holds); first += holdsPerChunk {
+		m.sweepHolds(now, e, e.holdChunk(first), left, out)
 	}
 	m.endBundles(now)
 }
 
-func (e *ModelEvent) together(first int) []*ModelHold {
-	return e.Holds[first:min(first+holdsTogether, len(e.Holds))]
+func (e *ModelEvent) holdChunk(first int) []*ModelHold {
+	return e.Holds[first:min(first+holdsPerChunk, len(e.Holds))]
 }
 
 func (m *Model) sweepHolds(now int64, e *ModelEvent, holds []*ModelHold, left *int, out *shard.Result) {
@@ -64,7 +64,7 @@ func (m *Model) sweepHolds(now int64, e *ModelEvent, holds []*ModelHold, left *i
 
 // forgettable returns when these holds can be forgotten; math.MaxInt64 if that is not known yet.
 func forgettable(holds []*ModelHold) int64 {
-	if len(holds) < holdsTogether || holds[0].Forgotten {
+	if len(holds) < holdsPerChunk || holds[0].Forgotten {
 		return math.MaxInt64
 	}
 	last := int64(0)
@@ -89,18 +89,18 @@ func (m *Model) Moments() []int64 {
 				at = append(at, h.Ends)
 			}
 		}
-		for first := 0; first < len(e.Holds); first += holdsTogether {
-			if t := forgettable(e.together(first)); t != math.MaxInt64 {
+		for first := 0; first < len(e.Holds); first += holdsPerChunk {
+			if t := forgettable(e.holdChunk(first)); t != math.MaxInt64 {
 				at = append(at, t)
 			}
 		}
 	}
-	for first := 0; first < len(m.Bundles); first += bundlesTogether {
+	for first := 0; first < len(m.Bundles); first += bundlesPerChunk {
 		if t := m.bundlesForgettable(first); t != math.MaxInt64 {
 			at = append(at, t)
 		}
 	}
-	for first := 0; first < len(m.Checkouts); first += checkoutsTogether {
+	for first := 0; first < len(m.Checkouts); first += checkoutsPerChunk {
 		if t := m.checkoutsForgettable(first); t != never {
 			at = append(at, t)
 		}

@@ -19,7 +19,7 @@ type ModelFeed struct {
 type ModelSubscriber struct {
 	ID    [16]byte
 	Seq   uint64
-	Aside []ModelAside // also changes that a later one has replaced, which no longer count
+	Aside []ModelAside // its dead letters, including superseded changes, which no longer count
 }
 
 // ModelAside is a rejected change that was dead-lettered.
@@ -67,8 +67,8 @@ func (m *Model) place(at int64, b *ModelBooking, kind inventory.ChangeKind) {
 	b.Last = inventory.FeedEntry{Seq: m.Feed.Seq, Kind: kind, At: at, Event: b.Event, Booking: b.Number}
 }
 
-// hasRoomFor reports whether the feed takes a new subscriber. With a key, those of venues are counted apart, and the generators
-// do not reach their limit.
+// hasRoomFor reports whether the feed accepts a new subscriber. Once the feed has a key, the webhooks of venues have a separate
+// limit, which the generators never reach.
 func (m *Model) hasRoomFor(id [16]byte) bool {
 	apart := func(id [16]byte) bool { return !m.Feed.Key.IsZero() && shard.IsVenueSubscriber(id) }
 	counted := slices.DeleteFunc(slices.Clone(m.Feed.Subscribers), func(h ModelSubscriber) bool { return apart(h.ID) })

@@ -21,9 +21,9 @@ type ModelHold struct {
 	Lease     bool
 	Buyer     bool // a buyer has claimed it, or was offered it
 	Offer     bool
-	Bundle    *ModelBundle
-	Paying    uint32 // number of the checkout that pays for it; 0: none
-	Forgotten bool   // it can no longer be read
+	Bundle    *ModelBundle // the multi-event hold that it is part of, or nil
+	Paying    uint32       // number of the checkout that pays for it; 0: none
+	Forgotten bool         // it can no longer be read
 }
 
 // isDue reports whether a hold has reached its end, even if it has not been swept yet. At exactly its end,
@@ -45,7 +45,7 @@ func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 		}
 		return
 	}
-	h := m.grant(now, e, ModelHold{Seats: slices.Clone(c.Seats), Holder: string(c.Holder), Ends: now + e.cut(c.TTL), Lease: c.Lease, Buyer: c.Buyer})
+	h := m.grant(now, e, ModelHold{Seats: slices.Clone(c.Seats), Holder: string(c.Holder), Ends: now + e.capTTL(c.TTL), Lease: c.Lease, Buyer: c.Buyer})
 	e.answerHold(h, h.Ends, out)
 	e.remember(now, &c.Key, out)
 }
@@ -268,7 +268,7 @@ func (m *Model) extend(now int64, c *shard.Extend, out *shard.Result) {
 		return
 	}
 	h := m.usableHold(now, e, c.Hold, c.Token, out)
-	if h == nil || !h.refuseWhilePaying(out) {
+	if h == nil || !h.checkNotPaying(out) {
 		return
 	}
 	end, ok := m.extendedEnd(now, e, h, c, out)

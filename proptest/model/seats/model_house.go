@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// house implements the rules for best seats, substitutes and orphans in their simplest form: it tries every
-// seat. free has the seats that can be taken.
+// house implements the rules for best seats, substitutes and orphans (free seats without a free neighbour) by brute force. free has
+// the seats that can be taken.
 type house struct {
 	spec *seating.PlanSpec
 	free []bool

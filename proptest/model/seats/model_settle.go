@@ -123,7 +123,7 @@ func (m *Model) returnUnwanted(now int64, k *ModelCheckout, c *shard.Settle) {
 }
 
 // onLatePaid handles money for a hold that has ended. For a hold over several events, the seats must have
-// been reserved again before that.
+// been reserved again before that: the report then has the new hold in Anew, or Gone if the seats are taken.
 func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	h := e.Find(k.Hold)
 	switch {

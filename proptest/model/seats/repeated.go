@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Repeated is a command that may have been applied before with the key's former hash.
+// Repeated is a command whose idempotency key has two hashes. An earlier attempt may have been applied under the Former one.
 type Repeated struct {
 	Op     Op // has a key
 	Former [16]byte

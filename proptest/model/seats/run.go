@@ -21,10 +21,10 @@ type Entry struct {
 type Run struct {
 	gen
 	state *shard.State
-	now   int64 // time of the last command
-	stamp int64 // the leader's clock; behind now after a failover
-	last  shard.Result
-	out   shard.Result
+	now   int64        // time of the last command
+	stamp int64        // the leader's clock; behind now after a failover
+	last  shard.Result // the model's result of the last command
+	out   shard.Result // the state machine's
 
 	// OnOp, if set, gets each command with its timestamp before it runs. OnResult gets each command with its
 	// result.
@@ -65,7 +65,7 @@ func (x *Run) Do(op Op) error {
 	known := x.asKnown(now, op)
 	asked := x.readBefore(now, known)
 	x.holdsBefore = x.m.holds()
-	sum := x.sumBefore(known)
+	sum := x.digestBefore(known)
 	Apply(x.state, now, op, &x.out)
 	want := x.m.Apply(now, op)
 	x.last = want
@@ -134,7 +134,7 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 		return fmt.Errorf("%s\nits key is known: %v, model %v", show(op), f.known, known)
 	}
 	if f.known && !invalid {
-		f.recalled.Event = want.Event // for a claim with AnyOf only the claim knows the event
+		f.recalled.Event = want.Event // for a claim with Any, only the claim knows the event
 		if err := CompareResult(op, f.recalled, want); err != nil {
 			return err
 		}
@@ -148,8 +148,8 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	return nil
 }
 
-// isException reports commands whose result has more than the table of keys knows: the key of a payment in
-// flight is in the checkout, and a checkout's present state comes from the log.
+// isException reports whether to skip the comparison, because the idempotency table does not have the command's whole result: the key
+// of a payment in flight is in its checkout, and a checkout's state may have changed since.
 func (f *knownBefore) isException(op Op, want *shard.Result) bool {
 	switch op.(type) {
 	case *shard.Settle:

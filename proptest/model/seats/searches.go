@@ -115,14 +115,14 @@ func (x *SearchRun) channel() [16]byte {
 	return [16]byte{property.Pick[byte](x.Dice, 0, 0, 0, 0, 0, 0, 1, 2)}
 }
 
-// seats returns up to most seats with consecutive numbers, often near those of a hold.
-func (x *SearchRun) seats(event uint32, most int) []uint32 {
+// seats returns up to limit seats with consecutive numbers, often near those of a hold.
+func (x *SearchRun) seats(event uint32, limit int) []uint32 {
 	count := int(x.S.Event(event).Seats())
 	first := x.Roll(count)
 	if len(x.holds) > 0 && property.OneIn(x.Dice, 2) {
 		first = min(int(property.Pick(x.Dice, x.holds...).Seats[0])+x.Roll(12), count-1)
 	}
-	return seatsFrom(first, min(1+x.Roll(most), count-first))
+	return seatsFrom(first, min(1+x.Roll(limit), count-first))
 }
 
 // request returns a request with any of the options of Best.
@@ -169,7 +169,7 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	case refused && early.Err != out.Err:
 		return fmt.Errorf("%+v, %+v: rejected early with %v, but the result is %v", it, it.Best, early.Err, out.Err)
 	case out.Err == inventory.ErrUnknownChannel, it.Best == nil && slices.Equal(want, it.Seats) && out.Err != nil:
-		return nil // the rules refuse what was not found by a search
+		return nil // no search was involved in this rejection
 	case want == nil && out.Err == inventory.ErrSeatsUnavailable:
 		x.Reached["nothing found"]++
 		if refused && it.Best != nil && e.Counts().Available >= uint32(it.Best.Quantity) {
@@ -219,7 +219,7 @@ func (x *SearchRun) overrunRing(event uint32) {
 	}
 }
 
-// growChart moves an event to a chart with a new row in front of the first chart's, which lacks its last seat if that is not sold.
+// growChart changes an event's chart: it adds a row at the front, and removes the last seat unless that is held or booked.
 func (x *SearchRun) growChart(event uint32) error {
 	e := x.S.Event(event)
 	if e.ChartHasChanged() {

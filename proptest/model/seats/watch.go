@@ -9,19 +9,19 @@ import (
 // watcher knows only what it read after each notification of a change, like the workers that execute
 // checkouts and the callers that wait for them.
 type watcher struct {
-	begun bool
-	since uint64
-	known map[uint32]shard.CheckoutInfo
-	end   uint64 // end of the feed
-	had   [maxSubscriber]uint64
-	again [maxSubscriber]int // number of messages that each subscriber must be sent again
+	begun     bool
+	since     uint64 // the state's ChangeCount at the last read
+	known     map[uint32]shard.CheckoutInfo
+	end       uint64 // end of the feed
+	delivered [maxSubscriber]uint64
+	retries   [maxSubscriber]int // number of messages that each subscriber must be sent again
 }
 
 // follow reads the changed checkouts, and checks that the watcher then knows all of them.
 func (w *watcher) follow(s *shard.State) error {
-	moves := s.ChangeCount()
+	changes := s.ChangeCount()
 	moved, ok := s.ChangedCheckouts(w.since, nil)
-	still := w.begun && moves == w.since
+	unnotified := w.begun && changes == w.since
 	if !w.begun || !ok {
 		w.known = make(map[uint32]shard.CheckoutInfo)
 		moved = nil
@@ -34,33 +34,33 @@ func (w *watcher) follow(s *shard.State) error {
 			w.known[n] = c
 		}
 	}
-	w.begun, w.since = true, moves
+	w.begun, w.since = true, changes
 	for n := range s.Checkouts() {
 		c, ok := s.Checkout(n + 1)
 		if known := w.known[n+1]; ok && !sameCheckout(known, c) {
 			return fmt.Errorf("checkout %d changed without a notification: the watcher knows %+v, but it is %+v", n+1, known, c)
 		}
 	}
-	return w.followFeed(s, still)
+	return w.followFeed(s, unnotified)
 }
 
 // followFeed checks that there was a notification if the feed has grown.
-func (w *watcher) followFeed(s *shard.State, still bool) error {
-	var had [maxSubscriber]uint64
-	var again [maxSubscriber]int
-	for id := range had {
-		had[id] = s.DeliveredUpTo([16]byte{byte(id)})
+func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
+	var delivered [maxSubscriber]uint64
+	var retries [maxSubscriber]int
+	for id := range delivered {
+		delivered[id] = s.DeliveredUpTo([16]byte{byte(id)})
 		for a := range s.AsideChanges([16]byte{byte(id)}) {
 			if a.Retry {
-				again[id]++
+				retries[id]++
 			}
 		}
 	}
-	if still && (s.FeedEnd() != w.end || had != w.had || again != w.again) {
+	if unnotified && (s.FeedEnd() != w.end || delivered != w.delivered || retries != w.retries) {
 		return fmt.Errorf("there was no notification since change %d, but the end of the feed went from %d to %d, the deliveries from %d to %d, the changes to send again from %d to %d",
-			w.since, w.end, s.FeedEnd(), w.had, had, w.again, again)
+			w.since, w.end, s.FeedEnd(), w.delivered, delivered, w.retries, retries)
 	}
-	w.end, w.had, w.again = s.FeedEnd(), had, again
+	w.end, w.delivered, w.retries = s.FeedEnd(), delivered, retries
 	return nil
 }
 
@@ -86,29 +86,28 @@ func (x *Run) newEra() error {
 	return nil
 }
 
-// sumBefore has the state's digest before a command that may change only a checkout or a subscriber's list, and
-// that checkout.
-type sumBefore struct {
+// digestBefore has the state's digest before a Settle or a SetAside, and for a Settle also its checkout.
+type digestBefore struct {
 	c      shard.CheckoutInfo
 	aside  bool // the command may change the list of a subscriber's refused changes
 	digest uint64
 }
 
-func (x *Run) sumBefore(op Op) (was sumBefore) {
+func (x *Run) digestBefore(op Op) (was digestBefore) {
 	switch c := op.(type) {
 	case *shard.Settle:
 		if k := x.m.checkout(c.Checkout); k != nil {
-			was = sumBefore{c: k.CheckoutInfo, digest: x.state.Digest()}
+			was = digestBefore{c: k.CheckoutInfo, digest: x.state.Digest()}
 		}
 	case *shard.SetAside:
-		was = sumBefore{aside: c.Step != shard.AsideSet, digest: x.state.Digest()}
+		was = digestBefore{aside: c.Step != shard.AsideSet, digest: x.state.Digest()}
 	}
 	return was
 }
 
 // compare checks that the digest has changed if the command changed a checkout or a subscriber's list. Otherwise
 // replicas could differ there without notice.
-func (was sumBefore) compare(x *Run) error {
+func (was digestBefore) compare(x *Run) error {
 	if was.aside && x.last.Count > 0 && x.state.Digest() == was.digest {
 		return fmt.Errorf("a subscriber's list of refused changes has changed, but the digest is still %016x", was.digest)
 	}

@@ -14,17 +14,17 @@ import (
 
 const never = time.Duration(math.MaxInt64)
 
-// conn is one end of a TCP connection: bytes arrive in order and late, and wait while their link is blocked.
+// conn is one end of a simulated TCP connection. Bytes arrive in order after a delay, and wait while their link is blocked.
 type conn struct {
 	process *Process
 	peer    *conn
 	addr    net.Addr
-	in      []packet
-	unread  int // bytes in in
+	inbox   []packet
+	unread  int // the total size of the packets in the inbox
 	closed  bool
 	broken  bool // it was reset
 
-	readBy, writeBy time.Duration // the deadlines, in true time
+	readBy, writeBy time.Duration // the deadlines, in true time: that of Now, without a process's drift
 	reader, writer  *time.Timer   // each fires when a blocked call should check again
 }
 
@@ -48,10 +48,10 @@ func arm(t *time.Timer, at time.Duration) {
 
 // nextArrival returns when the next packet can be read.
 func (c *conn) nextArrival() time.Duration {
-	if len(c.in) == 0 || c.in[0].at > 0 && !c.peer.process.Host.reaches(c.process.Host) {
+	if len(c.inbox) == 0 || c.inbox[0].at > 0 && !c.peer.process.Host.reaches(c.process.Host) {
 		return never
 	}
-	return c.in[0].at
+	return c.inbox[0].at
 }
 
 // isFull reports whether the peer must wait before it sends more.
@@ -62,7 +62,7 @@ func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 func (c *conn) send(data []byte, err error) {
 	to := c.peer
 	to.unread += len(data)
-	if to.in = append(to.in, packet{Now() + latency(c.process.Host, to.process.Host), data, err}); len(to.in) == 1 {
+	if to.inbox = append(to.inbox, packet{Now() + latency(c.process.Host, to.process.Host), data, err}); len(to.inbox) == 1 {
 		to.armReader()
 	}
 }
@@ -87,15 +87,15 @@ func (c *conn) take(b []byte) (n int, err error) {
 	if c.isFull() {
 		arm(c.peer.writer, 0)
 	}
-	for n < len(b) && Now() >= c.nextArrival() && c.in[0].err == nil {
-		p := &c.in[0]
+	for n < len(b) && Now() >= c.nextArrival() && c.inbox[0].err == nil {
+		p := &c.inbox[0]
 		copied := copy(b[n:], p.data)
 		if n, p.data = n+copied, p.data[copied:]; len(p.data) == 0 {
-			c.in = c.in[1:]
+			c.inbox = c.inbox[1:]
 		}
 	}
 	if c.unread -= n; n == 0 {
-		err = c.in[0].err
+		err = c.inbox[0].err
 	}
 	return n, err
 }
@@ -105,7 +105,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		switch {
 		case c.closed:
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: net.ErrClosed}
-		case c.broken || c.peer.closed && Now() >= c.nextArrival() && c.in[0].err != nil:
+		case c.broken || c.peer.closed && Now() >= c.nextArrival() && c.inbox[0].err != nil:
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: syscall.EPIPE}
 		case Now() >= c.writeBy:
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: os.ErrDeadlineExceeded}
@@ -129,16 +129,16 @@ func (c *conn) Close() error {
 
 func (c *conn) close() {
 	if !c.closed {
-		c.closed, c.in = true, nil
+		c.closed, c.inbox = true, nil
 		c.send(nil, io.EOF)
 		c.wake()
 		arm(c.peer.writer, 0)
 	}
 }
 
-// reset needs no link: its packet has no time of arrival.
+// reset breaks the connection at once. Its error packet has the arrival time 0, which nextArrival lets pass a blocked link.
 func (c *conn) reset() {
-	c.broken, c.in = true, []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
+	c.broken, c.inbox = true, []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
 	c.wake()
 }
 

@@ -15,8 +15,8 @@ import (
 
 const sectorSize = 512
 
-// Disk is a directory of real files, which play the page cache, so that bbolt can map them. Beside them it remembers what a power
-// loss could bring back: see power.go.
+// Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Disk also
+// remembers the old content of all that is not synced, which a power loss may bring back: see power.go.
 type Disk struct {
 	Dir      string
 	SyncTime time.Duration // about how long an fsync takes
@@ -30,7 +30,7 @@ type Disk struct {
 	files  map[inode]*unsynced
 	dirs   map[inode]*directory
 	caller *Process       // of the system call that is being recorded
-	kept   map[inode]bool // the files that have a link in the attic
+	kept   map[inode]bool // the files with an extra hard link, so that a power loss can undo their removal
 }
 
 type inode = uint64
@@ -69,7 +69,8 @@ func (d *Disk) Inherited(path string) bool {
 	return u != nil && u.writer.Dead() && len(u.sectors) > len(u.lost)
 }
 
-// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call.
+// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call. For "open",
+// off holds the flags. For "write", a negative off means the file's current offset.
 func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	p := current()
 	d := p.Host.Disk

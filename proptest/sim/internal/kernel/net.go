@@ -76,7 +76,7 @@ func closeSockets(p *Process) {
 func dropUndelivered(h *Host) {
 	for _, c := range conns {
 		if c.peer.process.Host == h {
-			c.in = slices.DeleteFunc(c.in, func(p packet) bool { return p.err == nil && (p.at > Now() || !h.reaches(c.process.Host)) })
+			c.inbox = slices.DeleteFunc(c.inbox, func(p packet) bool { return p.err == nil && (p.at > Now() || !h.reaches(c.process.Host)) })
 		}
 	}
 }

@@ -30,7 +30,7 @@ type entry struct {
 	isDir bool
 }
 
-// attic has a hard link to each file that a listing names, so that a power loss can bring it back after its removal.
+// attic returns the path of the extra hard link that each listed file gets, so that a power loss can undo its removal.
 func (d *Disk) attic(file inode) string { return fmt.Sprintf("%s.attic/%d", d.Dir, file) }
 
 // directory returns what is known of the directory at path, or nil if there is none. One that was never synced may be empty.
@@ -137,6 +137,7 @@ func (l listing) names() (all []string) {
 func (u *unsynced) revert(path, name string) {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	must(err)
+	// Each unsynced change is lost with a probability of halves/2.
 	size, halves, lost := stat(int(f.Fd())).Size, rand.N(3), 0
 	for _, at := range slices.Sorted(maps.Keys(u.sectors)) {
 		if rand.N(2) < halves || u.lost[at] {

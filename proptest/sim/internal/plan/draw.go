@@ -15,9 +15,9 @@ type Kind string
 // The kinds of faults. Unless its comment says otherwise, each lasts for Fault.For.
 const (
 	Isolate   Kind = "isolate"  // no packet passes between the target and the other servers; clients still reach it
-	Mute      Kind = "mute"     // likewise, but only its own packets are held back
-	Deaf      Kind = "deaf"     // likewise, but only the packets to it
-	CutLink   Kind = "cut-link" // likewise, between the target and one other node
+	Mute      Kind = "mute"     // like Isolate, but only the packets from the target are held back
+	Deaf      Kind = "deaf"     // like Isolate, but only the packets to the target are held back
+	CutLink   Kind = "cut-link" // no packet passes between the target and one other server
 	Firewall  Kind = "firewall" // like Isolate, but connections are reset and refused, which looks like a crash
 	Delay     Kind = "delay"    // its packets are late by up to a twentieth of For
 	Reset     Kind = "reset"    // its connections are reset, once
@@ -27,8 +27,8 @@ const (
 	PowerLoss Kind = "power-loss"
 
 	KillInSync     Kind = "kill-in-fsync"       // like Kill, during one of the next fsyncs
-	PowerInSync    Kind = "power-loss-in-fsync" // likewise for PowerLoss
-	CrashInInstall Kind = "crash-in-install"    // Kill, and either of these two again while it installs a snapshot to catch up
+	PowerInSync    Kind = "power-loss-in-fsync" // like PowerLoss, during one of the next fsyncs
+	CrashInInstall Kind = "crash-in-install"    // Kill, then a second crash in an fsync while it installs a snapshot
 	SlowDisk       Kind = "slow-disk"           // each fsync takes a tenth of For
 	HungDisk       Kind = "hung-disk"           // no fsync returns
 	FullDisk       Kind = "full-disk"           // writes fail with ENOSPC

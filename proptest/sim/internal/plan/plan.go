@@ -22,13 +22,13 @@ type Plan struct {
 	TrailingLogs          int // and keeps so many behind it
 	SegmentKiB            int
 
-	SyncTime, Latency      time.Duration // of an fsync; added to each packet
+	SyncTime, Latency      time.Duration // the duration of an fsync; the delay added to each packet
 	SocketKiB              int           // the buffer of each connection
 	DriftPPM               int           // the most by which a node's clock runs fast or slow
 	YieldEvery, StallEvery int           // see kernel.Config
 
 	Length      time.Duration // of the sale
-	Buyers      int           // arrive in a second
+	Buyers      int           // how many arrive per second
 	Timeout     time.Duration // of one attempt of a call
 	CloseDelay  time.Duration // between a node's failure and its owner's call of Close
 	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
@@ -43,7 +43,7 @@ type Plan struct {
 
 // The values of Plan.Disaster, besides "" for none. Each is also a counter.
 const (
-	MeetAtNodes   = "meet-at-nodes"
+	MeetAtNodes   = "meet-at-nodes"   // the old nodes can reach the restored one
 	MeetAtGateway = "meet-at-gateway" // the nodes of the two clusters cannot reach each other
 	Rehearsal     = "rehearsal"       // the restore does not replace the old cluster
 )

@@ -17,7 +17,7 @@ type Failure struct {
 	History []string // the last faults, starts, stops, elections and warnings
 }
 
-// Counters that are not about a rare path.
+// The names of the counters that measure a run. All other counters count rarely executed code paths: see RarePaths.
 const (
 	Calls        = "calls"
 	Faults       = "faults"
@@ -26,7 +26,7 @@ const (
 	Recovery     = "recovery in ms"      // from the end of the faults until every node sells every event
 )
 
-// Measures lists them.
+// Measures lists the counters above.
 var Measures = []string{Calls, Faults, Elections, LongestPause, Recovery}
 
 // RarePaths returns the counters that a long run must raise. If one stays at 0, the simulator no longer tests what it counts.

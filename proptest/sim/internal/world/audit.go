@@ -92,15 +92,15 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 		if err != nil {
 			return fmt.Errorf("%s's booking: %w", b.holder, err)
 		}
-		if !b.has(got) {
+		if !b.matchesBooking(got) {
 			return fmt.Errorf("%s's booking is %s with %v, but the buyer has %v", b.holder, got.Status, got.SeatIDs, b.parts)
 		}
 	}
 	return enginetest.Check(e)
 }
 
-// has reports whether a booking is as the buyer has left it.
-func (b *buyer) has(booking engine.Booking) bool {
+// matchesBooking reports whether a booking is as the buyer has left it.
+func (b *buyer) matchesBooking(booking engine.Booking) bool {
 	if b.parts == nil {
 		return booking.Status == engine.BookingCancelled
 	}
@@ -109,6 +109,7 @@ func (b *buyer) has(booking engine.Booking) bool {
 	return booking.Status == engine.BookingBooked && i >= 0 && slices.Equal(sorted(booking.SeatIDs), sorted(b.parts[i].SeatIDs))
 }
 
+// compare checks a seat map against what the buyers have. The pit is their standing area; the lawn has only short test holds.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, pit := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount), map[engine.SeatStatus]int{}
 	for _, b := range buyers {

@@ -42,10 +42,10 @@ func startServices() {
 	}
 }
 
-// objectsHit is set once a fault has hit an object of the backup.
-var objectsHit bool
+// backupFaulted is set once a fault has hit an object of the backup.
+var backupFaulted bool
 
-// damageBackup first draws the kind of object, since nearly all are segments.
+// damageBackup deletes or corrupts one object of the backup. It picks a folder first, since nearly all objects are log segments.
 func damageBackup(f plan.Fault) {
 	dirs := []string{"log/", "log/", "base/", "checkpoints/", "erasures/", ""}
 	names := bucket.Names(dirs[rand.N(len(dirs))])
@@ -54,19 +54,19 @@ func damageBackup(f plan.Fault) {
 	}
 	name := names[rand.N(len(names))]
 	announce(f, name)
-	if objectsHit = true; f.Kind == plan.CorruptObject {
+	if backupFaulted = true; f.Kind == plan.CorruptObject {
 		bucket.Corrupt(name)
 		return
 	}
 	until("the store has deleted "+name, func() bool { return bucket.Delete(context.Background(), name) == nil })
 }
 
-// checkBackupAlarm checks that a line of a node's log reports no fault of the backup without a reason.
+// checkBackupAlarm fails the run if a node logs a problem of the backup that no injected fault explains.
 func checkBackupAlarm(line string) {
 	if !strings.Contains(line, "continuous backup has") {
 		return
 	}
-	if strings.Contains(line, "no vector clock") || !objectsHit && (strings.Contains(line, "corrupt backup") || strings.Contains(line, "has lost")) {
+	if strings.Contains(line, "no vector clock") || !backupFaulted && (strings.Contains(line, "corrupt backup") || strings.Contains(line, "has lost")) {
 		fail("backup", "%s", line)
 	}
 }
@@ -75,7 +75,7 @@ func inGap(status engine.BackupStatus, at time.Time) bool {
 	return slices.ContainsFunc(status.Gaps(), func(g engine.BackupGap) bool { return !at.Before(g.From) && at.Before(g.To) })
 }
 
-// checkPromises checks that the store has the latest moment, and each of some others that the status does not put into a gap.
+// checkPromises checks that the backup can restore the latest moment, and each of these moments that its status claims to cover.
 func checkPromises(ctx context.Context, store *storetest.Memory, status engine.BackupStatus, moments []time.Time) error {
 	for _, at := range append(moments, time.Time{}) {
 		if inGap(status, at) {
@@ -101,7 +101,7 @@ func checkRestores() {
 	eventually("backup", func() error {
 		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
 			err := e.FlushBackup(ctx)
-			if store, status = bucket.Clone(), e.BackupStatus(); err != nil || !objectsHit {
+			if store, status = bucket.Clone(), e.BackupStatus(); err != nil || !backupFaulted {
 				return err
 			}
 			return checkPromises(ctx, store, status, moments)
@@ -112,7 +112,7 @@ func checkRestores() {
 	}
 	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
 	if i := slices.IndexFunc(moments, func(at time.Time) bool {
-		return at.After(oldest) && at.After(status.Oldest) && !(objectsHit && inGap(status, at))
+		return at.After(oldest) && at.After(status.Oldest) && !(backupFaulted && inGap(status, at))
 	}); i >= 0 {
 		restore(engine.BackupSource{Store: store, At: moments[i]}, func(ctx context.Context, e *engine.Engine) error {
 			return checkCut(ctx, e, moments[i].Sub(kernel.Start))

@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// provider is the sandbox behind a network: it is slow, is sometimes down, and loses responses. A request takes effect even if its
-// node dies meanwhile.
+// provider is the sandbox payment provider behind a network: it is slow, is sometimes down, and loses responses. A request takes
+// effect even if its node dies meanwhile.
 type provider struct {
 	payment.Provider
 	charges map[string]bool // the keys of all that it was asked to authorize

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// paymentOutcomes are what buyers ask of the sandbox behind the bank; most payments succeed.
+// paymentOutcomes are the outcomes that buyers request from the sandbox provider. The eight empty ones mean success.
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
 
 // pay books the hold, and reports whether the buyer has a booking to keep.
@@ -33,19 +33,19 @@ func (b *buyer) pay() bool {
 			fail("response", "%s's payment was declined, but Book returned: %v", b.holder, err)
 		}
 		count("payment declined")
-		b.did(free, s.start, s.end)
+		b.recordOp(free, s.start, s.end)
 		return false
 	case "capture_fail": // the seats are booked before the capture, and freed after it
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
-		b.did(book, s.start, never)
-		b.did(free, s.start, never)
+		b.recordOp(book, s.start, never)
+		b.recordOp(free, s.start, never)
 		return false
 	}
 	expect(b.holder+"'s payment", err)
 	b.countInPit(1)
 	b.booking, b.booked, b.status = booking, s, engine.SeatBooked
-	b.did(book, s.start, s.end)
+	b.recordOp(book, s.start, s.end)
 	eventByID(booking.EventID).acknowledge(booking.Version)
 	if len(b.parts) > 1 && script.Groups > 1 {
 		count("multi-group booking")
@@ -54,7 +54,7 @@ func (b *buyer) pay() bool {
 	return true
 }
 
-// awaitAllNights waits until the other groups have followed the home group. A cancellation would hide it if they never did.
+// awaitAllNights waits until every event of a multi-event booking shows it. Cancelling first could hide that one never does.
 func (b *buyer) awaitAllNights() {
 	for _, p := range b.parts {
 		eventually("multi-event booking", func() error {
@@ -84,7 +84,7 @@ func (b *buyer) changeBooking() {
 	if !kernel.OneIn(8) {
 		b.countInPit(-1)
 		s := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
-		b.did(free, s.start, s.end)
+		b.recordOp(free, s.start, s.end)
 	}
 	if script.Erasure && kernel.OneIn(8) {
 		b.erase()

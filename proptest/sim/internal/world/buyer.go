@@ -146,11 +146,11 @@ func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
 }
 
 // partsOf returns what a hold or a booking has in each event.
-func partsOf(items []engine.HoldItem, only engine.HoldItem) []engine.HoldItem {
+func partsOf(items []engine.HoldItem, single engine.HoldItem) []engine.HoldItem {
 	if len(items) > 0 {
 		return items
 	}
-	return []engine.HoldItem{only}
+	return []engine.HoldItem{single}
 }
 
 func places(areas []engine.AreaRequest) (n int) {
@@ -176,9 +176,9 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 	}
 }
 
-// did records an operation on all the buyer's seats. The other groups of a multi-event hold follow its home group, perhaps
-// after the response.
-func (b *buyer) did(v verb, start, end time.Duration) {
+// recordOp records an operation in the history of each of the buyer's seats. For a multi-event hold it has no end, because some groups may
+// apply it after the response.
+func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	if len(b.parts) > 1 {
 		end = never
 	}
@@ -190,7 +190,8 @@ func (b *buyer) did(v verb, start, end time.Duration) {
 	}
 }
 
-// countInPit must be called with -1 before a call that may free the buyer's places, and with 1 if it has not.
+// countInPit updates the count of standing places that are certainly taken. Call it with -1 before a call that may free the buyer's
+// places, and with 1 if that call has not.
 func (b *buyer) countInPit(sign int) {
 	for _, p := range b.parts {
 		eventByID(p.EventID).inPit += sign * places(p.Areas)
@@ -242,7 +243,7 @@ func (b *buyer) release() {
 	_, s := mustCall(b.holder+" releases", func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
 	})
-	b.did(free, s.start, s.end)
+	b.recordOp(free, s.start, s.end)
 }
 
 // resolveClaim finds out whether a rejected claim has won after all, when no attempt can be in flight any more. Its retry gets the

@@ -34,8 +34,8 @@ const (
 type server struct {
 	*kernel.Host
 	process  *kernel.Process
-	keptDown int // by so many faults
-	poweroff int // likewise
+	keptDown int // how many faults keep it from starting
+	poweroff int // how many faults keep its power off
 	gone     bool
 }
 
@@ -65,12 +65,12 @@ type node struct {
 	engine *engine.Engine     // of the process; nil while it opens
 	stop   context.CancelFunc // SIGTERM
 
-	lowDisk      int           // so many faults take its free space
+	lowDisk      int           // how many faults take its free space
 	stalledUntil time.Duration // a fault may have made a write hang until then
 	corrupt      bool          // its files may be corrupt, through no fault of Usher's
 	onInstall    func()        // called when it has received a snapshot
 	joining      bool          // it is new, or has a new disk, and does not vote yet
-	replaced     int           // so many times, its disk
+	replaced     int           // how often its disk was replaced
 	leaving      bool
 	restored     bool // its data directory comes from a restore, so it is in another cluster
 }
@@ -113,7 +113,7 @@ func (n *node) running() *engine.Engine {
 
 func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
 
-// tune is set by the overlay.
+// tune sets Raft options that the public API lacks. The simulator's build sets it: see testdata/overlay/world.go in package sim.
 var tune func(*engine.Config, raftfsm.Tuning)
 
 func (n *node) config(p *kernel.Process) engine.Config {
@@ -257,7 +257,7 @@ type nodeDigest struct {
 // digests has the first digest that any replica had at a position.
 var digests = map[logPosition]nodeDigest{}
 
-// digestEvery spares the time for most digests. A difference stays, so it shows at the next one.
+// digestEvery is the number of entries between comparisons of digests. A divergence persists, so the next comparison finds it.
 const digestEvery = 8
 
 func (n *node) compareDigest(group int, index uint64, m machine.Machine) {

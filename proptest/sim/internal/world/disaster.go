@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// afterDisaster ends the watchers, whose checks know only one history.
+// afterDisaster stops the seat map watchers, whose checks do not allow for a restore.
 var afterDisaster bool
 
 // checkDisaster restores the backup on one machine, with its usual configuration. Once that sells, the other machines boot with their old
@@ -90,7 +90,7 @@ func probeEach(all []*node) func() bool {
 	return func() bool { return slices.ContainsFunc(all, func(n *node) bool { return probe(n, nights[0]) == nil }) }
 }
 
-// probeGateway is probe through the gateway.
+// probeGateway tries once to hold a standing place through the gateway.
 func probeGateway() error {
 	probes++
 	id := fmt.Sprint("probe", probes)

@@ -55,7 +55,7 @@ type event struct {
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
 	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
-	inPit        int               // places that are certainly taken
+	inPit        int               // places that are certainly taken in the pit, the small standing area
 }
 
 var (

@@ -17,31 +17,31 @@ func timeMayJump() bool {
 		(script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.CrashInInstall, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))
 }
 
-// expiryWindow returns the least and the most true time for which a hold of shortTTL may last.
-func expiryWindow() (least, most time.Duration) {
+// expiryWindow returns the shortest and the longest time, by the simulator's clock, that a hold of shortTTL may last.
+func expiryWindow() (shortest, longest time.Duration) {
 	if timeMayJump() {
 		return 0, never
 	}
-	var apart, delays time.Duration // for so long a replica may get no entries, or get them late
+	var cutOff, delays time.Duration // how long a replica may get no entries, and how long it may get them late
 	for _, f := range script.Faults {
-		if apart += f.For; f.Kind == plan.SlowDisk || f.Kind == plan.HungDisk || f.Kind == plan.Delay || f.Kind == plan.Pause {
+		if cutOff += f.For; f.Kind == plan.SlowDisk || f.Kind == plan.HungDisk || f.Kind == plan.Delay || f.Kind == plan.Pause {
 			delays += f.For
 		}
 	}
-	drift := (shortTTL + 3*time.Second + apart) * 2 * time.Duration(script.DriftPPM) / 1e6
-	const following = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
-	// A replica that has lost the delays may stamp the hold, and one that has not may read it.
-	return max(0, shortTTL-drift-delays-following), shortTTL + drift + delays + 5*following
+	drift := (shortTTL + 3*time.Second + cutOff) * 2 * time.Duration(script.DriftPPM) / 1e6
+	const followerLag = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
+	// The delays count both ways: a replica whose clock lags by them may stamp the hold while another reads it, or the reverse.
+	return max(0, shortTTL-drift-delays-followerLag), shortTTL + drift + delays + 5*followerLag
 }
 
 // abandon lets a hold of shortTTL expire.
 func (b *buyer) abandon(claimed time.Duration) {
 	count("hold expired")
-	least, _ := expiryWindow()
-	b.did(free, claimed+least, never)
+	shortest, _ := expiryWindow()
+	b.recordOp(free, claimed+shortest, never)
 }
 
-// checkExpiry reads such a hold shortly before it may expire, and when it must have.
+// checkExpiry reads a hold of shortTTL shortly before it may expire, and again when it must have expired.
 func (b *buyer) checkExpiry(claimed span) {
 	isOverAt := func(at time.Duration) bool {
 		time.Sleep(at - kernel.Now())
@@ -50,12 +50,12 @@ func (b *buyer) checkExpiry(claimed span) {
 		})
 		return h.Status != engine.HoldHeld || !h.ServerTime.Before(h.ExpiresAt) // the status waits for the leader's sweep
 	}
-	least, most := expiryWindow()
-	earliest := claimed.start + least
+	shortest, longest := expiryWindow()
+	earliest := claimed.start + shortest
 	if isOverAt(earliest-kernel.Between(0, 400*time.Millisecond)) && kernel.Now() < earliest {
 		fail("expiry", "%s's hold of %v has expired after %v", b.holder, shortTTL, kernel.Now()-claimed.start)
 	}
-	if most < 3*shortTTL && !isOverAt(claimed.end+most) { // a longer wait would prolong the run
-		fail("expiry", "%s's hold of %v has not expired after %v", b.holder, shortTTL, most)
+	if longest < 3*shortTTL && !isOverAt(claimed.end+longest) { // a longer wait would prolong the run
+		fail("expiry", "%s's hold of %v has not expired after %v", b.holder, shortTTL, longest)
 	}
 }

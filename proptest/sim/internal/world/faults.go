@@ -240,7 +240,7 @@ func (n *node) harm(f plan.Fault) {
 	}
 }
 
-// crashInSync crashes the node in one of so many fsyncs, if that happens within a time, and keeps it down for a while after that.
+// crashInSync makes each fsync crash the node with a chance of 1 in oneIn, for the time within. After a crash it waits for down.
 func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 	await := func() {}
 	n.Disk.OnSync = func() {

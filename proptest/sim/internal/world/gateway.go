@@ -42,7 +42,7 @@ func startGateway() {
 	})
 }
 
-// holdAtGateway makes one attempt of a claim over HTTP, and returns the engine's result for the response.
+// holdAtGateway makes one attempt of a claim over HTTP, and converts the response to what Engine.Hold would return.
 func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
 	if len(r.Areas) > 0 {
@@ -117,8 +117,8 @@ type watcher struct {
 
 var watchers []*watcher
 
-// passingErrors are the refusals after which that client subscribes again.
-var passingErrors = []string{"starting", "no_quorum", "overloaded", "closing", "halted"}
+// transientErrors are the refusals after which that client subscribes again.
+var transientErrors = []string{"starting", "no_quorum", "overloaded", "closing", "halted"}
 
 func startWatchers() {
 	for _, ev := range events {
@@ -157,10 +157,10 @@ func (w *watcher) follow() error {
 			Snapshot any
 			Error    struct{ Code string }
 		}
-		if must(json.Unmarshal(frame, &response)); slices.Contains(passingErrors, response.Error.Code) {
+		if must(json.Unmarshal(frame, &response)); slices.Contains(transientErrors, response.Error.Code) {
 			return fmt.Errorf("%s", frame)
 		}
-		if response.ID != 0 && response.Snapshot != nil { // a server that stays behind the watcher's version sends its own
+		if response.ID != 0 && response.Snapshot != nil { // a lagging server may restart the subscription at an older version
 			w.live.Version = 0
 		}
 		before := w.live

@@ -35,7 +35,7 @@ type operation struct {
 	holder     string
 	verb       verb
 	token      uint64            // of a hold; 0 if it is unknown
-	status     engine.SeatStatus // that was seen. A claim never loses to its own hold, so that is another holder's
+	status     engine.SeatStatus // for see: the status seen. If the seat is taken, it must be by another holder
 	start, end time.Duration
 }
 
@@ -83,7 +83,7 @@ var seatModel = porcupine.Model{
 	},
 }
 
-// isLinearizable reports whether a seat that does one thing after the other can explain all operations.
+// isLinearizable reports whether some sequential order of the operations, consistent with their times, explains all results.
 func (h seatHistory) isLinearizable() bool {
 	ops := make([]porcupine.Operation, len(h))
 	for i, o := range h {
@@ -110,7 +110,7 @@ func (h seatHistory) contradiction() seatHistory {
 	h = h.sorted()
 	for _, last := range h {
 		upTo := slices.DeleteFunc(slices.Clone(h), func(o operation) bool { return o.start > last.end })
-		// The operations that end later may depend on those that were cut off, so only what they see is left out.
+		// Drop the reads that end later, since they may have seen operations that were cut off.
 		if !slices.DeleteFunc(slices.Clone(upTo), func(o operation) bool { return o.verb == see && o.end > last.end }).isLinearizable() {
 			return upTo
 		}

@@ -24,7 +24,7 @@ var rareMessages = [][2]string{
 	{"backup has a gap", "backup gap"},
 }
 
-// addresses matches pointers, which raft logs, and which depend on the collector.
+// addresses matches the pointers that raft logs. They depend on the garbage collector, and would make the trace nondeterministic.
 var addresses = regexp.MustCompile(`0x[0-9a-f]{6,}`)
 
 var (

@@ -14,8 +14,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// The operator follows docs/operations/cluster.md, and changes one node at a time. Raft promises nothing if a majority loses its data,
-// so a fault that destroys data is left out while another node's data is in doubt.
+// operatorBusy is set while the simulated operator adds, removes or replaces a node: one at a time, as in docs/operations/cluster.md.
+// Raft promises nothing if a majority loses its data, so a fault that destroys data is skipped while another node's is in doubt.
 var operatorBusy bool
 
 // mayChange reports whether every node but except has all its data and its votes.

@@ -120,7 +120,8 @@ func (f *fan) poll() {
 	f.update(p)
 }
 
-// update checks that the fan keeps the ticket and the place, and has them alone.
+// update stores the fan's place. It checks that the ticket and the drawn place have not changed, and that no other fan has that
+// place.
 func (f *fan) update(p engine.Place) {
 	if old := f.place; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
 		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, p.Ticket, p.Drawn)

@@ -48,7 +48,7 @@ func receive(w http.ResponseWriter, r *http.Request) {
 // checkWebhooks checks that the shop has been sent the latest state of each booking. A deposed leader's message may arrive after it.
 func checkWebhooks() error {
 	for _, b := range buyers {
-		if id := b.booking.BookingID; id != "" && !slices.ContainsFunc(received[id], b.has) {
+		if id := b.booking.BookingID; id != "" && !slices.ContainsFunc(received[id], b.matchesBooking) {
 			return fmt.Errorf("none of the %d messages about %s's booking %s has its latest state", len(received[id]), b.holder, id)
 		}
 	}
