@@ -14,7 +14,10 @@ export interface Action {
   error: unknown;
 }
 
-/** Reports whether a rejection also settles the earlier attempts of a write. Others, such as 429 and 503, come before its key is looked up. */
+/**
+ * Reports whether an error proves that no earlier attempt with the same idempotency key was applied either. Errors such as 429 and
+ * 503 do not, since the server returns them before it looks up the key.
+ */
 export const isFinal = (error: unknown): error is UsherError => error instanceof UsherError && error.outcome === 'not_applied' && !error.retryable && [402, 409, 410, 422].includes(error.status);
 
 /**

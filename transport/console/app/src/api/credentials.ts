@@ -5,7 +5,7 @@ import { BASE } from './base';
 const SIGNED_OUT = 4501;
 
 export const credentials = {
-  /** That of the person on the screen. It is not read from storage, or a sale could be made as whoever signed in on another tab. */
+  /** The session of the user shown in this tab. It is not read from storage, where another tab's sign-in may have replaced it. */
   sessionId: undefined as string | undefined,
   onRejected: () => {},
 };

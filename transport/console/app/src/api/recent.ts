@@ -4,7 +4,7 @@ import { useLoad, type Load } from './load';
 const recent = new Map<string, Promise<unknown>>();
 const MAX_AGE = 60_000;
 
-/** Loads something at most once a minute, for the names in a list: many rows share one, and each search brings new rows. */
+/** Like `useLoad`, but cached for a minute under `name`, so that the rows of a list can share one request. */
 export function useRecent<T>(name: string, load: () => Promise<T>): Load<T> {
   const key = `${credentials.sessionId} ${name}`;
   return useLoad(() => {

@@ -54,6 +54,7 @@ export function DraftBadge({ entry: { chart, draft } }: { entry: Entry }) {
   return draft?.edited ? <Badge tone="warn">{t('Unpublished changes')}</Badge> : null;
 }
 
+/** An empty element after the list, which calls `onReached` when it is scrolled into view. */
 function End({ onReached }: { onReached: () => void }) {
   const end = useRef<HTMLDivElement>(null);
   const inSight = useInSight(end);

@@ -10,7 +10,7 @@ import { createUnder, idFor, ShortNameField } from './ShortName';
 import { createDraft } from './stored';
 import { Thumbnail } from './Thumbnail';
 
-/** It stores the first draft itself, which reserves the id, and then opens the designer. */
+/** The page "Draw a chart". It stores the first draft, which reserves the id, and then opens the designer. */
 export function NewChart() {
   const [, navigate] = useLocation();
   const [name, setName] = useState('');

@@ -4,7 +4,7 @@ import { ColumnMapping } from '../orders/ColumnMapping';
 import { t } from '../text/t';
 import { SelectField } from '../ui';
 
-/** What the person says about a spreadsheet. Whatever is empty or missing is left to the server. */
+/** The user's overrides of how a spreadsheet is parsed. The server detects whatever is empty or missing. */
 export interface Reading {
   sheet: string;
   columns: Map<string, string>;

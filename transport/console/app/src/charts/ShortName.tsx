@@ -1,4 +1,4 @@
-// People know a chart's id as its short name.
+// Validates, suggests and edits a chart's id, which the console calls its "short name".
 import { UsherError } from '../api/client';
 import { caller } from '../session/caller';
 import { t } from '../text/t';

@@ -4,7 +4,10 @@ import type { Api } from '../api/types';
 /** What there is under one id: a published chart, a draft, or both. */
 export type Entry = { chart_id: string } & ({ chart: Api['ListedChart']; draft?: Api['Draft'] } | { chart?: undefined; draft: Api['Draft'] });
 
-/** Joins pages of charts and drafts that begin after the same id. It ends where the shorter one does, since the other list may go on there. */
+/**
+ * Merges a page of charts and a page of drafts that start after the same id. The result ends at the lower of their cursors, since
+ * one list is not known beyond it.
+ */
 export function mergePages(charts: Page<Api['ListedChart']>, drafts: Page<Api['Draft']>): Page<Entry> {
   const [next] = [charts.next, drafts.next].filter(Boolean).sort();
   const entries = new Map<string, Entry>(drafts.items.map((draft) => [draft.chart_id, { chart_id: draft.chart_id, draft }]));

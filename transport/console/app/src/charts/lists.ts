@@ -1,17 +1,18 @@
+// Finds and lists the caller's charts and drafts.
 import { call } from '../api/client';
 import type { Page } from '../api/load';
 import type { Api } from '../api/types';
 import { plural } from '../text/t';
 import { mergePages, type Entry } from './entries';
 
-/** They have two segments, because any single one could be a chart's id. */
+/** These paths have two segments after /charts, because a single one could be a chart's id. */
 export const UPLOAD_PATH = '/charts/new/upload';
 export const DRAW_PATH = '/charts/new/draw';
 
 type List<T> = (query: { q: string; after?: string; limit: number }) => Promise<Page<T>>;
 
 async function findIn<T extends { chart_id: string }>(list: List<T>, chartId: string): Promise<T | undefined> {
-  let after: string | undefined = chartId.slice(0, -1); // the list is sorted by id
+  let after: string | undefined = chartId.slice(0, -1); // the list is sorted by id, and a prefix sorts before the id itself
   while (after !== undefined && after < chartId) {
     const page: Page<T> = await list({ q: chartId, after, limit: 10 });
     const found = page.items.find((item) => item.chart_id === chartId);

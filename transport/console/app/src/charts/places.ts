@@ -1,3 +1,4 @@
+// Makes the JSON paths in the server's messages about a chart file readable for staff.
 import type { Api } from '../api/types';
 import { t } from '../text/t';
 
@@ -9,7 +10,7 @@ const parts = (): Record<string, string> => ({
 /** Matches a path into a JSON file, or else a quoted name, which must stay. */
 const PATH = /"[^"]*"|\b(?:\w+\.)*\w+\[\d+\](?:\.\w+(?:\[\d+\])?)*/g;
 
-function spoken(path: string): string {
+function describePath(path: string): string {
   if (path.startsWith('"')) return path;
   return path.replace('.list[', '[').split('.').filter((step) => step !== 'subChart' && step !== 'layout').map((step) => {
     const [name, index] = step.split(/[[\]]/);
@@ -18,4 +19,4 @@ function spoken(path: string): string {
 }
 
 /** Words the places in a message about a chart file: zones[0].rows[6] becomes “Zone #1, Row #7”. */
-export const inWords = ({ where, problem }: Api['Warning']): Api['Warning'] => ({ where: where === 'chart' ? t('The file') : where.replace(PATH, spoken), problem: problem.replace(PATH, spoken) });
+export const inWords = ({ where, problem }: Api['Warning']): Api['Warning'] => ({ where: where === 'chart' ? t('The file') : where.replace(PATH, describePath), problem: problem.replace(PATH, describePath) });

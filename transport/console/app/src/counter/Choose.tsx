@@ -26,7 +26,7 @@ interface Props {
 
 const FIRST_FIELD = '.counter-grid input:enabled';
 
-/** The first step: what the customer wants, with its price. Nothing is held yet. */
+/** The first step of a counter sale: fill the basket, and see its price. Nothing is held yet. `house` has the live seat states. */
 export function Choose({ event, chart, house, sale }: Props) {
   const basket = sale.basket.value;
   const [showMap, setShowMap] = useState(false);

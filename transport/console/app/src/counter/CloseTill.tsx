@@ -1,3 +1,5 @@
+// The dialog that closes a till: the clerk counts the money, which is compared with the sales and payouts since the last closing.
+// The float is the cash that was in the drawer at the start.
 import { useEffect, useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';

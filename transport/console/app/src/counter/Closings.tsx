@@ -1,3 +1,4 @@
+// Shows and prints the closings of a till. A closing records the money that was expected and counted at the end of a shift.
 import { Download, Printer } from 'lucide-preact';
 import { saveAs, send } from '../api/client';
 import type { Api } from '../api/types';

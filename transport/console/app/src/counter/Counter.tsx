@@ -1,3 +1,4 @@
+// An event's Counter tab, where staff sell tickets in three steps: Choose, Pay and Sold. A tender is cash or card.
 import { CalendarClock } from 'lucide-preact';
 import { useEffect, useMemo } from 'preact/hooks';
 import { Link } from 'wouter-preact';

@@ -7,7 +7,7 @@ import { plural, t } from '../text/t';
 import { Table } from '../ui';
 import { tenderName } from './payment';
 
-function what({ type, tickets }: Api['TillEntry']): string {
+function describeEntry({ type, tickets }: Api['TillEntry']): string {
   return type === 'payout' ? t('Refund paid out') : type === 'move' ? t('Surcharge') : plural('{n} ticket', '{n} tickets', tickets);
 }
 
@@ -21,7 +21,7 @@ export function Movements({ report: { entries, entry_count } }: { report: Api['T
         label={t('Newest sales and payouts')} rows={entries} rowKey={(_, i) => i}
         columns={[
           { title: t('Time'), cell: ({ at }) => (isToday(at) ? formatTime(at) : formatDateTime(at)) },
-          { title: t('Order'), cell: (one) => <Link href={orderPath(one.booking_id)}>{what(one)}</Link> },
+          { title: t('Order'), cell: (one) => <Link href={orderPath(one.booking_id)}>{describeEntry(one)}</Link> },
           { title: t('Event'), minor: true, cell: (one) => <EventName id={one.event_id} /> },
           { title: t('Payment'), cell: (one) => tenderName(one.method) },
           { title: t('Amount'), end: true, cell: formatMoney },

@@ -1,3 +1,4 @@
+// The Till screen: one seller's sales and payouts since the till was last counted and closed, and its earlier closings.
 import { Download, Lock, Wallet } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { call, saveAs, send } from '../api/client';
@@ -14,18 +15,18 @@ import { tenderName } from './payment';
 import './till.css';
 
 /** How often the report is read again, in milliseconds. A shared till changes by itself. */
-const EVERY = 15_000;
+const POLL_EVERY = 15_000;
 
 const midnight = () => `${localTimeOf(Date.now()).slice(0, 10)}T00:00`;
 
-/** Reads the open span. That of a till that has never been closed begins at `since`, a local time. */
+/** Reads the report since the last closing. For a till that has never been closed, it starts at `since`, a local time. */
 async function readTill(seller: string, since: string, signal?: AbortSignal) {
   const query = { seller, limit: 100 };
   const { items: closings } = await call('GET', '/v1/till/closings', { query, signal });
   const from = closings.length === 0 && since ? new Date(since).toISOString() : undefined;
   const read = (from?: string) => call('GET', '/v1/till/report', { query: { ...query, from }, signal });
   const report = await read(from);
-  // The list lacks the closings of people with more venues, but the next span begins at their end too.
+  // `closings` omits those made by users with access to more venues. If `closed_until` reveals one, read again from its end.
   return { report: from && report.closed_until ? await read() : report, closings };
 }
 
@@ -62,7 +63,7 @@ export function Till() {
   const [changing, setChanging] = useState(false);
   const [counting, setCounting] = useState(false);
   const [shown, setShown] = useState<Api['TillClosing']>();
-  const load = useLoad((signal) => readTill(seller, since, signal), [seller, since], { every: EVERY });
+  const load = useLoad((signal) => readTill(seller, since, signal), [seller, since], { every: POLL_EVERY });
   const [closedBefore, setClosedBefore] = useState<boolean>();
   const wasClosed = load.value && Boolean(load.value.report.closed_until ?? load.value.closings.length);
   if (load.value && closedBefore !== wasClosed) setClosedBefore(wasClosed);

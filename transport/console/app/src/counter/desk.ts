@@ -1,4 +1,4 @@
-// What belongs to the desk, not to the person: it is kept in this browser.
+// Settings of the counter's computer, whoever is signed in: the printer's paper and the till's name. They are in localStorage.
 import { signal } from '@preact/signals';
 import { caller } from '../session/caller';
 

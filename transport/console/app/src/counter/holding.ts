@@ -1,4 +1,5 @@
 // The calls that price, hold and release a basket.
+// To sell blocked seats, the counter "borrows" them: it moves them to HOUSE_CHANNEL, and blocks them again if they are not sold.
 import { newKey } from '../../../../web/static/client/backoff.js';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
@@ -9,7 +10,7 @@ import { placesOf, type Basket, type FindBest } from './basket';
 /** Blocked seats are moved to this channel to be sold. Unblocking them would put them on general sale for a moment. */
 export const HOUSE_CHANNEL = 'counter.house-seats';
 
-/** How often a claim for seats that were searched first is tried, if others are faster. */
+/** The most attempts to search for seats and claim them, if other buyers take the seats in between. */
 const SEARCHES = 3;
 
 export const hasCode = (error: unknown, ...codes: string[]): error is UsherError => error instanceof UsherError && codes.includes(error.code);

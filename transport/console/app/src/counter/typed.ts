@@ -1,4 +1,4 @@
-// Reads seats as staff type them.
+// Parses the seat names that staff type, such as "A3" or "Balcony F 1-4".
 import type { Chart } from '../../../../web/static/event/chart.js';
 
 export type Typed = { seatIds: string[] } | { unknown: string } | { ambiguous: string; sections: string[] };
@@ -9,7 +9,7 @@ const plain = (text: string) => text.normalize('NFKC').toLowerCase().replace(/[\
 function seatsNamed(chart: Chart, name: string): number[] {
   if (chart.indexOf(name) >= 0) return [chart.indexOf(name)];
   const words = name.split(/[\s._/-]+/);
-  // Digits that are set apart stay apart: 1 12 is not 11 2.
+  // Spaces are ignored, except that the last word must hold the whole seat number: "1 12" must not match row 11, seat 2.
   const number = words.length > 1 ? plain(words.at(-1)!) : undefined;
   const wanted = plain(name);
   const found: number[] = [];

@@ -1,3 +1,4 @@
+// The designer's side panel, with its five tabs.
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatNumber } from '../text/format';
@@ -13,7 +14,7 @@ import { Properties } from './properties/Properties';
 import { ToolOptions } from './tools/ToolOptions';
 
 /** The tabs have no room for a larger number of problems. */
-const MOST_COUNTED = 99;
+const MAX_SHOWN_COUNT = 99;
 
 function Edit() {
   return useEditor().tool.value ? <ToolOptions /> : <Properties />;
@@ -45,7 +46,7 @@ export function Sidebar() {
         {tabs.map(([panel, label], i) => (
           <button key={panel} type="button" role="tab" id={`${id}-${panel}`} aria-selected={i === current} tabIndex={i === current ? 0 : -1} onClick={() => editor.showPanel(panel)}>
             {label}
-            {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{problems.length > MOST_COUNTED ? `${formatNumber(MOST_COUNTED)}+` : formatNumber(problems.length)}</span>}
+            {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{problems.length > MAX_SHOWN_COUNT ? `${formatNumber(MAX_SHOWN_COUNT)}+` : formatNumber(problems.length)}</span>}
           </button>
         ))}
       </div>

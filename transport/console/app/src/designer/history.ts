@@ -11,7 +11,7 @@ export interface Step {
   label: string;
   before: State;
   after: State;
-  /** The seats that only this step keeps in memory. */
+  /** An estimate of the step's memory: the number of seats that only this step retains. */
   weight: number;
 }
 
@@ -30,7 +30,7 @@ function weightOf(before: Design, after: Design): number {
 export class History {
   readonly #done = signal<readonly Step[]>([]);
   readonly #undone = signal<readonly Step[]>([]);
-  /** That of the last step, while further edits may join it. */
+  /** The series of the last step. Consecutive edits of one series, such as keystrokes in a field, are merged into one step. */
   #series: string | undefined;
 
   readonly undoLabel = computed(() => this.#done.value.at(-1)?.label);

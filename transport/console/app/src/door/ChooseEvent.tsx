@@ -1,3 +1,4 @@
+// The door's first screen: name the door, and choose the event to scan for. A kit is an event's data stored for offline use.
 import { CalendarOff, ChevronRight, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
@@ -16,15 +17,15 @@ import { readKits, removeList, setting } from './storage';
 
 type Event = Api['Event'];
 
-const MOST = 30;
+const MAX_EVENTS = 30;
 
 /** Returns the caller's next events, from yesterday on. A search also finds earlier ones, such as a festival that has begun. */
 async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
   const { venues = [], events = [] } = caller.value ?? {};
   const from = new Date(Date.now() - (q ? 31 * 24 : 36) * HOUR).toISOString().slice(0, 10);
   const lists = await Promise.all([
-    ...(venues.length + events.length === 0 ? [undefined] : venues).map(async (venue_id) => (await call('GET', '/v1/events', { query: { venue_id, from, q, limit: MOST }, signal })).items),
-    ...events.map(async (event_id) => (await call('GET', '/v1/events', { query: { q: event_id, limit: MOST }, signal })).items.filter((event) => event.event_id === event_id && eventName(event).toLowerCase().includes(q.toLowerCase()))),
+    ...(venues.length + events.length === 0 ? [undefined] : venues).map(async (venue_id) => (await call('GET', '/v1/events', { query: { venue_id, from, q, limit: MAX_EVENTS }, signal })).items),
+    ...events.map(async (event_id) => (await call('GET', '/v1/events', { query: { q: event_id, limit: MAX_EVENTS }, signal })).items.filter((event) => event.event_id === event_id && eventName(event).toLowerCase().includes(q.toLowerCase()))),
   ]);
   const byId = new Map(lists.flat().filter(({ status }) => status !== 'cancelled').map((event) => [event.event_id, event]));
   return [...byId.values()].sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
@@ -74,7 +75,7 @@ export function ChooseEvent() {
             <>
               {all.length === 0 && <Empty icon={CalendarOff} title={q ? t('No event matches') : t('No upcoming events')}>{t('Only the events of your venues are listed.')}</Empty>}
               <Events title={t('Today')} events={all.filter((event) => dayOf(event) === 'today')} />
-              <Events title={t('Later')} events={all.filter((event) => dayOf(event) === 'later').slice(0, MOST)} />
+              <Events title={t('Later')} events={all.filter((event) => dayOf(event) === 'later').slice(0, MAX_EVENTS)} />
               <Events title={t('Earlier')} events={all.filter((event) => dayOf(event) === 'earlier').reverse()} />
             </>
           )}

@@ -7,7 +7,7 @@ import { Scanner } from './Scanner';
 import { setting } from './storage';
 import './door.css';
 
-// Unsent scans must go out, and names must go away, whichever screen a phone opens next.
+// A phone that has been used at a door sends pending scans and deletes old guest lists, whichever screen it opens next.
 if (setting('used')) startHousekeeping();
 
 export function Door() {

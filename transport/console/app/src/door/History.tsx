@@ -13,6 +13,7 @@ const RECENT = 8;
 const scansOf = (station: Station) => scans.value.filter(({ eventId, stray }) => eventId === station.eventId && !stray).reverse();
 
 function Who({ scan, station }: { scan: Scan; station: Station }) {
+  // The comparison is always true. Reading `version` subscribes this component to changes of the ticket list.
   const [kit, listed] = [station.kit.value, station.version.value >= 0 && station.list.find(scan.ticketId)];
   const guest = typeof listed === 'object' ? listed : undefined;
   const time = formatTime(scan.at, kit.event.timezone);

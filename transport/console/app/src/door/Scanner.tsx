@@ -1,3 +1,5 @@
+// The screen that checks tickets in and out, by camera, hand scanner or search. The `Station` holds the phone's ticket list, and
+// its `kit` the event's other offline data.
 import { LogIn, LogOut, Settings2, Volume2, VolumeOff } from 'lucide-preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';

@@ -9,23 +9,23 @@ import { connected } from './queue';
 import type { Station } from './station';
 import { passageText, placeText, typeText } from './words';
 
-const MOST = 30;
+const MAX_RESULTS = 30;
 
 async function searchServer(station: Station, name: string, signal: AbortSignal): Promise<Found[]> {
-  const { items } = await call('GET', '/v1/events/{event_id}/door-list', { path: { event_id: station.eventId }, query: { name, limit: MOST }, signal });
+  const { items } = await call('GET', '/v1/events/{event_id}/door-list', { path: { event_id: station.eventId }, query: { name, limit: MAX_RESULTS }, signal });
   return items.map(partyOf).flatMap((party) => party.guests.map((guest) => ({ party, guest })));
 }
 
-/** The tickets that match a search. The phone's list has them, and until that is complete the server helps with names. */
+/** Searches the phone's copy of the ticket list. Until that copy is complete, it also searches the server by name. */
 export function Search({ station, query, exit, onChoose }: { station: Station; query: string; exit: boolean; onChoose: (ticketId: string) => void }) {
   const kit = station.kit.value;
   const [version, complete] = [station.version.value, Boolean(kit.soldAfter) && station.list.isRead];
-  const listed = useMemo(() => station.list.search(query, MOST), [station, query, version]); // eslint-disable-line react-hooks/exhaustive-deps -- the list changes in place
+  const listed = useMemo(() => station.list.search(query, MAX_RESULTS), [station, query, version]); // eslint-disable-line react-hooks/exhaustive-deps -- the list changes in place
   const asked = useSettled(query);
   const needsServer = !complete && connected.value;
   const remote = useLoad(async (signal) => (needsServer ? searchServer(station, asked, signal) : []), [asked, needsServer]);
   const others = asked === query ? (remote.value ?? []) : [];
-  const found = [...listed, ...others.filter(({ guest }) => !station.list.find(guest.id))].slice(0, MOST);
+  const found = [...listed, ...others.filter(({ guest }) => !station.list.find(guest.id))].slice(0, MAX_RESULTS);
 
   if (found.length === 0 && needsServer && (remote.loading || asked !== query)) return <Loading />;
   if (found.length === 0) {
@@ -54,7 +54,7 @@ export function Search({ station, query, exit, onChoose }: { station: Station; q
           );
         })}
       </ul>
-      {found.length === MOST && <p class="muted">{t('These are the first {n} tickets. Type more to narrow them down.', { n: MOST })}</p>}
+      {found.length === MAX_RESULTS && <p class="muted">{t('These are the first {n} tickets. Type more to narrow them down.', { n: MAX_RESULTS })}</p>}
     </>
   );
 }

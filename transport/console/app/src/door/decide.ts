@@ -1,4 +1,5 @@
-// Decides a scan: the server does if it responds at once, and otherwise the phone.
+// Decides whether a scanned ticket admits. The server decides if it responds in time. Otherwise the phone does, from the ticket's
+// signature and its downloaded list of valid tickets.
 import { newKey } from '../../../../web/static/client/backoff.js';
 import { call } from '../api/client';
 import { eventName, eventStart, startInId } from '../text/format';
@@ -17,8 +18,8 @@ export interface Gate {
   exit: boolean;
 }
 
-/** Returns what the phone makes of a ticket by itself. */
-function judge(station: Station, reading: Reading, exit: boolean): Verdict {
+/** Returns the verdict without asking the server. */
+function decideLocally(station: Station, reading: Reading, exit: boolean): Verdict {
   if (reading.why) return { refusal: reading };
   const { soldAfter, cancelled, lost } = station.kit.value;
   const listed = station.list.find(reading.guest.id);
@@ -30,6 +31,7 @@ function judge(station: Station, reading: Reading, exit: boolean): Verdict {
   if (exit && (isInside || reading.verified)) return { guest, notInside: !isInside };
   if (cancelled) return refused({ why: 'cancelled' });
   if (listed === 'ended') return refused({ why: 'ended' });
+  // Ticket ids sort by time. `lost` has the ranges that a restore lost, and ids after `soldAfter` are newer than the list.
   if (reading.verified && lost?.some(({ from, to }) => from < guest.id && guest.id < to)) return refused({ why: 'lost' });
   if (!listed && soldAfter && guest.id < soldAfter) return refused({ why: 'unlisted' });
   if (!listed && !reading.verified) return refused({ why: 'unchecked' });
@@ -41,7 +43,7 @@ const hasEntered = ({ id }: Guest) => scans.value.some((scan) => scan.ticketId =
 
 /** Decides a scanned text, or the id of a ticket. Call it for one at a time. */
 export async function decide(station: Station, text: string, { door, exit }: Gate): Promise<Verdict> {
-  const local = judge(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
+  const local = decideLocally(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
   const { guest } = local;
   if (!guest) return withEvent(local); // the server would say the same
   const at = Math.max(station.now(), (station.lastPassage(guest)?.at ?? 0) + 1); // whatever the clock says, it follows the last one
@@ -55,6 +57,7 @@ export async function decide(station: Station, text: string, { door, exit }: Gat
     station.refreshSoon();
   }
   if (local.refusal) {
+    // The guest is refused, but the request without a response may have checked the ticket in. Queue an undo.
     if (scan.triedAs !== undefined) await addScan({ ...scan, stray: true, undo: 'wanted' }).catch(() => {});
     return { ...local, offline: true };
   }

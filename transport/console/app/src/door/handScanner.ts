@@ -13,6 +13,7 @@ export function useHandScanner(onCode: (text: string) => void): void {
   latest.current = onCode;
 
   useLayoutEffect(() => {
+    // `typed` has the characters received, and `pressed` those of the same keys on a US layout. The other two are timestamps.
     let [typed, pressed, lastKey, lastCode] = ['', '', -PAUSE, -PAUSE];
     function keyDown(event: KeyboardEvent) {
       if (event.timeStamp - lastKey > PAUSE) typed = pressed = '';

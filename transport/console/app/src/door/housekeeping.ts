@@ -1,4 +1,4 @@
-// What a phone that has been used at a door does in the background, on any screen of the console.
+// Background work of a phone that has been used at a door: it retries unsent scans, and deletes ticket lists, which contain names.
 import { effect } from '@preact/signals';
 import { caller } from '../session/caller';
 import { prompt } from '../session/state';
@@ -19,6 +19,7 @@ async function removeUnneeded() {
   for (const { event, countedAt = 0 } of kits) {
     const lastScan = scans.value.findLast(({ eventId }) => eventId === event.event_id)?.at ?? 0;
     const isOver = Date.now() > Math.max(Date.parse(event.starts_at), countedAt, lastScan) + OVER_AFTER;
+    // `prompt` is set while the console asks the user to sign in.
     if (isOver || prompt.value || (caller.value && !mayScanFor(event.event_id))) await removeList(event.event_id);
     else kept.add(event.event_id);
   }

@@ -1,4 +1,5 @@
 // The phone's copy of an event's valid tickets. It is a log of pages, in which a later copy of a booking replaces an earlier one.
+// A `Party` is a booking, and a `Guest` is one of its tickets.
 import type { Api } from '../api/types';
 import { placeOf, type Guest, type Party } from './model';
 
@@ -48,6 +49,7 @@ export class TicketList {
   readonly #bookingOf = new Map<string, string>();
   /** Stored pages that are not parsed yet. Parsing a stadium takes longer than the first guest should wait. */
   readonly #unread: Map<number, string>;
+  /** The number of bookings in the parsed pages, including outdated copies. */
   #copies = 0;
   pages: number;
 

@@ -38,7 +38,11 @@ export interface Party {
 /** Why a ticket does not admit. */
 export type Refusal =
   | { why: 'duplicate'; other: Passage }
-  /** `unlisted`: it is genuine and older than the phone's list, but not in it. `lost`: in a restore. `unchecked`: the phone lacks the list or the keys. */
+  /**
+   * `ended`: it was cancelled, returned or replaced. `unlisted`: it is older than the phone's ticket list, but not in it. `lost`:
+   * its sale was lost when a backup was restored. `cancelled`: the event is. `unchecked`: it is not in the list, and the phone
+   * cannot verify its signature.
+   */
   | { why: 'ended' | 'unlisted' | 'lost' | 'invalid' | 'cancelled' | 'unchecked' }
   /** `event` is the name and present date of the ticket's event, if the server has told them. */
   | { why: 'foreign'; eventId?: string; event?: string }

@@ -77,12 +77,12 @@ export function refusalIn(error: unknown): Refusal | undefined {
   if (error.code === 'ticket_foreign') return { why: 'foreign', eventId: /: (\S+) \(/.exec(error.detail)?.[1] };
   const why = ({ ticket_ended: 'ended', ticket_invalid: 'invalid', event_cancelled: 'cancelled' } as const)[error.code as string];
   if (why) return { why };
-  return error.code === 'bad_request' || error.code === 'idempotency_mismatch' ? { why: 'error', detail: explain(error) } : undefined; // else a proxy's
+  return error.code === 'bad_request' || error.code === 'idempotency_mismatch' ? { why: 'error', detail: explain(error) } : undefined; // any other error is taken to come from a proxy
 }
 
 const problemOf = (error: UsherError) => error as unknown as Partial<Api['Problem']>; // the error has all fields of the response
 
-/** Sends a scan once. A late one has its time. */
+/** Sends a scan, without retries. With `late`, the request includes the time at which the ticket was scanned. */
 export function postScan(scan: Scan, late: boolean, timeout: number): Promise<Api['Checkin']> {
   const body = { ticket: scan.text!, door: scan.door, event_id: scan.eventId, ...(scan.exit && { exit: true }), ...(late && { scanned_at: new Date(scan.at).toISOString() }) };
   return call('POST', '/v1/checkins', { body, idempotencyKey: scan.key, attempts: 1, timeout });
@@ -123,6 +123,8 @@ async function sendScan(scan: Scan) {
   } catch (error) {
     const conflict = refusalIn(error);
     if (!conflict) throw error;
+    // After a change of session, the idempotency key no longer matches. A duplicate at the same door and time is then this scan's
+    // own first attempt, and not a conflict.
     const isOwn = conflict.why === 'duplicate' && (scan.triedAs ?? whoSends()) !== whoSends() && conflict.other.door === scan.door && Math.abs(conflict.other.at - scan.at) < FIRST_REQUEST;
     await changeScan(scan.key, { text: undefined, sentAt: Date.now(), ...(isOwn ? { checkinId: problemOf(error as UsherError).checkin_id } : { conflict }) });
   }

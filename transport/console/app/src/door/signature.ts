@@ -1,9 +1,12 @@
-// Reads the text of a ticket's code without the server. docs/api/door.md has the format.
+// Parses a ticket's QR code, a JWT signed with Ed25519, and verifies it without the server. docs/api/door.md has the format.
 import type { Api } from '../api/types';
 import type { Guest } from './model';
 
 export type Reading =
-  /** `verified` is false for a typed id, and where the browser has no Ed25519. The id is a secret too, so the list can vouch for it. */
+  /**
+   * `verified` is false if no signature could be checked: the text is a bare ticket id, the phone has no keys, or the browser has
+   * no Ed25519. Ids are secret, so decide.ts still admits such a ticket if it is in the phone's downloaded list of valid tickets.
+   */
   | { guest: Guest; verified: boolean; why?: undefined }
   | { why: 'invalid'; guest?: undefined }
   | { why: 'foreign'; eventId: string; guest?: undefined };
@@ -13,6 +16,7 @@ const jsonOf = (part: string) => JSON.parse(new TextDecoder().decode(bytesOf(par
 
 export const isTicketId = (text: string) => /^tkt_[0-9a-z]{20,}$/i.test(text);
 
+/** Reads a scanned code or a ticket id. `keys` are the event's public keys. A ticket for another event is 'foreign'. */
 export async function readTicket(text: string, eventId: string, keys: Api['TicketKey'][]): Promise<Reading> {
   if (isTicketId(text)) return { guest: { id: text.toLowerCase(), place: {} }, verified: false };
   const parts = text.split('.');
@@ -25,7 +29,9 @@ export async function readTicket(text: string, eventId: string, keys: Api['Ticke
   if (parts.length !== 3 || header?.alg !== 'EdDSA' || typeof claims?.jti !== 'string' || !isTicketId(claims.jti)) return { why: 'invalid' };
   if (claims.aud !== eventId) return { why: 'foreign', eventId: typeof claims.aud === 'string' ? claims.aud : '' };
   const key = keys.find(({ kid }) => kid === header.kid);
+  // true: the signature is valid. false: it is wrong. undefined: it was not checked, for lack of the key or of browser support.
   const verified = key && (await verify(key, signature, `${parts[0]}.${parts[1]}`));
+  // An unknown key makes the ticket invalid, unless the phone has no keys at all.
   if (keys.length > 0 && (!key || verified === false)) return { why: 'invalid' };
   return { guest: { id: claims.jti, place: verified ? { seat: claims.seat, area: claims.area, type: claims.type } : {} }, verified: Boolean(verified) };
 }

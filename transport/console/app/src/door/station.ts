@@ -1,4 +1,5 @@
-// What the phone knows of one event, and how it stays current.
+// A `Station` is a door phone's offline copy of one event, which it keeps current by polling. `list` has the valid tickets, and
+// `kit` has the rest: the event, its public keys, the check-in counts and the list's cursor.
 import { signal } from '@preact/signals';
 import { call, send } from '../api/client';
 import type { Api } from '../api/types';
@@ -9,7 +10,7 @@ import { ListChanged, readList, writeList, type Kit } from './storage';
 
 /** Milliseconds between two refreshes. */
 const REFRESH = 5000;
-const PATIENT = { attempts: 1, timeout: 15_000 };
+const POLL_OPTIONS = { attempts: 1, timeout: 15_000 };
 
 const pause = (milliseconds = 0) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
@@ -69,6 +70,7 @@ export class Station {
   lastPassage(guest: Guest): Passage | undefined {
     const own = scans.value.filter((scan) => scan.ticketId === guest.id && this.#isNewerThanList(scan));
     const isUndone = own.some(({ undo, at, door }) => undo && at === guest.last?.at && door === guest.last.door);
+    // If this phone has undone the list's last passage, ignore it. After an undone exit, a guest who had come is inside again.
     const listed = isUndone ? guest.last!.exit && guest.came && { ...guest.last!, exit: false } : guest.last;
     return [listed || [], own.filter(({ undo }) => !undo)].flat().sort((a, b) => a.at - b.at).at(-1);
   }
@@ -104,7 +106,7 @@ export class Station {
   }
 
   async #refresh(abort: AbortSignal, withEvent: boolean) {
-    const options = { path: { event_id: this.eventId }, signal: abort, ...PATIENT };
+    const options = { path: { event_id: this.eventId }, signal: abort, ...POLL_OPTIONS };
     const began = Date.now();
     const response = await send('GET', '/v1/events/{event_id}/checkins', { ...options, query: { consistency: 'linearizable' } });
     const skew = skewOf(response, began) ?? this.kit.value.skew;
@@ -122,7 +124,7 @@ export class Station {
   }
 
   async #refreshEvent(abort: AbortSignal) {
-    const [event, keys] = await Promise.all([call('GET', '/v1/events/{event_id}', { path: { event_id: this.eventId }, signal: abort, ...PATIENT }), fetchKeys(this.eventId, abort)]);
+    const [event, keys] = await Promise.all([call('GET', '/v1/events/{event_id}', { path: { event_id: this.eventId }, signal: abort, ...POLL_OPTIONS }), fetchKeys(this.eventId, abort)]);
     this.kit.value = { ...this.kit.value, event, keys };
   }
 

@@ -1,4 +1,5 @@
-// What outlasts a reload. The ticket lists have names, and are removed as soon as they are not needed. The scans have none.
+// The door's data in IndexedDB and localStorage. Ticket lists contain guests' names, so they are deleted as soon as they are not
+// needed. Scans contain no names.
 import { createStore, del, promisifyRequest, set, values } from 'idb-keyval';
 import { BASE } from '../api/base';
 import type { Api } from '../api/types';

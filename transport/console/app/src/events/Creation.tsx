@@ -1,4 +1,4 @@
-// Creating many events, with a result for each.
+// Creates an event for each of several slots (a date and a time), and shows the result for each.
 import { useRef, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { newKey } from '../../../../web/static/client/backoff.js';

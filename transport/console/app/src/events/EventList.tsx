@@ -16,7 +16,7 @@ import { listEvents, useVenues, type Period } from './lists';
 
 const UNFILTERED = { search: '', venue: '', period: 'upcoming' as Period, status: '' as '' | 'open' | 'unpublished' | 'cancelled' | 'ended' };
 
-/** They outlast a visit to an event. */
+/** The filters are outside the component, so that they are kept when the user opens an event and comes back. */
 const filters = signal(UNFILTERED);
 const filter = (change: Partial<typeof UNFILTERED>) => (filters.value = { ...filters.value, ...change });
 

@@ -11,6 +11,7 @@ import { entry, withEntry } from './patch';
 type Props = EventTabProps & { currency: string };
 
 export function Fees(props: Props) {
+  // The key of the fee in the dialog: '' for a new fee, and undefined while the dialog is closed.
   const [edited, setEdited] = useState<string>();
   return (
     <Card title={t('Fees')} actions={<Button icon={Plus} onClick={() => setEdited('')}>{t('Add a fee')}</Button>}>

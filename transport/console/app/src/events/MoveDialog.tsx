@@ -25,7 +25,7 @@ import type { ChosenChart } from './plan';
 import { warningText } from './Warnings';
 
 /** How many seats the dialog offers to rename. More than these call for another chart. */
-const RENAMED = 20;
+const MAX_RENAMED = 20;
 
 /** Moves an event to another chart, once a dry run has shown that its sold seats have a place there. */
 export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps & { onClose: () => void }) {
@@ -47,7 +47,7 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
   const categories = useMemo(() => (both ? newCategories(both.from, both.to, tried) : []), [both, tried]);
   const needs = needsOf(event, categories, currencyIn(editable(event)) ?? usualCurrency());
 
-  const noteMissing = (ids: string[]) => setMissing((known) => [...new Set([...known, ...ids.slice(0, RENAMED)])]);
+  const noteMissing = (ids: string[]) => setMissing((known) => [...new Set([...known, ...ids.slice(0, MAX_RENAMED)])]);
   const dryRun = useLoad<{ trial: Trial; move?: Api['ChartMovePreview'] } | null>(async (signal) => {
     if (!version) return null;
     try {

@@ -1,3 +1,4 @@
+// An event's Overview tab: its sales, the settings of the sale, and actions such as publishing, postponing and cancelling.
 import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Globe, Link2, Trash2, XCircle } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';

@@ -1,3 +1,5 @@
+// An event's Prices tab, with its ticket types, fees and vouchers. The type '' is the standard one, and the channel '' general
+// sale.
 import { useRef, useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';

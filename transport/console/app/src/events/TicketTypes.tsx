@@ -56,7 +56,7 @@ function BaseTypeDialog(dialog: EventTabProps & { onClose: () => void }) {
   );
 }
 
-/** `type` is empty for a new one. Tickets refer to a type by its first name, so a later one becomes its display name. */
+/** `type` is '' for a new type. Its original name stays its key, which tickets refer to, so renaming sets only its display name. */
 function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClose: () => void }) {
   const settings = editable(dialog.event);
   const [name, setName] = useState(type && typeName(settings, type));
@@ -81,11 +81,11 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
     <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} removal={type ? removal : undefined}>
       <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required pattern=".*\S.*" maxLength={type ? 128 : 64} value={name} onChange={setName} />
       <CheckField label={t('Only staff can sell it')} value={Boolean(reserved)} onChange={(on) => setReserved(on ? {} : undefined)} />
-      {reserved && <Several legend={t('Buyers of these channels can have it too')} options={channels} label={channelName} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}
+      {reserved && <CheckboxGroup legend={t('Buyers of these channels can have it too')} options={channels} label={channelName} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}
       <CheckField label={t('Only together with another ticket')} hint={t('Such as a child with an adult.')} value={Boolean(rule)} onChange={(on) => setRule(on ? {} : undefined)} />
       {rule && (
         <>
-          <Several legend={t('If it must be of a certain type, choose which')} options={others} label={(other) => typeName(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
+          <CheckboxGroup legend={t('If it must be of a certain type, choose which')} options={others} label={(other) => typeName(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
           <NumberField label={t('Most for each such ticket')} min={1} max={1000} placeholder={t('No limit')} value={rule.per_needed} onChange={(per_needed) => setRule({ ...rule, per_needed })} />
         </>
       )}
@@ -102,7 +102,7 @@ interface SeveralProps {
   onChange: (value: string[] | undefined) => void;
 }
 
-function Several({ legend, options, label = (option) => option, value = [], onChange }: SeveralProps) {
+function CheckboxGroup({ legend, options, label = (option) => option, value = [], onChange }: SeveralProps) {
   if (options.length === 0) return null;
   function toggle(option: string, on: boolean) {
     const list = on ? [...value, option] : value.filter((other) => other !== option);

@@ -38,7 +38,10 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
     const query = { ...terms, ...needsDiscount && { percent: percent === undefined ? undefined : `${percent}%`, amount: amount && `${amountText(amount.amount, currency)} ${currency}` } };
     return requestOf(file!, query);
   }
-  /** The API replaces the terms of a code that exists. The code of an attempt whose response was lost exists too. */
+  /**
+   * The API would overwrite an existing code, so a new one is checked first. A retry of the code in `sent` skips that check, since
+   * an attempt whose response was lost may have created it.
+   */
   const [sent, setSent] = useState('');
   async function checkIsNew() {
     if (source !== 'code' || sent === code) return;

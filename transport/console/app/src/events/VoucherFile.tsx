@@ -11,7 +11,7 @@ import { Loading, Notice, Problem, SelectField } from '../ui';
 import { shareText } from './fields';
 import { Warnings } from './Warnings';
 
-/** A file, with what the person has said about it. */
+/** A file, with the user's choices of how to parse it. */
 export interface Chosen extends Format {
   file: File;
   column: Map<string, string>;

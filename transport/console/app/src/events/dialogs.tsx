@@ -1,3 +1,4 @@
+// The dialogs that postpone an event, correct its time zone, or delete it.
 import { useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import type { Attempt } from '../api/action';

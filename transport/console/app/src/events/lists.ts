@@ -1,4 +1,4 @@
-// The lists of what the caller works for.
+// Lists the caller's venues and events.
 import { call } from '../api/client';
 import { useLoad, type Load } from '../api/load';
 import type { Query } from '../api/types';

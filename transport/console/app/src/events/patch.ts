@@ -6,7 +6,7 @@ const isObject = (value: unknown): value is Patch => typeof value === 'object' &
 
 export const isMoney = (value: unknown): value is { amount: number; currency: string } => isObject(value) && typeof value.amount === 'number' && typeof value.currency === 'string';
 
-/** Two changes of one price always clash, as those of a list do. */
+/** Reports whether `clash` compares a value field by field. Money and arrays are compared as a whole. */
 const hasParts = (value: unknown): value is Patch => isObject(value) && !isMoney(value);
 
 /** Reads an entry whose key is a user's text, which may be "constructor". */

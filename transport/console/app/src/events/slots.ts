@@ -1,10 +1,11 @@
-// A venue has one event at a time. A postponed or cancelled event frees its time, but keeps the id that names it.
+// An event's id is made of its slot: venue, date and time. A venue has one event per slot. A postponed or cancelled event frees its
+// slot but keeps its id, so the next event in that slot gets a suffix: _2, _3 and so on.
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 
 /**
- * Creates an event with the first id that is free, and a retry arrives at the same id. As one of `many` dates, it does not replace an
- * event of the same name, so that extending a run does not bring back its cancelled nights.
+ * Creates an event with the first free id. A retry gets the same id. With `many` (several dates at once), it does not reuse a slot
+ * freed by an event of the same name, so that adding dates to a production does not recreate its cancelled ones.
  */
 export async function createInSlot(spec: Api['EventSpec'], idempotencyKey: string, many: boolean): Promise<Api['Event']> {
   const slot = [spec.venue_id, spec.event_date, spec.show_time].filter(Boolean).join(':');

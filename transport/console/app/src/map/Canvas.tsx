@@ -25,13 +25,14 @@ interface Props {
   greedy?: boolean;
   onSeat?(seat: number): void;
   onArea?(area: number): void;
+  /** Called for a click while seats are too small to hit, with the nearest seat. Unless it returns true, the map zooms in. */
   onAfar?(seat: number): boolean;
   rendererRef?: MutableRef<Renderer | undefined>;
   /** Laid over the map. */
   children?: ComponentChildren;
 }
 
-/** The map of a house, with its buttons, tooltip and legend. Seats and areas are indexes into the chart. */
+/** The seat map, with its buttons, tooltip and legend. `house` has the chart and the seats' states. Seats and areas are indexes. */
 export function Canvas(props: Props) {
   const { house, timeZone, selected = NOTHING, heat = false, height, greedy, rendererRef, children } = props;
   const { chart } = house;

@@ -1,4 +1,4 @@
-// Sends blocks, releases and assignments.
+// Sends the requests that block seats and standing places, release them, or assign them to a channel.
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
@@ -10,9 +10,9 @@ export type Places = Record<string, number | undefined>;
 type Request = Omit<Api['BlockRequest'], 'seat_ids' | 'areas'>;
 
 /** The most seats that the server takes in one request. Long ids reach its limit of 2 MiB only beyond that. */
-const MOST_SEATS = 20_000;
+const MAX_SEATS = 20_000;
 /** How often seats are sent again without those that buyers have taken meanwhile. */
-const MOST_TRIES = 8;
+const MAX_ATTEMPTS = 8;
 
 export const areasOf = (places: Places) => Object.entries(places).flatMap(([area_id, quantity]) => (quantity ? [{ area_id, quantity }] : []));
 export const countPlaces = (places: Places) => areasOf(places).reduce((sum, { quantity }) => sum + quantity, 0);
@@ -28,14 +28,14 @@ const post = (event_id: string, body: Api['BlockRequest'], attempt?: Attempt) =>
 /** Applies a request to seats, and returns to how many. One that a buyer takes meanwhile would fail the whole request, so it is left out. */
 export async function changeSeats(eventId: string, request: Request, seatIds: string[]): Promise<number> {
   let done = 0;
-  for (let from = 0; from < seatIds.length; from += MOST_SEATS) {
-    let seat_ids = seatIds.slice(from, from + MOST_SEATS);
+  for (let from = 0; from < seatIds.length; from += MAX_SEATS) {
+    let seat_ids = seatIds.slice(from, from + MAX_SEATS);
     for (let tries = 1; seat_ids.length > 0; tries++) {
       try {
         await post(eventId, { ...request, seat_ids });
         break;
       } catch (error) {
-        if (!(error instanceof UsherError) || error.code !== 'seats_unavailable' || tries === MOST_TRIES) throw error;
+        if (!(error instanceof UsherError) || error.code !== 'seats_unavailable' || tries === MAX_ATTEMPTS) throw error;
         const taken = new Set(error.conflicts.map(({ seat_id }) => seat_id));
         seat_ids = seat_ids.filter((id) => !taken.has(id));
       }
@@ -45,7 +45,10 @@ export async function changeSeats(eventId: string, request: Request, seatIds: st
   return done;
 }
 
-/** Applies a request to places, and returns to how many. Call it after `changeSeats`: seats can be sent twice, but places add up. */
+/**
+ * Applies a request to standing places, and returns how many changed. Call it after `changeSeats`, which is safe to retry: a
+ * repeated request for places would change that many more.
+ */
 export async function changePlaces(eventId: string, request: Request, places: Places, attempt: Attempt): Promise<number> {
   const areas = areasOf(places);
   return areas.length > 0 ? (await post(eventId, { ...request, areas }, attempt)).changed : 0;

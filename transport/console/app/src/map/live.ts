@@ -1,4 +1,4 @@
-// Keeps a House current.
+// Keeps a `House`, the states of an event's seats, up to date with the server's seat changes and list of blocks.
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { feed } from '../../../../web/static/event/feed.js';
 import { call } from '../api/client';
@@ -19,7 +19,7 @@ type FeedOptions = Parameters<typeof feed>[0];
 function followSeats(house: House, event: Api['Event'], signal: AbortSignal, onEpoch: () => void) {
   const shared = usher.live();
   const untilAborted = (stop: () => void) => signal.addEventListener('abort', stop);
-  // A feed lasts as long as its connection. The console's connection outlasts a map.
+  // `feed` never unsubscribes, but the console's websocket outlives this map. This wrapper unsubscribes when `signal` aborts.
   const live = {
     get state() {
       return shared.state;

@@ -19,7 +19,7 @@ const ROUND_FROM = 2.6;
 /** From this radius on, a selected seat has room for its number, CSS pixels. */
 const NUMBER_FROM = 8;
 /** With more changes of seats than this in a second, none gets a ring. On a slow computer, animating them leaves no time for input. */
-const RUSH = 20;
+const MAX_ANIMATED_PER_SECOND = 20;
 
 /** Returns what the renderer needs to know of a sale. Staff have no price filter, and the console has texts of its own. */
 export function saleOf({ chart, seats, heat }: House): Sale {
@@ -129,7 +129,7 @@ export class Renderer extends SeatMap {
   #isRush(changed: number): boolean {
     const at = performance.now();
     this.#pace = { seats: changed + this.#pace.seats * Math.exp((this.#pace.at - at) / 1000), at };
-    return this.#pace.seats > RUSH;
+    return this.#pace.seats > MAX_ANIMATED_PER_SECOND;
   }
 
   /** Reads the colours of the console's theme. */

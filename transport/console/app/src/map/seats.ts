@@ -42,7 +42,7 @@ function named(chart: Chart): NamedChart {
 
 /** The charts that were used last, by their hashes. Reading a stadium takes too long to do it for each tab. */
 const recent = new Map<string, Promise<NamedChart>>();
-const MOST_RECENT = 4;
+const MAX_CACHED = 4;
 
 type Charted = Pick<Api['Event'], 'chart_id' | 'chart_sha256'>;
 
@@ -51,7 +51,7 @@ export function loadChart({ chart_id, chart_sha256 }: Charted): Promise<NamedCha
   const loading = recent.get(key) ?? usher.chart(chart_id, { sha256: chart_sha256, attempts: 3 }).then((json) => named(readChart(json)));
   recent.delete(key);
   recent.set(key, loading);
-  if (recent.size > MOST_RECENT) recent.delete(recent.keys().next().value!);
+  if (recent.size > MAX_CACHED) recent.delete(recent.keys().next().value!);
   loading.catch(() => recent.delete(key));
   return loading;
 }

@@ -1,3 +1,4 @@
+// The On-sale tab's controls of the waiting room: change its admission rate, pause it, and send a message to those who wait.
 import { Gauge, Megaphone, Pause, Play } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';

@@ -29,7 +29,7 @@ export function OnSale({ event }: EventTabProps) {
   // The summary is a costly read. If it must wait for its turn, the counts and the controls do not.
   const sums = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale/summary', { path, query: { minutes: minutesOf(period) }, signal, attempts: 1 }), [path, period], { every: SUMMARY_EVERY });
   const screen = useRef<HTMLDivElement>(null);
-  // Notices above the screen come and go.
+  // Tell the style sheet where this element starts. It runs after every render, since notices above it can appear and disappear.
   useLayoutEffect(() => screen.current?.style.setProperty('--top', `${Math.ceil(screen.current.getBoundingClientRect().top + scrollY)}px`));
   const sale = load.value;
   if (!sale) return <Loaded load={load}>{() => null}</Loaded>;

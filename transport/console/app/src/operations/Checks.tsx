@@ -8,7 +8,7 @@ import { Button, Card, Details, Loaded, Notice } from '../ui';
 
 const ICONS = { open: TriangleAlert, unknown: CircleHelp, done: CircleCheck };
 
-/** What usher doctor says. */
+/** Shows the findings of `usher doctor`, which checks whether this node is ready for the public. */
 export function Checks() {
   const load = useLoad((signal) => call('GET', '/v1/admin/doctor', { signal }), []);
   return (
@@ -32,7 +32,7 @@ export function Checks() {
   );
 }
 
-/** Some findings are about a flag, which then goes by its words. */
+/** Rewords a finding for staff. A flag such as --some-flag becomes “some flag”. */
 const findingText = ({ text }: Api['Finding']) => inStaffWords(text.replace(/--([a-z][a-z-]*)/g, (_, flag: string) => `“${flag.replaceAll('-', ' ')}”`));
 
 function Findings({ title, findings }: { title: string; findings: Api['Finding'][] }) {

@@ -30,7 +30,7 @@ interface Props {
   drop: (choice: Choice, reason: string) => Promise<{ messages: number }>;
 }
 
-/** The dead letters of a venue's webhook, or of the server's own receivers. */
+/** Lists webhook messages that could not be delivered, to retry or drop them. They are of a venue's webhook, or of the server's. */
 export function DeadLetters({ title, list, retry, drop }: Props) {
   const pages = usePages(list, []);
   const [dropping, setDropping] = useState<Choice>();

@@ -29,7 +29,7 @@ export function Keys() {
   }
   function closeSecrets() {
     setCreated(undefined);
-    load.reload(); // not earlier: the first key ends the access of a caller without one, and with it this screen
+    load.reload(); // only now: the first key locks out a caller without one, so an earlier reload would hide the secret
   }
   return (
     <>

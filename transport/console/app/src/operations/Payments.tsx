@@ -1,3 +1,4 @@
+// The Payments tab of Operations: payments that wait for their provider, failed refunds, and chargebacks.
 import { CircleCheck } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';

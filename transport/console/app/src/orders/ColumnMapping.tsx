@@ -14,7 +14,7 @@ interface Props {
   columns: MappedColumn[];
   /** What a column can be. */
   fields: [value: string, label: string][];
-  /** What the person has said, by header. */
+  /** The field that the user has chosen for each column, by header. */
   value: Map<string, string>;
   onChange: (value: Map<string, string>) => void;
   /** What the server asks about columns, by header. */

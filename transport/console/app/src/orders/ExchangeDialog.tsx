@@ -1,3 +1,5 @@
+// The dialog that exchanges tickets for those of another event, by a new sale and then a refund (see exchange.ts). `source` says
+// which channel or block the new seats come from. `setsOff` is true if only the price difference changes hands.
 import { useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import type { Attempt } from '../api/action';

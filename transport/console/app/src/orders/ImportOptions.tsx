@@ -1,4 +1,4 @@
-// What an import can be told besides its columns.
+// The options of an order import other than its columns, and the fields that answer the server's questions about the file.
 import { useRef, useState } from 'preact/hooks';
 import type { Api } from '../api/types';
 import { EventPicker } from '../events/EventPicker';

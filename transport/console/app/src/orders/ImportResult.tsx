@@ -15,7 +15,7 @@ const lineOf = (where: string) => Number(/(?:line|row) (\d+)/.exec(where)?.[1] ?
 /** Returns why an order was rejected, without the id of its event and the brackets of a list. */
 const reasonOf = ({ error, event_id }: Item) => error!.detail.replace(` of ${event_id}`, '').replace(/\[(".*")\]/, '$1');
 
-/** So many similar rejections are listed one by one, and so many orders are named for more. */
+/** Up to SINGLE similar rejections are listed one by one. More become one line, which names up to NAMED further orders. */
 const [SINGLE, NAMED] = [3, 50];
 
 function problemsOf({ items, problems }: Api['ImportedFile']): Api['Warning'][] {

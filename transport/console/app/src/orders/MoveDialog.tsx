@@ -1,3 +1,4 @@
+// The dialog that gives an order's tickets other seats or ticket types within their event, and settles the price difference.
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';

@@ -1,3 +1,4 @@
+// Records that staff have paid out a refund which no payment provider can make, such as that of a cash sale.
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
@@ -13,7 +14,7 @@ export function PayoutDialog({ order: { booking }, onDone, onClose }: ChangeProp
   const atTill = debts.every(({ method }) => method === 'cash' || method === 'card');
   const [how, setHow] = useState<Tender | ''>(atTill ? (debts[0].method as Tender) : '');
 
-  // The amount is the condition: if a colleague has paid it out, it is no longer owed.
+  // The server checks the amount against what is owed, so this fails if a colleague has already paid it out.
   async function record(attempt: Attempt) {
     const body = { amount: { amount: owed, currency }, by: tillName(), with: how || undefined };
     onDone(await call('POST', '/v1/bookings/{booking_id}/payout', { path: { booking_id: booking.booking_id }, body, ...attempt }).catch(explainConflict));

@@ -1,3 +1,4 @@
+// The dialog that cancels tickets and refunds them. Staff may keep a part of the money, such as the fees.
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
@@ -26,6 +27,7 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const whole = all && (listed === 0 || withListed);
   const selection = { ticket_ids: whole ? undefined : chosen, override, if_revision: booking.revision };
   const preview = useLoad(async (signal) => (whole || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
+  // `covered` is the part that a chargeback returns to the buyer, and that is therefore not refunded.
   const { refund: toBuyer = 0, covered = 0, fees = 0 } = preview.value ?? {};
   const most = toBuyer + covered;
   const currency = booking.ledger?.currency ?? '';

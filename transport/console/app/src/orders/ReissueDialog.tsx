@@ -13,7 +13,7 @@ export function ReissueDialog({ order, onDone, onClose }: ChangeProps) {
   const tickets = reissuable(order);
   const [chosen, setChosen] = useState(tickets.map((ticket) => ticket.ticket_id));
 
-  // The ids are the condition: if a colleague has reissued the tickets since, they have ended.
+  // If a colleague has reissued the tickets meanwhile, these ids are no longer valid, and the request fails.
   async function reissue(attempt: Attempt) {
     onDone(await call('POST', '/v1/bookings/{booking_id}/reissue', { path: { booking_id: order.booking.booking_id }, body: { ticket_ids: chosen }, ...attempt }).catch(explainConflict));
     toast(plural('{n} ticket is reissued. Print it for the buyer.', '{n} tickets are reissued. Print them for the buyer.', chosen.length));

@@ -51,7 +51,7 @@ export function Payment({ order: { booking, event } }: { order: Order }) {
     authorized: t('Being collected'), captured: t('Collected'), refunding: t('Refund in progress'), refunded: t('Refunded'), uncollected: t('Could not be collected'),
     elsewhere: '', disputed: t('Disputed'), charged_back: t('Charged back'),
   };
-  const reference = !booking.payment_id.startsWith('hold_') && booking.payment_id; // that is the id of a counter's payment without one
+  const reference = !booking.payment_id.startsWith('hold_') && booking.payment_id; // a counter payment without a receipt number has the hold's id
   const unlessZero = (amount?: number) => Boolean(amount) && money(amount!, ledger!.currency);
   return (
     <Card title={t('Payment')}>

@@ -60,7 +60,7 @@ interface Exchange {
 
 /** The steps that have succeeded. Another attempt goes on after them. */
 export interface Progress {
-  /** Its payment was sent, and may have gone through. From then on, this exchange is the only one that can be made. */
+  /** Set once the new seats are held. The payment may then have succeeded, so a retry must continue this same exchange. */
   held?: Exchange & { hold: Api['Hold'] };
   sold?: Api['Booking'];
   cancelled?: Api['Booking'];
@@ -75,6 +75,7 @@ export async function exchange(wanted: Exchange & Attempt, done: Progress): Prom
   const x = (done.held ??= { ...wanted, hold: await holdFor(wanted).catch(explainConflict) });
   const { hold_id } = x.hold;
   const sold = (done.sold ??= await book(x, x.hold).catch(async (error: unknown) => {
+    // Release the hold only if it is certain that neither this attempt nor an earlier one has booked it.
     if (isRetry ? isFinal(error) && error.code !== 'idempotency_mismatch' : error instanceof UsherError && error.outcome === 'not_applied') {
       done.held = undefined;
       await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } }).catch(() => {}); // it expires anyway

@@ -8,6 +8,7 @@ import { eventName, eventStart } from '../text/format';
 import { t } from '../text/t';
 import { eventIdsOf } from './words';
 
+/** An event with its chart. */
 export interface Venue {
   event: Api['Event'];
   chart: NamedChart;
@@ -56,7 +57,7 @@ export interface ChangeProps {
   onClose: () => void;
 }
 
-/** Rethrows an error of a conditional change, in words for the clerk who was second. */
+/** Rethrows an error. If a colleague has changed the order first, the error gets a message that says so. */
 export function explainConflict(error: unknown): never {
   if (error instanceof UsherError && (error.code === 'booking_changed' || error.code === 'ticket_ended') && error.outcome !== 'unknown') {
     throw new UsherError({ ...error, detail: t('Somebody else has changed this order in the meantime, so nothing was done. Close this dialog to see the order as it is now.') });

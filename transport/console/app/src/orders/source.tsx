@@ -20,8 +20,9 @@ function channelsIn(all: Block[], areas: string[]): string[] {
 }
 
 /**
- * Finds the channel that a request for some places must name. It can be sent once `ready` is true. Blocked seats are borrowed as at the
- * counter when the clerk agrees, and are blocked again when the choice changes or the dialog closes, unless `keep` was called.
+ * Finds the channel that a request for these places must name. Send the request once `ready` is true. If the clerk agrees, blocked
+ * seats are "borrowed": moved to HOUSE_CHANNEL, where staff can sell them. They are blocked again when the choice changes or the
+ * dialog closes, unless `keep` was called.
  */
 export function useSource(event_id: string, places: Place[]) {
   const [seats, areas] = [places.flatMap((place) => place.seat_id ?? []), places.flatMap((place) => place.area_id ?? [])];
@@ -30,7 +31,7 @@ export function useSource(event_id: string, places: Place[]) {
   const [picked, pick] = useState('');
   const kept = useRef(false);
   const last = useRef<Promise<unknown>>(Promise.resolve());
-  /** A list that is read while seats are borrowed would not have their blocks. */
+  /** Runs requests one at a time, since a list of blocks that is read while seats are borrowed would lack their original blocks. */
   function inTurn<T>(step: () => Promise<T>): Promise<T> {
     const result = last.current.then(step);
     last.current = result.catch(() => {});

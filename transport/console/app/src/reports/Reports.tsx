@@ -20,14 +20,14 @@ export function Reports() {
 }
 
 /** While a year is typed, a date field has values such as 0020-05-01. */
-const whole = (date: string) => (/^[1-9]\d{3}-\d\d-\d\d$/.test(date) ? date : '');
+const completeDate = (date: string) => (/^[1-9]\d{3}-\d\d-\d\d$/.test(date) ? date : '');
 
 function VenueReport({ venues }: { venues: string[] }) {
   const [venue, setVenue] = useChoice('venue', venues);
   const [from, setFrom] = useParameter('from');
   const [to, setTo] = useParameter('to');
   const path = { venue_id: venue };
-  const dates = { from: useSettled(whole(from)), to: useSettled(whole(to)) };
+  const dates = { from: useSettled(completeDate(from)), to: useSettled(completeDate(to)) };
   return (
     <>
       <div class="toolbar report-filters">

@@ -1,4 +1,4 @@
-// What the rows of a report can be, and how they are named.
+// The keys that a sales report can be grouped by, and the names of its rows.
 import type { Api, Query } from '../api/types';
 import { methodName } from '../orders/words';
 import { formatDay, formatTime } from '../text/format';

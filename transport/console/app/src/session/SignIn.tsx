@@ -26,8 +26,8 @@ export function Entrance({ title, children }: { title: string; children: Compone
   );
 }
 
-/** The usual words for a lost response promise that a retry is safe, which for a link it is not. */
-function why(error: unknown): string {
+/** Like `explain`, but it never says that a retry is safe, since a sign-in link works only once. */
+function explainSignInError(error: unknown): string {
   if (!(error instanceof UsherError)) return explain(error);
   if (error.status === 0) return t('The server cannot be reached. Check the connection, and try again.');
   if (error.status > 403) return explain(new UsherError({ ...error, outcome: null }));
@@ -56,15 +56,15 @@ export function SignIn({ options, ended, error, link }: Prompt & { options: Api[
   }
   return (
     <Entrance title={t('Sign in')}>
-      {error ? <Notice tone="bad">{why(error)}</Notice> : ended && <Notice tone="warn">{t('Your session has ended. Sign in again to go on where you were.')}</Notice>}
+      {error ? <Notice tone="bad">{explainSignInError(error)}</Notice> : ended && <Notice tone="warn">{t('Your session has ended. Sign in again to go on where you were.')}</Notice>}
       {options.provider && <Button kind="primary" icon={LogIn} onClick={leave}>{t('Sign in with {provider}', { provider: options.provider })}</Button>}
-      {options.sessions ? <Ways options={options} /> : <p>{t('Sign in to the application that this console belongs to, and then reload this page.')}</p>}
+      {options.sessions ? <SignInMethods options={options} /> : <p>{t('Sign in to the application that this console belongs to, and then reload this page.')}</p>}
       {stay || (options.keyless === 'everything' && <Button onClick={goOn}>{t('Continue without signing in')}</Button>)}
     </Entrance>
   );
 }
 
-function Ways({ options }: { options: Api['SignInOptions'] }) {
+function SignInMethods({ options }: { options: Api['SignInOptions'] }) {
   const [before, after] = t('Ask an admin for a sign-in link, or run {command} on the server.').split('{command}');
   return (
     <>
@@ -77,7 +77,7 @@ function Ways({ options }: { options: Api['SignInOptions'] }) {
 
 function KeyForm({ autoFocus }: { autoFocus?: boolean }) {
   const [key, setKey] = useState('');
-  const submit = () => signIn({ key: key.trim() }).catch((error: unknown) => Promise.reject(new Error(why(error))));
+  const submit = () => signIn({ key: key.trim() }).catch((error: unknown) => Promise.reject(new Error(explainSignInError(error))));
   return (
     <Form submit={t('Sign in')} onSubmit={submit}>
       <TextField label={t('Key')} name="key" type="password" hint={t('It begins with usk_. The console does not store it.')} required pattern=".*\S.*" autoFocus={autoFocus} value={key} onChange={setKey} />

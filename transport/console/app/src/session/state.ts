@@ -20,7 +20,7 @@ export interface Prompt {
 /** Set while the sign-in screen is shown. */
 export const prompt = signal<Prompt | undefined>(undefined);
 
-/** Why it is not known who is signed in. */
+/** The error that prevented finding out who is signed in. */
 export const failure = signal<unknown>(undefined);
 
 const LONGEST_TIMER = 2 ** 31 - 1;
@@ -32,7 +32,7 @@ let checking: Promise<void> | undefined;
 const isStaff = (who: Api['Caller']) => who.permissions.includes('read-door');
 const timeLeft = (who: Api['Caller']) => (who.expires_at ? Date.parse(who.expires_at) - Date.now() : Infinity);
 
-function become(who: Api['Caller'] | undefined): void {
+function setCaller(who: Api['Caller'] | undefined): void {
   if (caller.peek() && who?.session_id !== caller.peek()?.session_id) usher.live().close(); // a websocket keeps the caller that opened it
   caller.value = who;
   store('caller', who);
@@ -55,20 +55,20 @@ async function check(): Promise<void> {
   batch(() => {
     options.value = offered;
     failure.value = undefined;
-    if (who && isStaff(who)) return become({ key_id: sessionId && stored('session')?.key_id, ...who });
+    if (who && isStaff(who)) return setCaller({ key_id: sessionId && stored('session')?.key_id, ...who });
     if (stored('session')?.session_id === sessionId) store('session', undefined);
     credentials.sessionId = undefined;
-    become(undefined);
+    setCaller(undefined);
     prompt.value = { ended: Boolean(sessionId), ...prompt.value };
   });
 }
 
-/** Asks the server who is signed in. If it cannot be reached, the last caller goes on, even past the session's end: the door must scan. */
+/** Asks the server who is signed in. If that fails, the last caller stays, even after expiry, so that the door can scan offline. */
 export function refresh(): Promise<void> {
   checking ??= check()
     .catch((error: unknown) => {
       const last = caller.peek() ?? lastCaller();
-      if (last) become(last);
+      if (last) setCaller(last);
       else failure.value = error;
     })
     .finally(() => (checking = undefined));
@@ -79,7 +79,7 @@ export function refresh(): Promise<void> {
 export function resume(): Promise<void> {
   credentials.sessionId = stored('session')?.session_id;
   const last = lastCaller();
-  if (last && timeLeft(last) > 0) become(last);
+  if (last && timeLeft(last) > 0) setCaller(last);
   return refresh();
 }
 
@@ -94,7 +94,7 @@ export function watchSession(): void {
 function switchTo(sessionId: string | undefined): Promise<void> {
   credentials.sessionId = sessionId;
   batch(() => {
-    become(undefined);
+    setCaller(undefined);
     prompt.value = undefined;
   });
   return refresh();
@@ -112,7 +112,7 @@ export async function signOut(): Promise<void> {
   store('session', undefined);
   credentials.sessionId = undefined;
   batch(() => {
-    become(undefined);
+    setCaller(undefined);
     prompt.value = {};
   });
   await refresh();

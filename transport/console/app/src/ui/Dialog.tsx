@@ -33,7 +33,7 @@ export function Dialog({ title, onClose, wide, children }: Props) {
     event.preventDefault();
     close();
   }
-  /** Browsers do not let a page prevent a second Escape. */
+  /** A page cannot stop a second Escape from closing the dialog, so it is reopened if the user wants to keep their input. */
   function closed(element: HTMLDialogElement) {
     if (!element.isConnected) return;
     if (mayDiscard(element)) onClose();

@@ -38,7 +38,7 @@ class Edits {
 
 const all = new Set<Edits>();
 
-/** The form that fields belong to. With null, they only choose what is shown, as filters do. */
+/** The form that fields belong to. With null, fields are not tracked, which suits filters. */
 export const EditsContext = createContext<Edits | null>(null);
 
 /** Guards a part of the screen while `unsaved` is true, or a field below its `EditsContext` is. Within a dialog, it needs a `root`. */

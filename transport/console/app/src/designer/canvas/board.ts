@@ -11,7 +11,7 @@ import { gridStep, snap, type Guide, type Magnets } from './snap';
 import { Surface } from './surface';
 import { SECTION, type Level } from './units';
 
-/** How far an edge attracts, CSS pixels. */
+/** The distance within which an edge snaps, CSS pixels. */
 const SNAP_REACH = 6;
 /** The scale at which seats have numbers. */
 const LEGIBLE = 2.2;
@@ -68,7 +68,7 @@ export class Board {
     return { design: this.editor.design.peek(), floor: this.editor.floor.peek(), blocks, seatRadius };
   }
 
-  /** Makes a change, and says so if it has changed anything. */
+  /** Calls `Editor.edit`, and shows `done` in the status line if the design has changed. */
   edit(label: string, change: Change, done: string, series?: string): void {
     const { editor } = this;
     const before = editor.design.peek();
@@ -82,6 +82,7 @@ export class Board {
     return this.snapping.peek() && !free;
   }
 
+  /** Returns the settings for `snap` at the current zoom, with only the visible targets. */
   magnets(targets: readonly Box[]): Magnets {
     const { scale } = this.view;
     const seen = this.view.visible();
@@ -116,7 +117,7 @@ export class Board {
     this.surface.invalidate();
   }
 
-  /** What was begun belongs to the floor before. Floors often lie above each other, so the view stays unless it would be empty. */
+  /** Cancels any gesture in progress. Floors often lie above each other, so the view stays unless it would be empty. */
   #floorChanged(): void {
     this.pointing.cancel();
     const box = boxOfFloor(this.plan);
@@ -127,6 +128,7 @@ export class Board {
     const { camera } = this.surface;
     const { clientWidth, clientHeight } = this.host;
     if (clientWidth === 0 || clientHeight === 0) return;
+    // The camera's width is 1 until it is first resized.
     const first = camera.width === 1;
     camera.resize(clientWidth, clientHeight);
     if (first) this.showAll();

@@ -5,9 +5,12 @@ import type { Point } from '../model/design';
 
 /** How far from the origin one can draw, in the design's units: 100,000 seats side by side. */
 const EXTENT = 1e6;
-/** CSS pixels in a unit. At `first`, a theatre fits on a laptop's screen. `fitted` is the closest at which anything is shown whole. */
+/**
+ * Zoom levels, in CSS pixels per unit of the design. `least` and `most` are the limits. `first` is the initial zoom, at which a
+ * theatre fits on a laptop's screen. `fit` zooms in no further than `fitted`.
+ */
 const SCALES = { least: 0.02, most: 16, first: 1.6, fitted: 2.8 };
-/** What is shown whole keeps clear of the buttons and of its own handles, CSS pixels. */
+/** The space that `fit` leaves around a box for the buttons and the handles, CSS pixels. */
 const MARGINS = { top: 56, side: 24, bottom: 56 };
 
 /** The part of the design that is on the screen. Unlike a buyer's viewport, it may leave the chart. */

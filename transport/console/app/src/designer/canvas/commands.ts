@@ -23,7 +23,10 @@ const PASTE_STEP = 2 * SEAT_PITCH;
 /** What the keys do to the selection. */
 export class Commands {
   #copied: { design: Design; selection: Selection; what: string; box: Box; floor: string; pastes: number } | undefined;
-  /** What the last walk has added, from where the next one goes on, and the selection that it has made. */
+  /**
+   * The part that the keyboard last navigated to, and the resulting selection. While that selection lasts, navigation continues
+   * from `keys`.
+   */
   #head: { keys: Selection; selection: Selection } | undefined;
 
   constructor(readonly board: Board) {}
@@ -50,7 +53,7 @@ export class Commands {
     this.#go((stops, from) => neighbour(stops, from, direction), extend);
   }
 
-  /** Goes to the next or the previous handle, if one is active, or else part. */
+  /** Goes to the next or the previous handle if a handle is active, and otherwise to the next or the previous part. */
   step(by: 1 | -1, extend: boolean): void {
     if (this.#handle) this.#stepHandle(by);
     else this.#go((stops, from) => following(stops, from, by), extend);

@@ -6,12 +6,12 @@ import type { Board, Input } from './board';
 import { heldKeys } from './gestures';
 import { gridStep } from './snap';
 
-/** So many lines of the grid make a far step. */
+/** Shift multiplies the length of a step by this. */
 const FAR = 5;
 
 /** The keyboard's pointer, for tools. It starts where the mouse is, or else in the middle. */
 export class Cursor {
-  /** Space has pressed its button. */
+  /** Whether a drag is in progress. Space acts as the mouse button. */
   #dragging = false;
 
   constructor(readonly board: Board) {}

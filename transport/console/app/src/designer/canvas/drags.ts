@@ -1,4 +1,4 @@
-// What a drag without a tool does. None changes the design before it is dropped.
+// The drags that work without a tool: select by rectangle, move, rotate and reshape. None changes the design before the drop.
 import { boxAt, middleOf } from '../../../../../web/static/event/box.js';
 import { t } from '../../text/t';
 import type { Overlay } from '../editor';
@@ -20,8 +20,9 @@ import { keysWithin, nearestSeat, shapeOf } from './parts';
 import { shifted, snap, targetsOn, type Guide } from './snap';
 import { ROW, toggled } from './units';
 
-/** The steps of a turn with Shift or by keyboard, and how near a right angle attracts without Shift, degrees. */
+/** The step of a rotation with Shift or by keyboard, degrees. */
 export const TURN_STEP = 15;
+/** Without Shift, a rotation snaps to a right angle within this many degrees. */
 const RIGHT_ANGLE_REACH = 2;
 
 export interface Drag {
@@ -47,7 +48,7 @@ export function marquee(board: Board, from: Input): Drag {
 }
 
 /** Shows the selection in motion. */
-function carry({ editor, surface }: Board, frame: Frame) {
+function dragPreview({ editor, surface }: Board, frame: Frame) {
   const design = editor.design.peek();
   const keys = withFocalPoints(design, editor.selection.peek());
   const ghost = new Ghost(surface, keys, frame.box);
@@ -70,9 +71,9 @@ function carry({ editor, surface }: Board, frame: Frame) {
 
 export function moving(board: Board, from: Input, frame: Frame): Drag {
   const { editor, plan } = board;
-  const carried = carry(board, frame);
+  const carried = dragPreview(board, frame);
   const targets = targetsOn(plan, carried.keys);
-  // It is a seat that goes to the grid, as when it was drawn, or else the corner of the box.
+  // `anchor` is the point that snaps to the grid: a selected seat if there is one, or else the corner of the box.
   const grabbed = nearestSeat(plan, from, 2 * plan.seatRadius);
   const anchor: Point = (grabbed && carried.keys.has(grabbed.seat_id) ? grabbed : editor.picked.peek().seats[0]) ?? { x: frame.box.left, y: frame.box.top };
   let [motion, guides, copy] = [shift(0, 0), [] as Guide[], false];
@@ -100,12 +101,13 @@ export function moving(board: Board, from: Input, frame: Frame): Drag {
 }
 
 export function turning(board: Board, from: Input, frame: Frame): Drag {
-  const carried = carry(board, frame);
+  const carried = dragPreview(board, frame);
   const centre = middleOf(frame.box);
   /** Degrees. `angle` includes what a single shape was turned by before. */
   let [angle, at] = [frame.angle, from];
   return {
     move(to) {
+      // Normalized to the range from −180 to 180.
       const exact = ((frame.angle + degrees(heading(centre, to) - heading(centre, from)) + 900) % 360) - 180;
       const square = board.snaps(to) && Math.abs(exact - Math.round(exact / 90) * 90) <= RIGHT_ANGLE_REACH;
       const step = to.shift ? TURN_STEP : square ? 90 : 1;

@@ -9,7 +9,7 @@ import { handlesOf, pointOn, soleShape, type Handle } from './handles';
 import { shapeOf } from './parts';
 
 /** From the frame's top right corner to the handle that turns it, CSS pixels. Above the middle, it would cover a section's name. */
-const STALK = 26;
+const TURN_HANDLE_OFFSET = 26;
 /** A side or an edge that is shorter has no handle in its middle, CSS pixels. */
 const SHORTEST = 36;
 
@@ -36,7 +36,7 @@ export function frameOf(design: Design, picked: Picked): Frame | undefined {
 }
 
 export function turnHandleOf({ corners: [, { x, y }], angle }: Frame, scale: number): Point {
-  return { x: x + (Math.sin(radians(angle + 45)) * STALK) / scale, y: y - (Math.cos(radians(angle + 45)) * STALK) / scale };
+  return { x: x + (Math.sin(radians(angle + 45)) * TURN_HANDLE_OFFSET) / scale, y: y - (Math.cos(radians(angle + 45)) * TURN_HANDLE_OFFSET) / scale };
 }
 
 /** Returns the handles that have room at a scale. A small shape would otherwise be all handles, and could not be moved. */
@@ -45,6 +45,7 @@ export function roomyHandles({ handles, shape, corners }: Frame, scale: number):
   const [wide, high] = [long(corners[0], corners[1]), long(corners[1], corners[2])];
   return handles.filter((handle) => {
     if (handle.kind !== 'size') return handle.kind === 'point' || long(shape!.points![handle.index], shape!.points!.at(handle.index - 1)!);
+    // A corner has both u and v. The bottom right one (1, 1) is always shown, so that a tiny shape can be resized.
     return handle.u && handle.v ? wide || high || handle.u + handle.v === 2 : handle.u ? high : wide;
   });
 }

@@ -11,7 +11,7 @@ import type { Selection } from '../model/selection';
 import { Camera } from './camera';
 import type { Surface } from './surface';
 
-/** A larger picture has one pixel for each CSS pixel, device pixels. */
+/** A picture with more device pixels than this is painted at only one pixel per CSS pixel. */
 const SHARP_UP_TO = 2e6;
 
 /** A picture of the selection that follows a drag. The browser moves it, so no frame has to build or paint the chart. */

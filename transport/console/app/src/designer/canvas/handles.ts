@@ -7,7 +7,10 @@ import { shapeOf } from './parts';
 /** The least width, height and text size that a handle can give, in the design's units. */
 const SMALLEST = 2;
 
-/** `size` is on a side or a corner: u and v are −1, 0 or 1, across and down the shape. `gap` is on the edge before the point `index`. */
+/**
+ * A `size` handle is on a side or a corner: u and v are −1, 0 or 1, across and down the shape. A `point` handle moves the vertex
+ * `index` of a polygon or a line. A `gap` handle is on the edge before that vertex, and inserts a new one.
+ */
 export type Handle = Point & ({ kind: 'size'; u: number; v: number } | { kind: 'point' | 'gap'; index: number });
 
 type Fields = Partial<Omit<Drawing, 'key' | 'owner'>>;
@@ -20,7 +23,7 @@ export function soleShape({ seats, areas, drawings, followers, focalPoints }: Pi
   return seats.length + focalPoints.length === 0 && shapes.length === 1 && areas.every(({ area_id }) => area_id === shapes[0].owner) ? shapes[0] : undefined;
 }
 
-/** Returns a point of a shape without points, from its offset to the middle before the shape is turned. */
+/** Converts an offset from a shape's middle, along its own rotated axes, to a point of the design. Not for polygons or lines. */
 export function pointOn(drawing: Drawing, across: number, down: number): Point {
   const { x, y } = shapeOf(drawing);
   return apply(rotation({ x, y }, drawing.rotation ?? 0), { x: x + across, y: y + down });

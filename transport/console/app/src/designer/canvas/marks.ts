@@ -1,4 +1,4 @@
-// What the designer paints into the tiles, over the buyers' picture. There it costs nothing while the map moves.
+// Paints the selection and empty sections into the map's cached tiles, where they need no repainting while the map moves.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_RADIUS } from '../../../../../web/static/event/units.js';
 import { css } from '../../../../../web/static/map/colour.js';
@@ -15,7 +15,7 @@ import { paintSquares } from './squares';
 const RING_FROM = 3;
 /** The least side of that square, CSS pixels. */
 const LEAST_SQUARE = 2;
-/** How much of what is being dragged away is covered. */
+/** The opacity of the paint that fades the selection at its old place during a drag. */
 const PALE = 0.7;
 
 export interface Marked {

@@ -1,4 +1,4 @@
-// Where the parts of a floor are, and which of them a point or a box means.
+// Bounding boxes and hit testing for the parts of a floor: sections, seats, areas, drawings and focal points.
 import { boxAt, overlaps, union } from '../../../../../web/static/event/box.js';
 import { geometry } from '../../../../../web/static/event/drawings.js';
 import { contains, crosses } from '../../../../../web/static/map/layout/polygon.js';
@@ -18,7 +18,7 @@ export interface Plan {
 
 export const shapeOf = memo((drawing: Drawing): { points: [number, number][]; box: Box; x: number; y: number; width: number; height: number } => geometry(drawing, 1));
 
-/** That of a section without seats overlaps nothing. */
+/** The box of a section without seats is empty, and overlaps nothing. */
 export const boxOfSection = memo(({ rows }: Section): Box => rows.map(({ seats }) => boxOfSeats(seats)).reduce(union, boxAround([])));
 
 export const sectionsOn = ({ design, floor }: Plan): Section[] => design.sections.filter((section) => section.floor === floor);

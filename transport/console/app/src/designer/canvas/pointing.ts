@@ -83,7 +83,7 @@ export class Pointing {
     return used;
   }
 
-  /** A drag knows the design as it was, which an undo may replace. */
+  /** Cancels a drag in progress, since it refers to the previous design. This happens on an undo during the drag. */
   designChanged(): void {
     if (this.#press?.drag) this.cancel();
   }

@@ -29,7 +29,7 @@ export class Scene {
     const words = { ...sale.words, left: () => '' } as unknown as typeof sale.words;
     this.floor = new Floor({ ...sale, words, counts: false }, this.chart.floors.findIndex(({ name }) => name === floorName), pictures);
     this.floor.layout.seatsFrom = Math.min(this.floor.layout.seatsFrom, SEATS_FROM);
-    this.floor.labels.flagsFrom = SYMBOLS_FROM; // or a brush would seem to have painted nothing
+    this.floor.labels.flagsFrom = SYMBOLS_FROM; // show a seat's flags early, so that painting one has a visible effect
   }
 
   /** In the design's units. */
@@ -44,7 +44,7 @@ export class Scene {
     return new Map(this.floor.layout.areas.filter(({ drawn }) => !drawn).map(({ k, box }) => [chart.areas[k].id, scaled(box)]));
   }
 
-  /** Returns a view of the design as one of the renderer's chart. */
+  /** Converts a viewport from the design's units to the renderer's. */
   viewOf(view: Viewport): Viewport {
     return Object.assign(view.copy(), { scale: view.scale / this.factor });
   }

@@ -1,4 +1,4 @@
-// What the pointer does without a tool.
+// Handles clicks and starts drags while no tool is active, depending on the part or handle under the pointer.
 import { t } from '../../text/t';
 import { reshape } from '../edits/move';
 import { distance } from '../geometry/plane';

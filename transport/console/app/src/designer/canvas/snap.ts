@@ -31,7 +31,7 @@ export interface Snapped {
 
 export interface Magnets {
   targets: readonly Box[];
-  /** How far an edge or a middle attracts. */
+  /** The distance within which an edge or a middle snaps to a target. */
   reach: number;
   /** The distance of the grid's lines. */
   step: number;
@@ -64,7 +64,10 @@ export function snap(box: Box, anchor: Point, { targets, reach, step }: Magnets,
   return { dx: x.by, dy: y.by, guides };
 }
 
-/** Returns what can be snapped to while a selection moves. Rows count singly in a section that it is part of, and so does each table. */
+/**
+ * Returns the boxes that a moving selection can snap to. A section is one box, unless some of its seats are moving: then each of
+ * its rows is one. Each table also has its own box.
+ */
 export function targetsOn(plan: Plan, moving: Selection): Box[] {
   const picked = pick(plan.design, moving);
   const [touched, followers] = [new Set(picked.rows.map(({ section }) => section)), new Set(picked.followers)];

@@ -1,6 +1,6 @@
 // Many small squares of one colour. They are written as pixels and drawn at once, because a canvas call for each takes several times as long.
 
-/** It has no pixel set between two uses. */
+/** A reused buffer. Each use leaves `pixels` cleared. */
 let scratch: { g: OffscreenCanvasRenderingContext2D; image: ImageData; pixels: Uint32Array } | undefined;
 
 function scratchLike({ width, height }: OffscreenCanvas) {

@@ -35,7 +35,7 @@ export class Surface {
   readonly #pictures = new Pictures(() => this.#spoil(null));
   readonly #colours = new Map<string, string>();
   #lifted = false;
-  /** The visible tiles that have changed must all be painted in the next frame, or the map would be a patchwork of two designs. */
+  /** Set when tiles have been invalidated ("spoiled"). The next frame must repaint all visible ones, or it would mix two designs. */
   #spoiled = true;
   #paintedVisible = false;
   #overlayStale = true;

@@ -1,4 +1,5 @@
 // What a click selects. Each further click on the selection goes one level down: section, row, seat.
+// A "unit" is the list of keys that are selected together on one of these levels.
 import type { Design, Key } from '../model/design';
 import { keysOfRow, keysOfSection, pick, type Picked, type Selection } from '../model/selection';
 

@@ -7,6 +7,7 @@ import { keysOfRow, type Selection } from '../model/selection';
 import { boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
 import { isSame, ROW, SEAT, SECTION, type Level } from './units';
 
+/** A part that the keyboard can navigate to: its position, and the keys that select it. */
 export interface Stop {
   at: Point;
   keys: Key[];

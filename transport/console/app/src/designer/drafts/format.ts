@@ -4,7 +4,7 @@ import type { Design, Section } from '../model/design';
 /** Raise it when an earlier release would misread a design, or would lose a part of it. */
 export const FORMAT = 1;
 
-/** Identifies a state of the work, so that an editor can tell a save of its own whose response was lost. */
+/** Identifies a state of the work. After a lost response, an editor uses it to check whether the stored draft is its own. */
 export interface Stamp {
   /** Random, for each opening of the designer. */
   writer: string;

@@ -15,7 +15,7 @@ interface Stored extends Omit<Work, 'design'> {
 export interface Copy {
   work: Work;
   stamp: Stamp;
-  /** That of the draft which the work continues. */
+  /** The revision of the server's draft that the work is based on. */
   revision?: string;
 }
 
@@ -23,7 +23,7 @@ export interface Copy {
 const copies: UseStore = createStore('usher-designer', 'copies');
 
 export class LocalCopies implements Local {
-  /** The key of a copy is this, its writer and its serial, so that one request can remove a copy unless it is newer than a stamp. */
+  /** The key prefix. A full key is [server, chart id, writer, serial], so one range covers a writer's copies up to a stamp. */
   readonly #chart: string[];
   /** By writer, the latest copy that this editor replaces. A writer whose copy it has recovered may still be at work in another tab. */
   readonly #own = new Map<string, Stamp>();
@@ -32,7 +32,10 @@ export class LocalCopies implements Local {
     this.#chart = [server, chartId];
   }
 
-  /** Takes over the latest copy that can be read and that the server lacks, and removes those that it has. A browser that denies storage has none. */
+  /**
+   * Returns the newest readable copy that the server does not have, and deletes the copies that the server has. It returns
+   * undefined if there is none, or if the browser denies storage.
+   */
   async recover(isSaved: (stamp: Stamp) => boolean): Promise<Copy | undefined> {
     const read = async () => copies('readonly', (store) => promisifyRequest<Stored[]>(store.getAll(IDBKeyRange.bound(this.#chart, [...this.#chart, []]))));
     const all = await read().catch((): Stored[] => []);
@@ -44,7 +47,7 @@ export class LocalCopies implements Local {
         this.#own.set(stamp.writer, stamp);
         return { work: { design, pictures, base, edited }, stamp, revision };
       } catch {
-        // It stays for the release that has written it.
+        // An unreadable copy is kept for the release that wrote it.
       }
     }
     return undefined;

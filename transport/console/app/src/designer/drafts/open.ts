@@ -41,7 +41,7 @@ export async function openChart({ client, server, chartId, start, replace }: Sou
     limit = needsUpgrade(error) ? 'upgrade' : error instanceof UsherError && error.status === 403 ? 'forbidden' : undefined;
     return limit ? undefined : Promise.reject(error);
   });
-  const version = await versions.current(abort); // after the draft, which goes only once the version that it became is stored
+  const version = await versions.current(abort); // read second: publishing stores the version before it deletes the draft
   const copy = limit === 'forbidden' ? undefined : await local.recover((stamp) => precedes(stamp, draft?.stamp));
   const replaced = !copy && draft !== undefined && draft.revision === replace;
   try {
@@ -78,10 +78,10 @@ export class OpenChart {
   readonly outdated = computed(() => this.current.value !== undefined && this.current.value !== this.work.value.base);
 
   readonly #remote: RemoteDraft;
-  /** By design, so that an undo of "Load theirs" also brings back what the earlier work began from. Edits share their predecessor's. */
+  /** The version that each design is based on, so that undoing "Load theirs" restores that too. An edit inherits the origin. */
   readonly #origins = new WeakMap<Design, Origin>();
   #origin: Origin;
-  /** The writer of the next copy. It stays only until one is confirmed, so that a retry can replace an attempt, but not a finished copy. */
+  /** The writer id for `saveCopy`. It changes after each success, so a retry can overwrite its own attempt, but no finished copy. */
   #copier = newKey();
 
   constructor({ versions, remote, local, content, outset, current, limit }: Parts) {
@@ -105,6 +105,7 @@ export class OpenChart {
     return this.versions.chartId;
   }
 
+  /** Passes the editor's current design and pictures to the saver. */
   #follow(): void {
     const [design, pictures] = [this.editor.design.value, this.editor.pictures.value];
     this.#origins.set(design, (this.#origin = this.#origins.get(design) ?? this.#origin));
@@ -113,7 +114,7 @@ export class OpenChart {
     untracked(() => this.saver.change(work));
   }
 
-  /** Looks for what others have saved or published. What it misses because the server is away, the next save or publication finds. */
+  /** Checks whether others have saved or published. Errors are ignored, since the next save or publication checks again. */
   async check(): Promise<void> {
     await Promise.allSettled([this.limit ? undefined : this.saver.check(), this.readCurrent()]);
   }

@@ -14,6 +14,7 @@ export interface Content {
   origin: Origin;
 }
 
+/** What is stored for a chart: its published version, the server's draft, and this browser's copy of unsaved work. */
 export interface Found {
   version?: Version;
   draft?: Api['DraftWithDesign'] & { stamp?: Stamp };
@@ -36,7 +37,7 @@ export function contentOf(work: Work | undefined, version: Version | undefined, 
 
 const isBlank = ({ sections, areas, drawings }: Design) => sections.length + areas.length + drawings.length === 0;
 
-/** It throws an `UnreadableDesign` if it needs the draft and cannot read it. */
+/** Returns the editor's content and the saver's initial state. It throws an `UnreadableDesign` if it needs an unreadable draft. */
 export async function chooseOutset({ version, draft, copy, unread }: Found, start: () => Design | Promise<Design>): Promise<{ content: Content; outset: Outset }> {
   const stored = copy?.work ?? (draft && workIn(draft));
   const fresh = stored || version ? undefined : await start();
@@ -44,6 +45,7 @@ export async function chooseOutset({ version, draft, copy, unread }: Found, star
   const content = fresh ? { design: fresh, pictures: {}, origin: savesAtOnce ? {} : { design: fresh } } : contentOf(stored, version, '');
   const work = workOf(content.design, content.pictures, content.origin);
   if (!copy) return { content, outset: { work, revision: draft?.revision ?? unread, saved: !savesAtOnce } };
+  // Another editor has saved the draft since the local copy was made.
   const overtaken = draft !== undefined && draft.revision !== copy.revision && !precedes(draft.stamp, copy.stamp);
   const outset = { work, revision: overtaken ? copy.revision : draft?.revision, saved: false, continues: copy.stamp };
   return { content, outset: overtaken ? { ...outset, trouble: { is: 'conflict', theirs: draft } } : outset };

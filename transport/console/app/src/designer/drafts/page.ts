@@ -10,7 +10,7 @@ export function usePage(chart: OpenChart, root: RefObject<HTMLElement>): void {
     const on = <E extends Event>(target: EventTarget, types: string[], listener: (event: E) => unknown, capture = false) => {
       for (const type of types) target.addEventListener(type, listener as EventListener, { signal: stop.signal, capture });
     };
-    // By its moves, because the press that opens a menu has no release.
+    // A drag is detected by pointermove, not pointerdown, because a press that opens a menu has no pointerup.
     on<PointerEvent>(root.current!, ['pointermove'], (event) => (saver.dragging = event.buttons !== 0), true);
     on(window, ['pointerup', 'pointercancel'], () => (saver.dragging = false), true);
     on(window, ['blur'], () => (saver.dragging = false));

@@ -37,6 +37,7 @@ export type Conflict = { is: 'conflict'; theirs?: Api['Draft'] };
 export type Trouble = Conflict | { is: 'failed'; error: unknown; retrying: boolean };
 export type SaveState = { is: 'saved' | 'saving' } | Trouble;
 
+/** The initial state of a `Saver`. */
 export interface Outset {
   work: Work;
   revision?: string;
@@ -48,7 +49,7 @@ export interface Outset {
 }
 
 /** A token may be renewed, so 401 is worth a retry. */
-const mayPass = (error: unknown) => error instanceof UsherError && !needsUpgrade(error) && (error.retryable || error.outcome === 'unknown' || error.status === 401 || error.status >= 500);
+const isTransient = (error: unknown) => error instanceof UsherError && !needsUpgrade(error) && (error.retryable || error.outcome === 'unknown' || error.status === 401 || error.status >= 500);
 
 export class Saver {
   readonly state = signal<SaveState>({ is: 'saved' });
@@ -67,7 +68,7 @@ export class Saver {
   #saved: Work | undefined;
   /** The stamp of the local copy, if there is one. */
   #copied: Stamp | undefined;
-  /** Set while the server may have another revision than `#revision`. */
+  /** Set while the server's revision may differ from `#revision`. It says whether the draft may have been saved or removed. */
   #unsure: 'saved' | 'removed' | undefined;
   #trouble: Trouble | undefined;
   #running: Promise<void> | undefined;
@@ -206,6 +207,7 @@ export class Saver {
   /** Reads the draft, and goes on from it if it is this editor's own. Otherwise there is a conflict, and it returns false. */
   async #reconcile(): Promise<boolean> {
     const draft = await this.#remote.read();
+    // A missing draft is no conflict if there was none before, if this editor may have removed it, or if it needs none.
     const own = draft ? draft.revision === this.#revision || this.#wrote(draft.stamp) : this.#revision === undefined || this.#unsure === 'removed' || !needsDraft(this.#work);
     if (own) this.#revision = draft?.revision;
     else this.#trouble = { is: 'conflict', theirs: draft };
@@ -218,7 +220,7 @@ export class Saver {
   }
 
   #fail(error: unknown): void {
-    this.#trouble = { is: 'failed', error, retrying: mayPass(error) };
+    this.#trouble = { is: 'failed', error, retrying: isTransient(error) };
     if (this.#trouble.retrying) this.#backOff(error instanceof UsherError ? error.retryAfter : 0);
   }
 
@@ -227,5 +229,5 @@ export class Saver {
   }
 }
 
-/** Reports whether the work with one stamp is contained in that with another. */
+/** Reports whether `a` is from the same writer as `b`, and is not newer. */
 export const precedes = (a: Stamp | undefined, b: Stamp | undefined) => a !== undefined && a.writer === b?.writer && a.serial <= b.serial;

@@ -2,7 +2,10 @@
 import { UsherError } from '../../api/connect';
 import { t } from '../../text/t';
 
-/** An old node does not know the route, or one of its parameters or fields. A new one waits for the others. */
+/**
+ * Reports whether an error means that an upgrade is incomplete. An old node rejects the route, a parameter or a field as unknown.
+ * An upgraded node responds with `starting` until all the others are upgraded.
+ */
 export function needsUpgrade(error: unknown): boolean {
   if (!(error instanceof UsherError)) return false;
   const { code, detail } = error;

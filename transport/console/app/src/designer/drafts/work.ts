@@ -1,4 +1,5 @@
 // What a draft holds, and how it follows from the state of an editor.
+// A tracing is a picture of the venue's plan to draw over. It is saved in the draft, but never published.
 import { isCoarse, toChart } from '../model/chart';
 import type { Design, Tracing } from '../model/design';
 
@@ -36,7 +37,8 @@ export const sameWork = (a: Work, b: Work) => a.design === b.design && a.base ==
 
 /** Gives a design the tracings of another, whose unit and floors may differ. A tracing whose floor is gone goes to a floor that has none. */
 export function withTracingsOf(design: Design, other: Design): Design {
-  // A design with a coarse unit is published in that or in 1. The version's own unit is near the one that was used.
+  // If its unit is coarse, `other` was published either in that unit or in unit 1: see `publishedUnit`. `design.unit` is near the
+  // one that was used, and the square root is the geometric mean of the two.
   const published = isCoarse(other.unit) && design.unit < Math.sqrt(other.unit) ? 1 : other.unit;
   const factor = design.unit / published;
   const free = design.floors.filter((floor) => !other.tracings.some((tracing) => tracing.floor === floor));

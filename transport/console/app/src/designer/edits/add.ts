@@ -16,7 +16,10 @@ import { focusedOn } from './focus';
 export interface Home {
   floor: string;
   category: string;
-  /** The name of their section, unless they lie within an outline. If another floor has that name, it is the next one. It is made if need be. */
+  /**
+   * The name of their section, unless they lie within a section's outline. The section is created if necessary. If another floor
+   * has a section of this name, `nameOnFloor` chooses another.
+   */
   section: string;
 }
 

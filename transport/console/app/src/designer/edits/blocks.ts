@@ -1,4 +1,5 @@
-// The selected rows block by block, where edits/rows.ts treats all blocks alike.
+// Measures and extends each selected block separately, whereas edits/rows.ts applies one value to all of them. A block is a group
+// of parallel or concentric rows, and its plan is its counts, spacing, curve and aisles.
 import { findBlocks } from '../geometry/block';
 import type { Design, Row, Section } from '../model/design';
 import { groupBy } from '../model/group';

@@ -85,7 +85,10 @@ const joined = <T>(list: readonly T[], more: readonly T[]) => (more.length > 0 ?
 /** The buyers' map also hides the name that importers make up, while its section is the only one. */
 const isUnnamed = ({ sections }: Design, { unnamed, name, display_name }: Section) => unnamed || (name === 'Main' && !display_name && sections.length === 1);
 
-/** Copies of seats are a new part of their row, so that the shape of the first part stays editable. Those of chairs join their table. */
+/**
+ * Returns the section `home` with copies of the picked rows and seats. Seats copied without the rest of their row become a new part
+ * of it, so that the original part can still be reshaped. Chairs join their table. `shaped` has the keys that own a drawing.
+ */
 function withCopies(home: Section, picked: PickedRow[], shaped: ReadonlySet<Key | undefined>, copier: Copier): Section {
   const [{ section }] = picked;
   const [names, numberOf] = [namesOfRows(home.rows), numbersForCopies(section)];
@@ -93,6 +96,7 @@ function withCopies(home: Section, picked: PickedRow[], shaped: ReadonlySet<Key 
   const chairs = new Map<Row, Seat[]>();
   for (const [name, parts] of groupBy(picked, ({ row }) => row.name)) {
     const complete = parts.filter((part) => part.complete).map(({ row }) => row);
+    // The copy is a new row if all parts of the row are selected, or a whole part that has its own drawing.
     const isRow = complete.length === partsOf(section).get(name)!.filter(({ seats }) => seats.length > 0).length || complete.some(({ key }) => shaped.has(key));
     const known = partsOf(home).get(name);
     const [newName, numbers] = [isRow || !known ? names.take(name) : name, numbersOf(home, parts[0].row)];

@@ -9,7 +9,10 @@ export function setSeatFields(design: Design, selection: Selection, fields: Part
   return mapSeats(design, (seat) => (selection.has(seat.seat_id) ? withFields<Seat>(seat, fields) : seat));
 }
 
-/** Changes the rows that have a selected seat, in all their parts, since these are published as one row. A plain row has no wall or top: buyers would see a table. */
+/**
+ * Changes the rows that have a selected seat, in all their parts, since these are published as one row. A table, booth or box that
+ * becomes a plain row loses its drawing, which buyers would still see as a table.
+ */
 export function setRowFields(design: Design, selection: Selection, fields: Partial<Pick<Row, 'kind' | 'whole' | 'view'>>): Design {
   const names = new Map<Key, Set<string>>();
   for (const { section, row } of pick(design, selection).rows) names.set(section.key, (names.get(section.key) ?? new Set<string>()).add(row.name));

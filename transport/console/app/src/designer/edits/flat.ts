@@ -1,4 +1,6 @@
-// The selected rows in the frames of their blocks, where edits/rows.ts changes them. Rows that run along no arc are left alone.
+// Converts the selected rows to flat coordinates and back, for edits/rows.ts. A block is a group of parallel or concentric rows. In
+// its frame (coordinate system) every row is straight: u runs along the row, and v from front to back. Rows that follow neither a
+// line nor an arc are left alone.
 import { depthOf, flattenRow } from '../geometry/arc';
 import { findBlocks, place, THICKNESS, type Flat, type Frame } from '../geometry/block';
 import { ownersOf } from '../geometry/bounds';
@@ -25,7 +27,7 @@ export interface FlatBlock {
   rows: FlatRow[];
 }
 
-/** The chairs of a table, and those within a wall, would leave their shape behind. */
+/** False for a table and for a row with its own drawing, such as a box's wall: the seats would move out of the drawing. */
 export const canReshape = ({ drawings }: Design, { key, kind }: Row): boolean => kind !== 'table' && !ownersOf(drawings).has(key);
 
 /** Yields the blocks of the rows that have a selected seat. */

@@ -1,4 +1,4 @@
-// The focal point that belongs to a stage or a pitch.
+// Places a focal point on a stage or a pitch, and keeps it there. "Best available" prefers seats near a focal point.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { contains } from '../../../../../web/static/map/layout/polygon.js';
 import { boxOfDrawing, outlineOf } from '../geometry/bounds';
@@ -8,9 +8,10 @@ import type { Selection } from '../model/selection';
 
 /** How far the front of a stage is from its middle, as a part of its depth. It is short of the edge, so that the point moves with the stage. */
 const FRONT = 0.45;
-/** A stage without seats that is wider than deep by this factor is taken to face down. */
+/** While the design has no seats, a stage that is this many times as wide as deep is assumed to face down. */
 const WIDE = 1.5;
 
+/** Reports whether a drawing is something that the audience faces. */
 export const isFaced = ({ role }: Drawing): boolean => role === 'stage' || role === 'pitch';
 
 /** Returns the stage or pitch of a floor, or else the first one. */
@@ -24,6 +25,7 @@ function frontOf({ sections }: Design, stage: Drawing): Point {
   const [middle, width, height] = [middleOf(box), box.right - box.left, box.bottom - box.top];
   const seats = sections.flatMap(seatsOf);
   const house = boxAround(seats);
+  // The direction from the stage to the seats: −1, 0 or 1 on each axis.
   const dy = seats.length === 0 ? Number(width >= WIDE * height) : Number(house.top > middle.y) - Number(house.bottom < middle.y);
   const dx = seats.length === 0 || dy !== 0 ? 0 : Number(house.left > middle.x) - Number(house.right < middle.x);
   const front = { x: middle.x + dx * FRONT * width, y: middle.y + dy * FRONT * height };

@@ -12,7 +12,7 @@ export function move(design: Design, selection: Selection, motion: Motion): Desi
   return moveParts(design, withFocalPoints(design, selection), motion);
 }
 
-/** Leaves the focal points that are not selected, as the copy of a stage must. An area goes with its shape, as a shape goes with its owner. */
+/** Like `move`, but unselected focal points stay, as they must when a stage is copied. An area and its shape move together. */
 export function moveParts(design: Design, selection: Selection, motion: Motion): Design {
   const { mirrored, turn, dx, dy } = motion;
   if (!Number.isFinite(turn + dx + dy) || !(mirrored || turn || dx || dy)) return design;

@@ -6,7 +6,7 @@ import { pick, type Selection } from '../model/selection';
 
 export type Direction = 'forward' | 'backward';
 
-const meet = (a: Drawing, b: Drawing) => (a.floor === b.floor || !a.floor || !b.floor) && overlaps(boxOfDrawing(a), boxOfDrawing(b));
+const overlapOnSameFloor = (a: Drawing, b: Drawing) => (a.floor === b.floor || !a.floor || !b.floor) && overlaps(boxOfDrawing(a), boxOfDrawing(b));
 
 /** Moves the selected drawings past the next one that they overlap, so that every step shows. They keep their order among themselves. */
 export function reorder(design: Design, selection: Selection, direction: Direction): Design {
@@ -17,7 +17,7 @@ export function reorder(design: Design, selection: Selection, direction: Directi
   const [carried, passed]: Drawing[][] = [[], []];
   for (const [i, drawing] of all.entries()) {
     (moving.has(drawing) ? carried : passed).push(drawing);
-    if (moving.has(drawing) || !carried.some((other) => meet(drawing, other))) continue;
+    if (moving.has(drawing) || !carried.some((other) => overlapOnSameFloor(drawing, other))) continue;
     const ordered = along([...passed, ...carried, ...all.slice(i + 1)]);
     return withFields(design, { drawings: mapShared(design.drawings, (_, k) => ordered[k]) });
   }

@@ -1,4 +1,4 @@
-// Edits of the outlines of sections.
+// Edits of the outlines of sections. A section is "complete" if all of it is selected.
 import { boxAt } from '../../../../../web/static/event/box.js';
 import { readChart } from '../../../../../web/static/event/chart.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';

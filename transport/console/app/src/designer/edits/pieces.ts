@@ -1,4 +1,4 @@
-// What aligning and distributing move as one.
+// Splits a selection into pieces: the groups of parts that Align and Distribute each move as a whole.
 import { boxAt } from '../../../../../web/static/event/box.js';
 import { blockOfArea, boxOfBoxes, boxOfDrawing, boxOfSeats } from '../geometry/bounds';
 import type { Box } from '../geometry/plane';

@@ -1,5 +1,6 @@
 // Edits that reshape the rows that have a selected seat. Seats that remain keep their ids and labels. A value that is not a finite number
 // changes nothing.
+// They work on blocks of parallel or concentric rows, in the coordinates of edits/flat.ts: u along a row, v from front to back.
 import { ROW_PITCH, SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { circleAt, depthOf } from '../geometry/arc';
 import { AISLE_FROM, frontLength, linesOf, possibleBend, rowSpacingOf, spacingOf, spread, stepsOf, THICKNESS } from '../geometry/block';
@@ -49,7 +50,7 @@ export function setSpacing(design: Design, selection: Selection, spacing: number
   });
 }
 
-/** Rows stay far enough apart to be told from one line. */
+/** Sets the distance between rows. It stays above THICKNESS, since closer rows would be taken for one line of seats. */
 export function setRowSpacing(design: Design, selection: Selection, rowSpacing: number): Edited {
   if (!Number.isFinite(rowSpacing)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
@@ -100,7 +101,7 @@ export function setSeatCount(design: Design, selection: Selection, count: number
       const seats = [...old];
       const room = Math.floor((circleAt(block.frame, depthOf(old)) - (old.at(-1)!.u - old[0].u)) / spacing + 1e-6) - 1;
       for (const wanted = Math.max(1, old.length + Math.min(more, Math.max(0, room))); seats.length !== wanted; ) {
-        // By the parity of the length, so that a seat that is added and removed again is the same one.
+        // With 'both', the ends alternate by the parity of the length, so that shrinking removes the seat that was added last.
         const left = end === 'both' ? (seats.length + Number(more < 0)) % 2 === 0 : end === 'left';
         if (more < 0) {
           seats.splice(left ? 0 : -1, 1);
@@ -144,7 +145,7 @@ export function setRowCount(design: Design, selection: Selection, count: number)
   });
 }
 
-/** The parts of a row are followed by parts of one row, also if they are in different blocks. */
+/** Returns functions that label new rows. Rows added behind the parts of one row share a name, even in different blocks. */
 function labelsOfNewRows(section: Section) {
   const [names, given] = [namesOfRows(section.rows), new Map<string, string>()];
   const nameOf = ({ name }: Row, behind: number) => {

@@ -1,4 +1,5 @@
 // Edits that name sections, and move seats between them. Seats keep their ids, numbers and places.
+// A section or a row is "complete" if all its seats are selected.
 import { mapDrawings, mapSections, withFields, type Design, type Key, type Row, type Section } from '../model/design';
 import { newKey } from '../model/ids';
 import { namesOfRows } from '../model/names';
@@ -22,7 +23,7 @@ export function assignSection(design: Design, selection: Selection, name: string
 
   const left = new Map(leaving.map(({ row, seats }) => [row, new Set(seats)]));
   const remainder = (row: Row): Row => (left.has(row) ? { ...row, seats: row.seats.filter((seat) => !left.get(row)!.has(seat)) } : row);
-  const grown = { ...target, rows: [...target.rows, ...arrivals(target, leaving)] };
+  const grown = { ...target, rows: [...target.rows, ...incomingRows(target, leaving)] };
   const sections = design.sections.flatMap((section) => {
     if (section === known) return grown;
     if (merged.has(section.key)) return [];
@@ -32,8 +33,8 @@ export function assignSection(design: Design, selection: Selection, name: string
   return tidy(design, mapDrawings({ ...design, sections }, (drawing) => (merged.has(drawing.owner) ? { ...drawing, owner: target.key } : drawing)));
 }
 
-/** Returns rows as a section gets them. One whose name is taken there joins that row if no label is doubled, or else gets the next free name. */
-function arrivals(target: Section, leaving: PickedRow[]): Row[] {
+/** Returns the rows to add to `target`. A row whose name is taken there joins that row if `canJoin` allows it, or else is renamed. */
+function incomingRows(target: Section, leaving: PickedRow[]): Row[] {
   const names = namesOfRows(target.rows);
   /** The rows that may be joined, by name. */
   const joinable = new Map<string, Row[]>();

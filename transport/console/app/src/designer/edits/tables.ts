@@ -19,12 +19,12 @@ interface Size {
 interface Table {
   section: Section;
   row: Row;
-  /** A table from a spreadsheet has none. */
+  /** The drawing of the table top. A table imported from a spreadsheet has none. */
   top?: Drawing;
   plan: Required<TablePlan>;
   /** From the plan's coordinates to the design's. */
   motion: Motion;
-  /** That of its top, if it is larger than the plan needs. */
+  /** The size of the top, if it is larger than the chairs need. */
   size?: Size;
 }
 

@@ -1,3 +1,4 @@
+// The API client of <usher-chart-designer>.
 import { Token } from '../../../../../web/static/client/token.js';
 import { connect, UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
@@ -5,7 +6,7 @@ import type { DesignerDetails, DesignerSettings } from '../../../../../web/desig
 
 export type Emit = <Name extends keyof DesignerDetails>(name: Name, detail: DesignerDetails[Name]) => void;
 
-/** They are replaced in place, so that an open designer gets a new token without starting again. */
+/** The embedding page's token and `fetch`. They are mutable, so that an open designer gets a new token without restarting. */
 export class Credentials {
   fetch: DesignerSettings['fetch'];
   token: Token | undefined;

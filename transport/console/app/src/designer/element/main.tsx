@@ -26,7 +26,7 @@ class ChartDesigner extends HTMLElement implements DesignerSettings {
   #credentials = new Credentials();
   #source: DesignerSettings['token'];
   #fetch: DesignerSettings['fetch'];
-  /** Differs whenever the designer must start again. */
+  /** The settings of the rendered designer, as JSON. The designer restarts when they change. */
   #shown = '';
 
   constructor() {

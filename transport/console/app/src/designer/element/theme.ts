@@ -3,7 +3,9 @@ const SCHEMES: Record<string, string> = { light: 'light', dark: 'dark', auto: 'l
 
 /** Makes a frame light or dark, by the same rules as the buyers' elements. */
 export class Theme {
-  /** Belongs beside the frame, where it inherits the page's `color-scheme`. */
+  /**
+   * An element whose CSS colour reveals the `color-scheme` in effect. Put it beside the frame, where it inherits the page's scheme.
+   */
   readonly probe = Object.assign(document.createElement('i'), { className: 'probe' });
 
   constructor(readonly frame: HTMLElement) {

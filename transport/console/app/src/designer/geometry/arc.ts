@@ -1,5 +1,5 @@
-// Arcs around one centre, and the arc that a row runs along. In a frame the arcs are all straight: u runs along one from the frame's axis,
-// and v from the frame's origin backwards.
+// Fits a line or an arc to a row of seats. A `Frame` is a curved coordinate system in which concentric rows are straight. A `Flat`
+// is a point in it: u is the distance along the row from the frame's axis, and v the depth behind the frame's origin.
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import type { Point } from '../model/design';
 import { memo } from '../model/memo';
@@ -18,15 +18,16 @@ export interface Flat {
   readonly v: number;
 }
 
-/** A smaller bend counts as none, since its radius would swallow the digits of v. */
+/** A smaller bend counts as straight, since adding v to so large a radius would lose precision. */
 const LEAST_BEND = 1e-8;
 /** How far a seat may be from its row's own arc, in the map's units. */
 export const ON_ARC = SEAT_PITCH / 5;
 /** The share of a row's seats that must be on its arc. The others may have been moved one by one. */
-const MOST = 0.8;
+const MIN_SHARE_ON_ARC = 0.8;
 /** The most that a row turns from one seat to the next, in radians. The corners of a box lie on a circle too, but on a tighter one. */
 export const SHARPEST_TURN = 1;
 
+/** Converts a point from a frame's coordinates to the design's. */
 export function place({ x, y, angle, bend }: Frame, { u, v }: Flat): Point {
   const radius = 1 / bend + v;
   const [along, back] = Math.abs(bend) < LEAST_BEND || radius === 0 ? [u, v] : [radius * Math.sin(u / radius), radius * Math.cos(u / radius) - 1 / bend];
@@ -76,7 +77,7 @@ export function follows(frame: Frame, row: readonly Point[], within: number): bo
   const flats = flattenRow(frame, row);
   const [depth, direction] = [depthOf(flats), Math.sign(flats.at(-1)!.u - flats[0].u) || 1];
   return (
-    flats.filter(({ v }) => Math.abs(v - depth) < within).length >= MOST * row.length &&
+    flats.filter(({ v }) => Math.abs(v - depth) < within).length >= MIN_SHARE_ON_ARC * row.length &&
     flats.every(({ u }, i) => i === 0 || direction * (u - flats[i - 1].u) > -ON_ARC) &&
     Math.max(1, median(stepsOf(flats)) ?? 0) < 1.05 * SHARPEST_TURN * (circleAt(frame, depth) / (2 * Math.PI))
   );
@@ -95,7 +96,7 @@ function arcThrough(a: Point, b: Point, c: Point): Frame {
 const misfit = (frame: Frame, row: readonly Point[]) => row.reduce((sum, seat) => sum + Math.min(ON_ARC, Math.abs(flatten(frame, seat).v)), 0) / row.length;
 
 /** What the rounding of coordinates adds to a misfit, in the map's units. */
-const ROUNDED = 0.01;
+const ROUNDING_ERROR = 0.01;
 
 /**
  * Returns the arc that a row runs along. A horseshoe with straight sides, a box with several lines or scattered seats have none: they get
@@ -107,7 +108,7 @@ export const arcOf = memo((row: readonly Point[]): { frame: Frame; regular: bool
   const choices = [[0, middle, last], [1, middle, last - 1], [0, middle - 1, last]].slice(0, row.length < 5 ? 1 : 3);
   const best = (frames: Frame[]) => frames.map((frame) => ({ frame, off: misfit(frame, row) })).reduce((a, b) => (b.off < a.off - 1e-9 ? b : a));
   const line = best(choices.map(([a, , c]) => lineThrough(row[a], row[c])));
-  if (line.off <= ROUNDED) return { frame: line.frame, regular: follows(line.frame, row, ON_ARC) };
+  if (line.off <= ROUNDING_ERROR) return { frame: line.frame, regular: follows(line.frame, row, ON_ARC) };
   const arcs = choices.map(([a, b, c]) => arcThrough(row[a], row[b], row[c]));
   const arc = best(arcs);
   // An arc always fits coarse coordinates a little better than a line does.

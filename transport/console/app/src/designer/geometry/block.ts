@@ -1,5 +1,5 @@
-// Rows that run behind each other, straight or around one centre, form a block. In a block's frame they are all straight, so every change of
-// rows is made there.
+// Finds and measures blocks: groups of parallel or concentric rows. A block's frame is a coordinate system in which all its rows
+// are straight, with u along a row and v from front to back (see arc.ts). Rows are edited in that frame.
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import type { Point } from '../model/design';
 import { arcOf, depthOf, flatten, flattenRow, follows, ON_ARC, place, SHARPEST_TURN, stepsOf, type Flat, type Frame } from './arc';
@@ -27,7 +27,7 @@ export interface Block {
   frame: Frame;
   /** Indexes of its rows, ascending. */
   rows: number[];
-  /** If not, it is one row that runs along no arc, and its frame says only roughly where it faces. */
+  /** False for a single row that follows no line or arc. Its frame then says only roughly where it faces. */
   regular: boolean;
 }
 

@@ -1,4 +1,4 @@
-// The room that the parts of a design take.
+// Outlines and bounding boxes of the parts of a design.
 import { boxAt, grown, union } from '../../../../../web/static/event/box.js';
 import { readChart } from '../../../../../web/static/event/chart.js';
 import { geometry } from '../../../../../web/static/event/drawings.js';

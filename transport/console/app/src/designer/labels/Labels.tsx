@@ -1,3 +1,5 @@
+// The Label panel, which names the selected rows and numbers their seats. The map shows a preview until the user applies it. A
+// scheme is a rule for generating labels, and `KEEP` is the choice that changes nothing.
 import { effect } from '@preact/signals';
 import { Tags } from 'lucide-preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';

@@ -9,7 +9,7 @@ import type { RowScheme } from './rows';
 import type { SeatScheme } from './seats';
 import { ordinalOf } from './sequence';
 
-/** What is undefined stays as it is. */
+/** The labels of an undefined field stay unchanged. A scheme is a rule for generating labels, such as "A, B, C from the front". */
 export interface Choice {
   rows?: RowScheme;
   tables?: RowScheme;
@@ -20,6 +20,7 @@ export interface Choice {
   number?: string;
 }
 
+/** The choice that changes nothing. */
 export const KEEP: Choice = { join: 'section' };
 
 export const hasScheme = ({ rows, tables, seats }: Choice) => Boolean(rows ?? tables ?? seats);
@@ -28,7 +29,7 @@ export interface Outcome {
   design: Design;
   labels: Labels;
   doubled: Doubled[];
-  /** Why it cannot be applied. */
+  /** Why it cannot be applied: a scheme's first label is not in its alphabet, or a label would be too long. */
   flaw?: 'start' | 'length';
 }
 

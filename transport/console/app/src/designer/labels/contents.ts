@@ -4,7 +4,7 @@ import type { Picked, PickedRow, Selection } from '../model/selection';
 import type { Choice } from './choice';
 import { isTable, layOut } from './layout';
 
-/** What the selected seats stand in. Rows count before boxes, and boxes before tables. */
+/** The kind of the selected seats: 'rows' if any is in a plain row, else 'boxes' if any is in a box, else 'tables'. */
 export type Seating = 'rows' | 'boxes' | 'tables';
 
 const inSections = (rows: PickedRow[]) => rows.some(({ section }) => section !== rows[0].section);

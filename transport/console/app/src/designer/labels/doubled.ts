@@ -1,4 +1,4 @@
-// The labels that a change of labels would double.
+// Finds the duplicate labels that relabelling would create: seats with the same section, row and number.
 import type { Design, Seat, Section } from '../model/design';
 import { doublesOf } from '../model/names';
 

@@ -25,7 +25,7 @@ export const dot = (a: Point, b: Point) => a.x * b.x + a.y * b.y;
 export const rightOf = (right: Point, a: Point, b: Point) => (b.x - a.x) * right.x + (b.y - a.y) * right.y;
 export const behind = (right: Point, a: Point, b: Point) => (b.y - a.y) * right.x - (b.x - a.x) * right.y;
 
-/** A point between seats can be a stage if none is nearer than this. */
+/** A focal point among the seats is taken for the stage only if no seat is nearer to it than this. */
 const CLEARING = 8 * SEAT_PITCH;
 
 /**

@@ -1,4 +1,4 @@
-// What a selection has to label, in the order in which people see it. The order of the design's lists has no part in it.
+// Arranges the selected rows, tables and seats for labelling. They are ordered by position, not by their order in the design.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { boxOfDrawing } from '../geometry/bounds';
@@ -12,7 +12,7 @@ import { cluster } from './groups';
 import { linesFromFront, type Line, type Part, type Run } from './lines';
 import { clockwise, linesOfBox, singleLine } from './within';
 
-/** Which rows side by side count as one row. */
+/** Which rows that lie side by side count as one row: none, those of one section, or also those of different sections. */
 export type Join = 'none' | 'section' | 'all';
 
 /** A table, a booth, a box, or any other row whose seats stand in several lines. */
@@ -27,7 +27,7 @@ export interface Table {
   height: number;
 }
 
-/** It has only the selected seats. Floors follow each other. */
+/** It has only the selected seats. Both lists are ordered by floor first. */
 export interface Layout {
   /** From front to back. */
   lines: Line[];

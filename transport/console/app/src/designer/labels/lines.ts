@@ -20,7 +20,7 @@ export interface Line {
   seats: readonly Seat[];
 }
 
-/** A row, with those that stand in its gaps. */
+/** A row, together with any shorter rows that stand in its gaps, such as a wheelchair place. */
 export type Run = Line & Faced;
 
 /** How far a row may lie before or behind the one that it continues. Of two rows within this distance, the better aligned one wins. */

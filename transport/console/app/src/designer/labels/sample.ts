@@ -1,4 +1,4 @@
-// Labels as a line of text, for the panel. The map does not draw them from afar.
+// Formats labels as a line of text for the Label panel, since the map does not show them when it is zoomed out.
 import type { Key, Seat } from '../model/design';
 import type { Part } from './lines';
 import { measure } from './sides';

@@ -1,4 +1,4 @@
-// Numbers for seats.
+// Numbers seats by a pattern. A line is one row as the audience sees it, and may consist of several rows side by side.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxAround, distance } from '../geometry/plane';
 import type { Key, Point, Seat } from '../model/design';
@@ -44,6 +44,7 @@ type Count = (seats: readonly Seat[], backwards: boolean) => void;
 export function numberSeats({ lines, tables }: Layout, scheme: SeatScheme): Map<Key, string> {
   const { pattern, reversed, oddSide, nextRow } = scheme;
   const numbers = new Map<Key, string>();
+  /** Returns a function that numbers a list of seats. Its next call continues the count, unless each row restarts. */
   function counter(changes: Partial<Sequence>): Count {
     const labelAt = labelsOf({ ...scheme, ...changes });
     let next = 0;

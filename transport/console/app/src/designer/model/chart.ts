@@ -1,4 +1,5 @@
 // Converts between designs and charts in Usher's format. For a stored chart, toChart(fromChart(chart)) is that chart.
+// A chart may use any unit of length. A design uses "the map's units", in which neighbouring seats are about SEAT_PITCH apart.
 import { unitOf } from '../../../../../web/static/event/units.js';
 import type { Api } from '../../api/types';
 import { seatsOf, type Area, type Design, type Drawing, type Key, type Point, type Row, type Section } from './design';
@@ -25,7 +26,7 @@ const dividedBy = (unit: number): Scale => (length) => round(length / unit);
 const scaled = ({ x = 0, y = 0 }: Partial<Point>, scale: Scale): Point => ({ x: scale(x), y: scale(y) });
 
 /** Leaves out the fields that the canonical form omits. */
-const present = <T extends object>(fields: T) => Object.fromEntries(Object.entries(fields).filter(([, value]) => value)) as Partial<T>;
+const withoutEmpty = <T extends object>(fields: T) => Object.fromEntries(Object.entries(fields).filter(([, value]) => value)) as Partial<T>;
 
 function scaledDrawing<T extends Omit<Drawing, 'key' | 'floor'>>(drawing: T, scale: Scale): T {
   const lengths = LENGTHS.filter((name) => drawing[name] !== undefined).map((name) => [name, scale(drawing[name]!)]);
@@ -64,7 +65,7 @@ export function fromChart(chart: Api['Chart']): Design {
   const drawings = (chart.drawings ?? []).map(({ section = '', row = '', area_id = '', floor = '', ...drawing }): Drawing => {
     const within = byName.get(section);
     const owner = drawing.role === 'table' ? within && partsOf(within).get(row)?.[0].key : area_id || within?.key;
-    return { ...scaledDrawing(drawing, scale), key: newKey(), floor: (within ?? byId.get(area_id))?.floor ?? floor, ...present({ owner }) };
+    return { ...scaledDrawing(drawing, scale), key: newKey(), floor: (within ?? byId.get(area_id))?.floor ?? floor, ...withoutEmpty({ owner }) };
   });
   const floors = [...new Set([...sections, ...areas].map(({ floor }) => floor))];
   const storedDoubles = sections.flatMap(doublesOf).flatMap(({ seats }) => seats.map(({ seat_id }) => seat_id));
@@ -83,8 +84,8 @@ export function fromChart(chart: Api['Chart']): Design {
 }
 
 /**
- * Returns the map's units in one unit of the published coordinates. It is the design's own unit for as long as two decimals of that can
- * express every position, and otherwise 1.
+ * Returns how many of the map's units make one unit of the published chart. This is `design.unit` if every position survives
+ * rounding to two decimals of that unit, and otherwise 1.
  */
 export function publishedUnit({ unit, sections, areas, drawings }: Design): number {
   if (!isCoarse(unit)) return unit;
@@ -108,9 +109,9 @@ export function toChart(design: Design): Chart {
   const areas = inOrderOfFloors(design.areas, design.floors.filter((floor) => !seated.has(floor)));
   return {
     name: design.name,
-    categories: design.categories.map(({ name, display_name, color = '' }) => ({ name, ...present({ display_name }), color })),
+    categories: design.categories.map(({ name, display_name, color = '' }) => ({ name, ...withoutEmpty({ display_name }), color })),
     sections: inOrderOfFloors(design.sections, design.floors).map((section) => publishedSection(section, unit)),
-    areas: areas.map(({ area_id, name, capacity, category, floor, x, y }) => ({ area_id, name, capacity, category, ...present({ floor }), ...scaled({ x, y }, scale) })),
+    areas: areas.map(({ area_id, name, capacity, category, floor, x, y }) => ({ area_id, name, capacity, category, ...withoutEmpty({ floor }), ...scaled({ x, y }, scale) })),
     ...(design.focalPoints.length > 0 && { focal_points: design.focalPoints.map((point) => scaled(point, scale)) }),
     ...(drawings.length > 0 && { drawings }),
   };
@@ -136,7 +137,7 @@ export function publishedSection(section: Section, unit: number): Api['ChartSect
 
 function chartSection(section: Section, scale: Scale): Api['ChartSection'] {
   const { name, display_name, unnamed, floor, view, anchor } = section;
-  return { name, ...present({ display_name, unnamed, floor, view }), ...(anchor && scaled(anchor, scale)), rows: [...partsOf(section).values()].map((parts) => chartRow(parts, scale)) };
+  return { name, ...withoutEmpty({ display_name, unnamed, floor, view }), ...(anchor && scaled(anchor, scale)), rows: [...partsOf(section).values()].map((parts) => chartRow(parts, scale)) };
 }
 
 /** If the parts of a row have different views, each passes its view on to its seats. */
@@ -146,10 +147,10 @@ function chartRow(parts: readonly Row[], scale: Scale): ChartRow {
   const seats = parts.flatMap((part) =>
     part.seats.map(({ seat_id, number, category, x, y, accessible, companion, restricted_view, view: own }) => {
       const [seat, seen] = [{ seat_id, number, category, x: scale(x), y: scale(y) }, shared ? own : own || part.view];
-      return accessible || companion || restricted_view || seen ? { ...seat, ...present({ accessible, companion, restricted_view, view: seen }) } : seat;
+      return accessible || companion || restricted_view || seen ? { ...seat, ...withoutEmpty({ accessible, companion, restricted_view, view: seen }) } : seat;
     }),
   );
-  return { name, ...present({ kind, whole, view: shared ? view : '' }), seats };
+  return { name, ...withoutEmpty({ kind, whole, view: shared ? view : '' }), seats };
 }
 
 type Reference = Pick<Api['ChartDrawing'], 'section' | 'row' | 'area_id' | 'floor'>;
@@ -180,7 +181,7 @@ const chartDrawing = memo(({ key: _, owner: __, ...drawing }: Drawing, unit: num
   const { kind, x, y, width, height, rotation = 0, opacity, points, ...rest } = scaledDrawing(drawing, dividedBy(unit));
   return {
     kind,
-    ...present({ ...rest, floor, section, row, area_id, rotation: round(rotation) }),
+    ...withoutEmpty({ ...rest, floor, section, row, area_id, rotation: round(rotation) }),
     ...(opacity !== undefined && { opacity: Math.max(STEP, round(opacity)) }),
     ...(x !== undefined && { x, y }),
     ...(width !== undefined && { width: Math.max(STEP, width), height: Math.max(STEP, height!) }),

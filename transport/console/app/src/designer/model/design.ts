@@ -5,7 +5,7 @@
 // row's spacing and curve from its seats, so the straight and curved rows of an imported chart are as editable as drawn ones.
 import type { Api } from '../../api/types';
 
-/** Identifies a part of a design. That of a seat or an area is its id. Other keys begin with #, which no id does. */
+/** Identifies a part of a design. The key of a seat or an area is its id. Other keys begin with #, which no id does. */
 export type Key = string;
 
 export interface Point {
@@ -66,7 +66,7 @@ export interface Tracing extends Point {
 
 export interface Design {
   readonly name: string;
-  /** The map's units in one unit of the chart's coordinates. Neighbouring seats are about SEAT_PITCH of the former apart. */
+  /** The factor from the chart's coordinates to the map's units, in which neighbouring seats are about SEAT_PITCH apart. */
   readonly unit: number;
   /** At least one. The only floor of a chart without floors is ''. */
   readonly floors: readonly string[];

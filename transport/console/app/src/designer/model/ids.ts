@@ -1,5 +1,5 @@
-// Ids say nothing of labels or places, so they need never change. Their source is not part of a design: after an undo, a new seat
-// would otherwise get the id of one that has been published, and perhaps sold.
+// Generates ids and keys. An id does not encode a label or a position, so it never has to change. The counter is not stored in the
+// design: an undo would rewind it, and a new seat could get the id of one that has been published, and perhaps sold.
 import type { Key } from './design';
 
 /** 40 random bits keep apart the ids of different visits to the designer. No letter looks like a digit. */

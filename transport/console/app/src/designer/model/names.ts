@@ -27,7 +27,7 @@ function nextLetters(letters: string): string {
 /** Names in use, such as those of a section's rows. */
 export class Names {
   readonly #taken: Set<string>;
-  /** Where an earlier search that passed a name has ended. All names between the two are taken. */
+  /** A shortcut for `take`: maps a taken name to the name at which an earlier search ended. All names between the two are taken. */
   readonly #ends = new Map<string, string>();
 
   /** @param after  returns the name that follows another */
@@ -98,6 +98,7 @@ export function continueNumbers(numbers: Names, before: string | undefined, last
   const digits = [before, last].find((number) => /^0\d/.test(number))?.length ?? 0;
   const written = (number: number) => String(number).padStart(digits, '0');
   const [from, step] = [Number(last), Number(last) - Number(before)];
+  // True if the row seems to have only odd or only even numbers.
   const alternate = Math.abs(step) === 2 || (step % 2 === 0 && !numbers.has(written(from - 1)) && !numbers.has(written(from + 1)));
   const stride = alternate ? 2 : 1;
   let next = from + (step === -stride ? step : stride);

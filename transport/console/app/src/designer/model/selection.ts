@@ -2,7 +2,7 @@
 import { focalKey, hasSeats, seatsOf, type Area, type Design, type Drawing, type Key, type Row, type Seat, type Section } from './design';
 import { memo } from './memo';
 
-/** It must not change once it has been picked. */
+/** Never mutate a selection: `pick` caches its results by the set's identity. */
 export type Selection = ReadonlySet<Key>;
 
 export const NOTHING: Selection = new Set();
@@ -12,7 +12,7 @@ export interface PickedRow {
   row: Row;
   /** Those of its seats that are selected. */
   seats: readonly Seat[];
-  /** All its seats are. */
+  /** Whether all seats of the row are selected. */
   complete: boolean;
 }
 
@@ -26,12 +26,13 @@ export interface Picked {
   areas: Area[];
   /** Those that are selected themselves. */
   drawings: Drawing[];
-  /** The other shapes of the complete sections, rows and areas, which go wherever these go. */
+  /** Drawings that are not selected, but belong to a fully selected section, row or area, and so move with it. */
   followers: Drawing[];
-  /** Indexes. */
+  /** Indexes into `Design.focalPoints`. */
   focalPoints: number[];
 }
 
+/** Resolves the keys of a selection to the parts of the design. */
 export function pick(design: Design, selection: Selection): Picked {
   const drawings = design.drawings.filter(({ key }) => selection.has(key));
   const areas = design.areas.filter(({ area_id }) => selection.has(area_id));

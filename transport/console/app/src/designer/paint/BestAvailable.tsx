@@ -1,3 +1,5 @@
+// The part of the Paint panel that shows the order in which "best available" sells seats, and moves the focal point that decides
+// it.
 import { batch } from '@preact/signals';
 import { ArrowDown, ArrowLeft, ArrowRight, ArrowUp, Crosshair } from 'lucide-preact';
 import { useMemo, useState } from 'preact/hooks';

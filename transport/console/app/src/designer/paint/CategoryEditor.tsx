@@ -1,3 +1,5 @@
+// The form that renames, recolours, reorders or deletes a category. The `heir` of a deleted category is the one that gets its
+// seats.
 import { batch } from '@preact/signals';
 import { ArrowDown, ArrowUp, Trash2 } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';

@@ -1,3 +1,4 @@
+// The categories in the Paint panel. Each has a button (`Pot`) that paints the selection, or sets what the brush paints (its coat).
 import { batch } from '@preact/signals';
 import { Pencil, Plus } from 'lucide-preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -21,6 +22,7 @@ export function CategoryList() {
   const colours = useMemo(() => coloursOf(categories), [categories]);
   const counts = useMemo(() => countPlaces(design), [design]);
   const selected = useMemo(() => categoriesOf(picked), [picked]);
+  // `visit` is the key of the category's form, so that the form stays mounted when a move changes `index`.
   const [opened, setOpened] = useState<{ index: number; visit: number }>();
   const edited = opened && opened.index in categories ? opened : undefined;
   const section = useRef<HTMLElement>(null);
@@ -56,7 +58,7 @@ export function CategoryList() {
   );
 }
 
-/** Keeps the chosen category and the brush on one that is renamed, also by an undo, and puts down the brush of one that is gone. */
+/** Updates the chosen category and the brush when their category is renamed, even by an undo. A deletion deactivates the brush. */
 function useFollowedName() {
   const editor = useEditor();
   const { categories } = editor.design.value;

@@ -1,3 +1,4 @@
+// The Paint panel, which gives seats a category or a mark, such as "wheelchair". A coat is the category or mark that is applied.
 import { Accessibility, EyeOff, HeartHandshake, UsersRound } from 'lucide-preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { t } from '../../text/t';

@@ -13,7 +13,7 @@ export const hasPaintable = ({ picked }: Editor): boolean => picked.value.seats.
 
 const potOf = (coat: Coat) => ('mark' in coat ? coat.mark : `category ${coat.category}`);
 
-/** Choosing the coat that the brush has puts the brush down. */
+/** Handles a click on a pot. `coat` is its category or mark. Choosing the brush's current one again deactivates the brush. */
 export function chooseCoat(editor: Editor, coat: Coat): void {
   const brush = brushOf(editor);
   batch(() => {

@@ -1,3 +1,4 @@
+// The brush tool. Its coat is what it applies to seats: a category, or a mark such as "wheelchair".
 import { signal } from '@preact/signals';
 import { parse } from '../../../../../web/static/map/colour.js';
 import { t } from '../../text/t';
@@ -75,7 +76,7 @@ export class Brush implements Tool {
     if (area) keys.add(area.area_id);
   }
 
-  /** Only a stroke that begins on a table's top or within a box's wall takes all chairs, so that one along some of them may cross the shape. */
+  /** Paints all chairs if the stroke begins on a table's top or inside a box. A stroke that only crosses the shape does not. */
   #coverChairs({ keys, seats }: Stroke, hit: Key | undefined): void {
     const { drawings, sections } = this.#editor.design.peek();
     const shape = drawings.find(({ key }) => key === hit);

@@ -54,7 +54,7 @@ export function removeCategory(design: Design, name: string, heir: string): Desi
   return reassign({ ...design, categories: withColours(design.categories).filter((category) => category.name !== name) }, name, heir);
 }
 
-/** Fixes the colours that depend on the order. */
+/** Makes the default colours explicit, since they depend on the order and would change with it. */
 function withColours(categories: readonly Category[]): Category[] {
   const colours = coloursOf(categories);
   return categories.map((category, i) => (category.color ? category : { ...category, color: colours[i] }));

@@ -21,7 +21,7 @@ export function eachInView(view: View, seats: readonly Point[], draw: (x: number
 export function paintDots(g: Context, view: View, seats: readonly Point[], colourOf: (index: number) => number): void {
   if (seats.length === 0) return;
   if (view.seatRadius * g.getTransform().a < SMALL) {
-    stamp(g, view, seats, colourOf);
+    paintAsPixels(g, view, seats, colourOf);
     return;
   }
   eachInView(view, seats, (x, y, i) => {
@@ -32,10 +32,10 @@ export function paintDots(g: Context, view: View, seats: readonly Point[], colou
   });
 }
 
-/** Memory for `stamp`, as large as the canvas that it is for. */
+/** A reused buffer for `paintAsPixels`, as large as its canvas. */
 const sheets = new WeakMap<Context, { image: ImageData; sheet: OffscreenCanvasRenderingContext2D }>();
 
-function stamp(g: Context, view: View, seats: readonly Point[], colourOf: (index: number) => number): void {
+function paintAsPixels(g: Context, view: View, seats: readonly Point[], colourOf: (index: number) => number): void {
   const [{ width, height }, { a: ratio, e: dx, f: dy }] = [g.canvas, g.getTransform()];
   if (width === 0 || height === 0) return;
   if (sheets.get(g)?.image.width !== width || sheets.get(g)?.image.height !== height) {

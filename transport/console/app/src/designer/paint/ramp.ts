@@ -1,4 +1,4 @@
-// Shows the order of sale on the map.
+// Colours and numbers the seats on the map by the order in which "best available" sells them. Rank 0 means that it skips the seat.
 import { css, inkOn, parse } from '../../../../../web/static/map/colour.js';
 import type { Overlay } from '../editor';
 import type { SaleOrder } from './best';

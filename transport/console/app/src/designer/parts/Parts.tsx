@@ -13,15 +13,15 @@ import { Tree, type Choosing } from './Tree';
 import './parts.css';
 
 /** `active` and `anchor` are the ids of the focused line, and of the one that a range begins at. */
-const newPlace = () => ({ query: signal(''), toggled: signal<ReadonlySet<string>>(new Set()), active: signal(''), anchor: signal('') });
+const newTreeState = () => ({ query: signal(''), toggled: signal<ReadonlySet<string>>(new Set()), active: signal(''), anchor: signal('') });
 
-/** Where a person is in each editor's tree. It outlasts a visit to another panel. */
-const places = new WeakMap<Editor, ReturnType<typeof newPlace>>();
+/** The search, expanded nodes and focus of each editor's tree. They are kept while another panel is shown. */
+const treeStates = new WeakMap<Editor, ReturnType<typeof newTreeState>>();
 
 /** Lists all that is in the chart, so that anything can be selected without the map. */
 export function Parts() {
   const editor = useEditor();
-  const place = places.get(editor) ?? places.set(editor, newPlace()).get(editor)!;
+  const place = treeStates.get(editor) ?? treeStates.set(editor, newTreeState()).get(editor)!;
   const element = useRef<HTMLDivElement>(null);
   const [design, selection, query, toggled] = [editor.design.value, editor.selection.value, place.query.value.trim(), place.toggled.value];
   const tree = useMemo(() => treeOf(design), [design]);

@@ -1,4 +1,4 @@
-// The tree as the list of lines that are shown.
+// Flattens the tree of the Parts panel into its visible lines.
 import type { Key } from '../model/design';
 import type { PartNode } from './nodes';
 
@@ -29,7 +29,10 @@ export function linesOf(roots: readonly PartNode[], toggled: ReadonlySet<string>
   return lines;
 }
 
-/** Returns the keys of the lines from one to another. An open node between them counts only with those children that are. */
+/**
+ * Returns the keys that a range of lines selects. The two ends count in full. Between them, an expanded node other than an area
+ * contributes only its children within the range, and the shapes of sections, rows and areas are skipped.
+ */
 export function keysBetween(lines: readonly Line[], from: number, to: number): Key[] {
   const range = lines.slice(Math.min(from, to), Math.max(from, to) + 1);
   return range.flatMap(({ node, open, parent }, i) => {

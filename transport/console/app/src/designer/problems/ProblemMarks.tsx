@@ -5,7 +5,7 @@ import { NOTHING } from '../model/selection';
 import { marksOf } from './marks';
 import { useProblems } from './problem';
 
-/** Marks the problems of the shown floor on the map. A preview changes what is selected, so the marks of that are hidden meanwhile. */
+/** Marks the problems of the shown floor on the map. During a preview, those of the selection are hidden, since they may be stale. */
 export function ProblemMarks() {
   const editor = useEditor();
   const [problems, floor] = [useProblems(editor), editor.floor.value];

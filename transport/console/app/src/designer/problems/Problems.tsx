@@ -1,3 +1,4 @@
+// The Problems panel, which lists the design's errors and warnings.
 import { ArrowRight, CircleCheck, OctagonX, Trash2, TriangleAlert } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { plural, t } from '../../text/t';
@@ -41,14 +42,14 @@ function Group({ title, hint, problems }: { title: string; hint: string; problem
   );
 }
 
-/** Its text shows the problem and keeps the list open, so that one can go through them. What has no place on the map leads to its panel at once. */
+/** A click on the text shows the problem on the map. If it has no place there, the click opens the panel that fixes it. */
 function Entry({ problem }: { problem: DesignProblem }) {
   const editor = useEditor();
   const id = useId();
   const panel = panelFor(problem);
   const Icon = problem.severity === 'error' ? OctagonX : TriangleAlert;
 
-  /** The entry is about to go, so the focus stays in the sidebar. */
+  /** Wraps an action that removes this entry. It first moves the focus to the panel, so that the focus is not lost. */
   const leaving = (act: () => void) => ({ currentTarget }: Event) => {
     (currentTarget as HTMLElement).closest<HTMLElement>('[role=tabpanel]')?.focus();
     act();

@@ -1,14 +1,14 @@
-// The sentences for problems.
+// Turns the errors and warnings of a design into translated sentences.
 import { plural, t } from '../../text/t';
 import { LIMITS, MAX_CAPACITY, MAX_TEXT, MAX_WHOLE } from '../model/rules';
 import { MAX_CATEGORIES } from '../paint/categories';
 import type { DesignProblem } from './finding';
 
 const MIB = 1 << 20;
-/** Code points of a name in a sentence. */
-const SHOWN = 40;
+/** Longer names are truncated, code points. */
+const MAX_NAME_LENGTH = 40;
 
-const short = (text = '') => ([...text].length > SHOWN ? `${[...text].slice(0, SHOWN).join('')}…` : text);
+const short = (text = '') => ([...text].length > MAX_NAME_LENGTH ? `${[...text].slice(0, MAX_NAME_LENGTH).join('')}…` : text);
 
 /** Says where a problem is and what it is: "Section Stalls: 12 seats have no category." */
 export const describeProblem = (problem: DesignProblem): string => t('{where}: {what}', { where: whereIs(problem), what: whatIs(problem) });

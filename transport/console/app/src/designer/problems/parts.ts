@@ -1,4 +1,5 @@
 // Checks of categories, floors, sections and areas, and of the chart as a whole.
+// `those` drops its false arguments, so `those(condition && error(…))` lists the problems whose condition holds.
 import type { Api } from '../../api/types';
 import type { Chart } from '../model/chart';
 import { countSeats, focalKey, type Design, type Section } from '../model/design';

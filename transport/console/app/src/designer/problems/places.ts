@@ -1,4 +1,4 @@
-// Checks of where seats stand, with the sizes that buyers see.
+// Warns of seats that overlap, seats on a stage or in a standing area, and companion seats without a wheelchair place.
 import { boxAt, grown, overlaps } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { Grid } from '../../../../../web/static/map/layout/grid.js';
@@ -54,7 +54,7 @@ const overlapProblems = memo((section: Section, reach: number, ...earlier: Secti
   });
 });
 
-/** Beside a wheelchair place is also the next seat of its row, however wide the place is. */
+/** A companion seat needs a wheelchair place within `reach`, or as its direct neighbour in the row at any distance. */
 const companionProblems = memo((section: Section, reach: number): DesignProblem[] => {
   const alone = section.rows.flatMap(({ seats }) => seats.filter(({ companion }, i) => companion && !seats[i - 1]?.accessible && !seats[i + 1]?.accessible));
   if (alone.length === 0) return [];
@@ -62,7 +62,7 @@ const companionProblems = memo((section: Section, reach: number): DesignProblem[
   return ofSeats(section, alone.filter((seat) => !wheelchairs.hasNear(seat, reach)), (seats) => warning('lone-companion', seats));
 });
 
-/** Where no seat belongs. */
+/** A region that should have no seats: a stage or a standing area. */
 interface Ground {
   kind: 'on-stage' | 'in-area';
   name: string;

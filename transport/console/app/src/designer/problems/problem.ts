@@ -1,4 +1,4 @@
-// The problems of an open design. They are looked for once for all who show them, and never while an edit is being drawn.
+// The problems of an open design, as a signal that all components share. The check is debounced, so it does not slow down edits.
 import { effect, signal, type ReadonlySignal } from '@preact/signals';
 import type { Editor } from '../editor';
 import { memo } from '../model/memo';
@@ -13,7 +13,7 @@ const QUIET = 120;
 
 const NONE: readonly DesignProblem[] = [];
 
-/** Follows an editor's design for as long as anything follows the result. It is undefined until the first check. */
+/** Rechecks the design after changes, but only while the signal has subscribers. It is undefined until the first check. */
 export const problemsOf = memo((editor: Editor): ReadonlySignal<readonly DesignProblem[] | undefined> => {
   let stop: () => void;
   const check = () => {

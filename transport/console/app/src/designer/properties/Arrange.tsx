@@ -1,3 +1,4 @@
+// The part of the Edit panel that positions, rotates, mirrors, aligns and distributes the selection.
 import {
   AlignCenterHorizontal, AlignCenterVertical, AlignEndHorizontal, AlignEndVertical, AlignHorizontalDistributeCenter, AlignStartHorizontal, AlignStartVertical,
   AlignVerticalDistributeCenter, FlipHorizontal2, FlipVertical2, RotateCcw, RotateCw, type LucideIcon,

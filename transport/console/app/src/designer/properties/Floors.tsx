@@ -1,3 +1,4 @@
+// The part of the Edit panel that adds, renames, reorders and deletes floors.
 import { batch } from '@preact/signals';
 import { ArrowDown, ArrowUp, Eye, Plus, Trash2 } from 'lucide-preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
@@ -15,7 +16,8 @@ export function Floors() {
   const editor = useEditor();
   const { floors } = editor.design.value;
   const list = useRef<HTMLOListElement>(null);
-  // The lines are keyed by their places, because names change while they are typed. So the focus has to be sent after a floor.
+  // List items are keyed by index, because a name changes while it is typed. So when a floor is moved or added, the focus must be
+  // moved to its item after the next render.
   const focusNext = useRef<{ index: number; control: string }>();
   useLayoutEffect(() => {
     const wanted = focusNext.current;

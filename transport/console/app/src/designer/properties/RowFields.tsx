@@ -1,3 +1,4 @@
+// The Edit panel's fields for the selected rows. A plan has the measured counts, spacing, curve and aisles of one block of rows.
 import { Plus } from 'lucide-preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural, t } from '../../text/t';
@@ -18,9 +19,9 @@ import { Group } from './Group';
 import { common, commonNumber, parseList, rounded } from './values';
 
 /** The rows of more sections are not measured, which would slow down every edit of a whole stadium. */
-const MOST_SECTIONS = 20;
+const MAX_SECTIONS = 20;
 /** The most that can be typed: rows in a block, seats in a row, and seats in all selected blocks. */
-const MOST = { rows: 200, seats: 500, all: 50_000 };
+const MAX_COUNTS = { rows: 200, seats: 500, all: 50_000 };
 /** Degrees. The slider covers the usual curves, and the field a horseshoe too. */
 const CURVE = { slider: 180, field: 340 };
 
@@ -32,7 +33,7 @@ export function RowFields({ picked }: { picked: Picked }) {
   const sections = new Set(rows.map(({ section }) => section)).size;
   return (
     <Group title={t('Rows')}>
-      {sections > MOST_SECTIONS ? <p class="muted">{t('To reshape rows, select those of at most {n} sections.', { n: MOST_SECTIONS })}</p> : <Shape picked={picked} />}
+      {sections > MAX_SECTIONS ? <p class="muted">{t('To reshape rows, select those of at most {n} sections.', { n: MAX_SECTIONS })}</p> : <Shape picked={picked} />}
       <div class="designer-pairs">
         <Choice
           label={t('Kind')}
@@ -53,7 +54,7 @@ function Shape({ picked }: { picked: Picked }) {
   const plans = useMemo(() => measureBlocks(design, picked.rows), [design, picked]);
   if (!picked.rows.some(({ row }) => canReshape(design, row))) return <p class="muted">{t('These chairs belong to a shape. To change their number, draw the box again, or duplicate or delete chairs.')}</p>;
   if (plans.length === 0) return <p class="muted">{t('These seats lie along no line or curve, so they can only be moved.')}</p>;
-  const limit = (most: number, each: number) => Math.max(1, Math.min(most, Math.floor(MOST.all / each)));
+  const limit = (most: number, each: number) => Math.max(1, Math.min(most, Math.floor(MAX_COUNTS.all / each)));
   const seats = common(plans, (plan) => plan.seats);
   const longest = plans.reduce((most, plan) => Math.max(most, plan.seats), 1);
   const aisles = common(plans, (plan) => plan.aisles.join(', '));
@@ -72,9 +73,9 @@ function Shape({ picked }: { picked: Picked }) {
   return (
     <>
       <div class="designer-pairs">
-        <LiveNumber label={t('Number of rows')} min={1} max={limit(MOST.rows, plans.reduce((sum, plan) => sum + plan.seats, 0))} value={common(plans, (plan) => plan.rows)} edit={setRowCount} />
+        <LiveNumber label={t('Number of rows')} min={1} max={limit(MAX_COUNTS.rows, plans.reduce((sum, plan) => sum + plan.seats, 0))} value={common(plans, (plan) => plan.rows)} edit={setRowCount} />
         <Button icon={Plus} onClick={append}>{t('Add a row')}</Button>
-        <LiveNumber label={t('Seats in a row')} min={1} max={limit(MOST.seats, picked.rows.length)} value={seats} edit={(before, selection, count) => setSeatCount(before, selection, count, end)} />
+        <LiveNumber label={t('Seats in a row')} min={1} max={limit(MAX_COUNTS.seats, picked.rows.length)} value={seats} edit={(before, selection, count) => setSeatCount(before, selection, count, end)} />
         <SelectField label={t('Add or remove at')} value={end} onChange={setEnd} options={[['right', t('Right end')], ['left', t('Left end')], ['both', t('Both ends')]]} />
         <Length label={t('Seat spacing (m)')} min={0.25} max={10} step={0.05} disabled={longest < 2} value={commonNumber(plans, (plan) => plan.spacing)} edit={setSpacing} />
         <Length label={t('Row spacing (m)')} min={0.3} max={10} step={0.05} disabled={plans.every((plan) => plan.rows < 2)} value={commonNumber(plans, (plan) => plan.rowSpacing)} edit={setRowSpacing} />

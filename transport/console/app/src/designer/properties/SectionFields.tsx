@@ -1,3 +1,4 @@
+// The Edit panel's fields for the sections of the selection. Only the name can be changed unless they are fully selected.
 import { t } from '../../text/t';
 import { Button } from '../../ui/Button';
 import { useId } from '../../ui/id';
@@ -47,7 +48,7 @@ export function SectionFields({ picked }: { picked: Picked }) {
         edit={(before, selection, name) => assignSection(before, withOwners(before, selection), name)}
       />
       <datalist id={suggestions}>{others.slice(0, MOST_SUGGESTED).map(({ key, name }) => <option key={key} value={name} />)}</datalist>
-      {complete ? <Whole sections={touched} /> : (
+      {complete ? <WholeSectionFields sections={touched} /> : (
         <div class="row">
           <Button onClick={() => editor.select(touched.flatMap((section) => keysOfSection(design, section)))}>{touched.length > 1 ? t('Select the whole sections') : t('Select the whole section')}</Button>
         </div>
@@ -56,7 +57,7 @@ export function SectionFields({ picked }: { picked: Picked }) {
   );
 }
 
-function Whole({ sections }: { sections: Section[] }) {
+function WholeSectionFields({ sections }: { sections: Section[] }) {
   const editor = useEditor();
   const owners = new Set<Key | undefined>(sections.map(({ key }) => key));
   const outlines = editor.design.value.drawings.filter(({ owner }) => owners.has(owner)).map(({ key }) => key);

@@ -31,6 +31,7 @@ interface Live<T> {
 
 type Reading<T> = { value: T; problem?: undefined } | { value?: undefined; problem: string };
 
+/** Holds the text while it is typed, and applies each valid value. `first` is the value from before the typing. */
 function useTyping<T>({ label, value, placeholder, disabled, edit, onChange }: Live<T>, shown: string, read: (text: string) => Reading<T>) {
   const editor = useEditor();
   const live = useLiveEdit();
@@ -67,7 +68,7 @@ function useTyping<T>({ label, value, placeholder, disabled, edit, onChange }: L
     set(undefined);
     end();
   }
-  // Every text passes through being empty, and a negative number through its sign.
+  // Show no error for an empty text or a lone minus sign, since both occur while a valid value is typed.
   const problem = typing && !/^\s*[-−]?$/.test(typing.text) ? typing.problem : undefined;
   const input = {
     value: typing?.text ?? shown,

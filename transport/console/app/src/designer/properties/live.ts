@@ -5,8 +5,8 @@ import type { Edited } from '../edits/edit';
 import { newKey } from '../model/ids';
 
 /**
- * A series of edits that is one undo step. Each is applied to the design as it was before the first, so the values in between leave
- * no trace: on the way to 24 seats, 2 deletes none. A change must therefore read what it needs from the design that it is given.
+ * A series of edits that is one undo step. Each is applied to the design as it was before the first, so intermediate values leave
+ * no trace: typing a seat count of "24" does not lose seats at "2". A change must therefore read only the design that it is given.
  */
 export class LiveEdit {
   readonly #editor: Editor;

@@ -22,6 +22,7 @@ export function DiffMap({ to, diff }: { to: Api['Chart']; diff: Diff }) {
 function FloorMap({ to, diff, floor }: { to: Api['Chart']; diff: Diff; floor: string }) {
   const here = (places: Iterable<Place>) => [...places].filter((place) => place.floor === floor);
   const all = here(placesOf(to).values());
+  // The first two KINDS are 'added' and 'removed'.
   const [added, removed, changed] = [diff.added, diff.removed, KINDS.slice(2).flatMap((kind) => diff[kind])].map((changes) => here(new Set(changes.map((change) => change.to))));
   const shown = [...all, ...removed];
   const { left, top, right, bottom } = boxAround(shown);

@@ -1,3 +1,4 @@
+// The part of the Publish dialog that chooses the events to move to the new version. A trial is the server's dry run of one move.
 import { useState } from 'preact/hooks';
 import type { Api } from '../../api/types';
 import { eventName, eventStart } from '../../text/format';
@@ -15,6 +16,7 @@ import { idsInTheWay, type Trial } from './trial';
 /** What the person has ticked or cleared, by event id. */
 export type Choices = ReadonlyMap<string, boolean>;
 
+/** What the user can do about removed seats that block a move: see where they were, or restore them. */
 export interface Remedies {
   onShow: Show;
   onRestore: (version: Api['Chart'], ids: readonly string[]) => void;

@@ -3,7 +3,10 @@ import { t } from '../../text/t';
 import { AmountField } from '../../ui/fields';
 import { keyOf, type Entered, type Need } from './prices';
 
-/** Asks once for each category and currency, however many events need it. */
+/**
+ * Asks for the prices that events need to move to a chart with new categories: one field for each category and currency. A price is
+ * optional if it is `carried`, which means that a renamed category keeps its former price.
+ */
 export function NewPrices({ needs, value, onChange }: { needs: readonly Need[]; value: Entered; onChange: (value: Entered) => void }) {
   const fields = new Map<string, Need>();
   for (const need of needs) if (!fields.has(keyOf(need)) || !need.carried) fields.set(keyOf(need), need);

@@ -3,9 +3,9 @@ import { useEditor } from '../editor';
 import { describeProblem, type DesignProblem } from '../problems/problem';
 import { showProblem } from '../problems/remedy';
 
-const MOST = 8;
+const MAX_LISTED = 8;
 
-/** Each problem leads to the map, with the list of all beside it. */
+/** Lists the first problems in the Publish dialog. A click shows one on the map, and opens the Problems panel. */
 export function ProblemList({ problems, onLeave }: { problems: readonly DesignProblem[]; onLeave: () => void }) {
   const editor = useEditor();
   function show(problem: DesignProblem) {
@@ -15,8 +15,8 @@ export function ProblemList({ problems, onLeave }: { problems: readonly DesignPr
   }
   return (
     <ul class="publish-problems">
-      {problems.slice(0, MOST).map((problem, i) => <li key={i}><button type="button" class="publish-link" onClick={() => show(problem)}>{describeProblem(problem)}</button></li>)}
-      {problems.length > MOST && <li><button type="button" class="publish-link" onClick={() => show(problems[MOST])}>{plural('{n} more', '{n} more', problems.length - MOST)}</button></li>}
+      {problems.slice(0, MAX_LISTED).map((problem, i) => <li key={i}><button type="button" class="publish-link" onClick={() => show(problem)}>{describeProblem(problem)}</button></li>)}
+      {problems.length > MAX_LISTED && <li><button type="button" class="publish-link" onClick={() => show(problems[MAX_LISTED])}>{plural('{n} more', '{n} more', problems.length - MAX_LISTED)}</button></li>}
     </ul>
   );
 }

@@ -49,8 +49,8 @@ export function Publishing({ chart, open, onOpen, onGone, onPublished }: Props) 
     onGone(undefined);
     if (!review.unchanged) editor.status.value = t('The chart is published.');
     await finished;
-    // An event that has failed is now on an earlier version, and would not be chosen again by default. One that a colleague has changed
-    // may be on its version on purpose.
+    // Preselect the failed events for the next review: they are now on an earlier version, which is not chosen by default. Events
+    // that a colleague has changed are not preselected, since they may be on their version on purpose.
     const failed = [...moves.outcomes.peek()].filter(([, { is }]) => is === 'failed');
     setEntries((before) => ({ ...before, choices: new Map(failed.map(([{ event }]) => [event.event_id, true])) }));
     if (!review.unchanged) onPublished?.({ chart_id, sha256 });

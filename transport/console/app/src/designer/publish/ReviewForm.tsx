@@ -18,7 +18,7 @@ import { ProblemList } from './ProblemList';
 import { publish, type Move } from './publication';
 import { review, type Review } from './review';
 
-/** What the person has entered. It outlasts a look at the map. */
+/** What the user has entered. It is kept while the dialog is closed to show the map. */
 export interface Entries {
   choices: Choices;
   prices: Entered;
@@ -39,6 +39,7 @@ interface Props extends Remedies {
 
 /** Shows what publishing would do, and publishes. */
 export function ReviewForm({ chart, design, warnings, entries, onEntries, onStored, onClose, ...remedies }: Props) {
+  // Counts the attempts that failed because another editor published first. Each one reloads the review.
   const [overtaken, setOvertaken] = useState(0);
   const [progress, setProgress] = useState({ tried: 0, of: 0 });
   const load = useLoad((signal) => review(chart, design, { past: entries.past, signal, onProgress: (tried, of) => setProgress({ tried, of }) }), [entries.past, overtaken]);

@@ -3,7 +3,7 @@ import type { Api } from '../../api/types';
 import { mapUnit } from '../model/chart';
 import { isArea, placesOf, unitBeside, type Place } from './places';
 
-/** What is added or removed has the same place in both fields. `to` is in the coordinates of the later chart. */
+/** A seat or an area, before and after. If it was added or removed, both fields describe it. `to` is in the later chart's units. */
 export interface Change {
   from: Place;
   to: Place;
@@ -16,7 +16,7 @@ export type Kind = (typeof KINDS)[number];
 export type Aspect = 'name' | 'categories' | 'drawings' | 'focal_points';
 const ASPECTS: Aspect[] = ['name', 'categories', 'drawings', 'focal_points'];
 
-/** Charts have two decimals. */
+/** A shorter distance is not a move, since coordinates are rounded to two decimals. */
 const UNMOVED = 0.009;
 
 /** A place can be changed in several ways. */

@@ -37,7 +37,7 @@ export class Moves {
   readonly running = signal(false);
   readonly #client;
   readonly #target;
-  /** A key stays while the outcome of a move with it is unknown. */
+  /** Idempotency keys. A retry reuses the key while the outcome of the move is unknown. */
   readonly #keys = new Map<Move, string>();
 
   constructor(client: Client, target: { chart_id: string; chart_sha256: string }, moves: readonly Move[]) {
@@ -54,7 +54,7 @@ export class Moves {
     this.#note(left, { is: 'waiting' });
     for (const [i, move] of left.entries()) {
       const outcome = await this.#move(move);
-      // If the server is away, hundreds of events would each wait for it.
+      // Stop if the server is unreachable (status 0) or the session has ended, since every other move would fail too.
       const away = outcome.is === 'failed' && outcome.error instanceof UsherError && [0, 401].includes(outcome.error.status);
       this.#note(away ? left.slice(i) : [move], outcome);
       if (away) break;

@@ -61,7 +61,7 @@ function restoreSeats(design: Design, old: Design, section: Section, row: Row, m
   return neighbours.length > 0 ? move(restored, new Set(missing.map(({ seat_id }) => seat_id)), motionNear(missing[0], neighbours, present)) : restored;
 }
 
-/** A row goes before the first one that followed it. */
+/** Inserts a restored row before the first row that followed it in the old section, or else at the end. */
 function withRow({ rows }: Section, row: Row, old: Section): readonly Row[] {
   const later = new Set(old.rows.slice(old.rows.findIndex(({ key }) => key === row.key) + 1).map(({ name }) => name));
   const at = rows.findIndex(({ name }) => later.has(name));
@@ -91,7 +91,10 @@ function restoreArea(design: Design, old: Design, area: Area): Design {
   return withCategories({ ...floored, areas, drawings: [...design.drawings, ...shapes] }, old, [area]);
 }
 
-/** Returns the floor for something that was on one, which is made again if it has been deleted. Either all floors have names, or there is only one. */
+/**
+ * Returns the design and the floor for a restored part, and recreates a deleted floor. The unnamed floor '' cannot exist beside
+ * named ones, so the first floor is used if the version or the design has no named floors.
+ */
 function withFloor(design: Design, floor: string): [Design, string] {
   if (design.floors.includes(floor)) return [design, floor];
   return floor && design.floors[0] ? [{ ...design, floors: [...design.floors, floor] }, floor] : [design, design.floors[0]];

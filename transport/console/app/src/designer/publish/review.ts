@@ -13,6 +13,7 @@ import type { Trial } from './trial';
 /** The most events that the server tries in one dry run. */
 const EVENTS_AT_ONCE = 20;
 
+/** An event that could move to the new version, with the result of the server's dry run. */
 export interface Candidate {
   event: Api['Event'];
   trial: Trial;
@@ -34,7 +35,7 @@ export interface Review {
   /** Whether the chart is the current version already. */
   unchanged: boolean;
   warnings: Api['Warning'][];
-  /** Of the events that are not on this chart yet. That of the current version is first. */
+  /** The events that are not on this chart yet, by version. The current version comes first. */
   groups: Group[];
 }
 
@@ -53,6 +54,7 @@ export async function review(open: OpenChart, design: Design, { past, signal, on
   const chart = toChart(design);
   const upload = new TextEncoder().encode(JSON.stringify(chart));
   const { edited, base } = open.work.peek();
+  // The hash of the new chart. Unless the chart equals the current version, it comes from the first dry run.
   let sha256 = current && ((!edited && base === current.sha256) || sameJson(chart, current.chart)) ? current.sha256 : undefined;
   let warnings: Api['Warning'][] = [];
   const events = all.filter((event) => event.chart_sha256 !== sha256);

@@ -1,21 +1,23 @@
-// Puts changes into words, by section and row.
+// Describes the differences between two versions of a chart in words, grouped by section and row: "row A, seats 1–12". A `Change`
+// is one seat or standing area before (`from`) and after (`to`). For an area, `section` holds the area's own name.
 import { formatNumber } from '../../text/format';
 import { plural, t } from '../../text/t';
 import type { Change, Kind } from './diff';
 import { isArea, listed, rowLabel, type Place } from './places';
 
-/** The runs of numbers that are written out for a row. */
-const RUNS = 6;
+/** At most this many ranges of seat numbers are written for a row. The rest becomes "…". */
+const MAX_RANGES = 6;
 
 /** Shortens a row's numbers, in their order: "1–12", "12–1", "1, 3 … 23", "1–4, 7". */
 export function numberRanges(numbers: readonly string[]): string {
   const values = numbers.map((number) => (/^\d{1,9}$/.test(number) ? Number(number) : NaN));
   const runs: string[] = [];
   for (let first = 0; first < numbers.length; ) {
-    if (runs.length === RUNS) return `${runs.join(', ')} …`;
+    if (runs.length === MAX_RANGES) return `${runs.join(', ')} …`;
     const step = values[first + 1] - values[first];
     let last = first;
     while ([1, 2].includes(Math.abs(step)) && values[last + 1] - values[last] === step) last++;
+    // A range needs three numbers in steps of 1, or four in steps of 2. Fewer are written one by one.
     if (last - first < (Math.abs(step) === 1 ? 2 : 3)) last = first;
     runs.push(last === first ? numbers[first] || '?' : Math.abs(step) === 1 ? `${numbers[first]}–${numbers[last]}` : `${numbers[first]}, ${numbers[first + 1]} … ${numbers[last]}`);
     first = last + 1;
@@ -34,7 +36,8 @@ function seatsText(seats: readonly Place[], sorted: boolean): string {
 
 const arrow = (from: string, to: string) => t('{from} → {to}', { from, to });
 
-function lineOf(kind: Kind, changes: readonly Change[]): string {
+/** Returns the line of text for changes of one kind, in one row or one area. */
+function describeChanges(kind: Kind, changes: readonly Change[]): string {
   const [{ from, to }] = changes;
   const [before, after] = (['from', 'to'] as const).map((side) => (isArea(from) ? '' : seatsText(changes.map((change) => change[side]), kind !== 'renamed')));
   if (kind === 'renamed') return isArea(from) ? arrow(from.section, to.section) : arrow(before, listed(from.section !== to.section && to.section, after));
@@ -56,18 +59,20 @@ function grouped(changes: readonly Change[], keyOf: (change: Change) => string):
 export interface SectionSummary {
   name: string;
   changes: Change[];
-  /** One for each of its first rows. */
+  /** A line of text for each of the first `mostRows` rows. `moreRows` counts the others. */
   lines: string[];
   moreRows: number;
 }
 
-/** What is renamed is listed under its old name, since people know it by that. */
+/** Groups changes of one kind by section. Renamed seats are listed under their old section name, which people know. */
 export function summarise(kind: Kind, changes: readonly Change[], mostRows: number): SectionSummary[] {
   const home = ({ from, to }: Change) => (kind === 'renamed' ? from : to);
+  // Seats share a line if they are in one row and changed in the same way. Names have no newline, so it separates the parts.
   const rowKey = ({ from, to }: Change) => `${to.row}\n${to.kind}\n${kind === 'renamed' ? `${from.row}\n${to.section}` : kind === 'recategorised' ? `${from.category}\n${to.category}` : ''}`;
+  // Each area is a group of its own. The leading newline keeps its key apart from the names of sections.
   return grouped(changes, (change) => (isArea(change.to) ? `\n${change.to.id}` : home(change).section)).map((section) => {
     const rows = grouped(section, rowKey);
-    return { name: home(section[0]).section || t('Seats'), changes: section, lines: rows.slice(0, mostRows).map((row) => lineOf(kind, row)), moreRows: Math.max(0, rows.length - mostRows) };
+    return { name: home(section[0]).section || t('Seats'), changes: section, lines: rows.slice(0, mostRows).map((row) => describeChanges(kind, row)), moreRows: Math.max(0, rows.length - mostRows) };
   });
 }
 

@@ -1,3 +1,4 @@
+// The template "Arena": two tiers of seat blocks around a stage and two standing areas.
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { t } from '../../text/t';
 import { place, spread } from '../geometry/block';
@@ -5,7 +6,7 @@ import { radians } from '../geometry/plane';
 import type { Design, Point } from '../model/design';
 import { bothEnds, Sketch } from './sketch';
 
-/** The front of a straight block, with its share of the aisles. */
+/** The width of a straight block, including its share of the aisles. */
 const BLOCK = 130;
 const AISLE = 20;
 const ROW_SPACING = 12;
@@ -39,7 +40,7 @@ export function arena(name: string): Design {
   sketch.draw({ kind: 'rect', role: 'stage', x: -190, y: 0, width: 76, height: 150, corner_radius: 6 });
   sketch.area(t('Front of stage'), pit, 400, { kind: 'rect', x: -82, y: 0, width: 112, height: 200, corner_radius: 10 });
   sketch.area(t('Floor'), standing, 1200, { kind: 'rect', x: 104, y: 0, width: 244, height: 200, corner_radius: 28 });
-  sketch.focus({ x: -22, y: 0 }); // on the stage, it would sell the seats behind that first
+  sketch.focus({ x: -22, y: 0 }); // with the focal point on the stage, the seats behind it would sell first
 
   const tiers = [{ first: 101, category: lower, radius: 68, rows: 8 }, { first: 201, category: upper, radius: 190, rows: 6 }];
   const seats = tiers.flatMap(({ first, category, radius, rows }) => SLOTS.flatMap((slot, i) => {

@@ -1,3 +1,4 @@
+// The template "Cinema": a screen, and three blocks of curved rows with two aisles.
 import { t } from '../../text/t';
 import { layBlock } from '../edits/add';
 import type { Design } from '../model/design';

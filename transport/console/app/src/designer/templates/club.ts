@@ -1,3 +1,4 @@
+// The template "Club": a stage, a dance floor, lounge tables and a seated terrace.
 import { t } from '../../text/t';
 import { layBlock } from '../edits/add';
 import type { Design } from '../model/design';

@@ -1,3 +1,4 @@
+// The template "Theatre": curved stalls, a balcony, and three boxes on each side.
 import { t } from '../../text/t';
 import { layBlock } from '../edits/add';
 import type { Design } from '../model/design';

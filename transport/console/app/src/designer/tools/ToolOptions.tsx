@@ -42,7 +42,7 @@ function Hint() {
   return <p class="designer-tool-hint muted">{useEditor().tool.value?.hint()}</p>;
 }
 
-/** The ghost's caption as text. */
+/** Repeats the caption of the canvas's preview, such as "12 rows × 24 seats". */
 function Outcome({ tool }: { tool: DrawingTool }) {
   const { caption, detail } = tool.proposal.value ?? {};
   return caption ? <p class="designer-tool-outcome"><strong>{caption}</strong> {detail}</p> : null;

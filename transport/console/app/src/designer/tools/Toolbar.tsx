@@ -9,7 +9,7 @@ import { TOOL_KEYS, TOOL_NAMES, toolForKey, toolLabels, type ToolName } from './
 import { toolboxOf } from './toolbox';
 import './toolbar.css';
 
-/** A line comes before each of these. */
+/** The first tool of each group. A separator is drawn before it. */
 const GROUPS: ToolName[] = ['block', 'area', 'rectangle', 'tracing'];
 
 /** Reports whether workspace.css stacks the parts of the designer. On other sites that depends on the element's width, not the window's. */
@@ -40,7 +40,7 @@ function useShortcuts(designer: HTMLElement | undefined): void {
   }, [editor, designer]);
 }
 
-/** One stop of the Tab key, within which the arrow keys move. */
+/** The buttons of the tools, with a roving tabindex: Tab stops at one button, and the arrow keys move between them. */
 export function Toolbar() {
   const editor = useEditor();
   const bar = useRef<HTMLDivElement>(null);

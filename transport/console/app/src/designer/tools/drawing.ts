@@ -1,4 +1,5 @@
-// Runs a recipe on the canvas: it follows the gesture, paints the ghost, and makes the edit.
+// The generic drawing tool. It collects the points of a gesture, previews the result, and makes the edit. Its `Recipe` says what
+// the points become, such as rows, a table or a polygon.
 import { batch, computed, type Signal } from '@preact/signals';
 import { t } from '../../text/t';
 import type { Pointer, Tool } from '../canvas/tool';
@@ -16,7 +17,7 @@ import { toolLabels, type ToolName } from './shortcuts';
 const DOUBLE_CLICK = 5;
 
 export class DrawingTool implements Tool {
-  /** Another kind of gesture begins anew. Other options may change in the middle of one. */
+  /** Computed separately, so that a change of settings restarts the gesture only if it changes the gesture's kind. */
   readonly #kind = computed(() => this.recipe.gesture(this.settings.value)[0]);
   readonly #gesture = computed(() => new Gesture(this.#kind.value, this.recipe.gesture(this.settings.peek())[1]));
   #last: { design: Design; at: Point } | undefined;
@@ -30,7 +31,7 @@ export class DrawingTool implements Tool {
     return this.#gesture.value;
   }
 
-  /** The grid knows nothing of a plan, and would pull seats off it. */
+  /** Snapping is off over a traced picture of the venue, since the grid would pull seats away from their places in it. */
   get unsnapped(): boolean {
     return isOverPlan(this.#situation);
   }

@@ -1,4 +1,5 @@
 // What the tools add beyond edits/add.ts. Each edit selects what it has added.
+// A `Home` is the floor, section and category that new seats get.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { contains, measure } from '../../../../../web/static/map/layout/polygon.js';

@@ -1,4 +1,4 @@
-// Rows that end exactly at the points of a gesture, as those that are traced must. Nobody knows the spacing of a plan's rows in metres.
+// Lays out rows that end exactly at the points of a gesture. Tracing a picture needs that, since its spacing is not known.
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { layBlock, type BlockPlan } from '../edits/add';
 import { flatten, place } from '../geometry/block';
@@ -11,8 +11,8 @@ import { MOST } from './settings';
 const CLOSEST_ROWS = 0.8 * SEAT_PITCH;
 /** The most by which the spacing of seats is multiplied or divided. Beyond it, the block falls short of the drag. */
 const MOST_STRETCH = 1.25;
-/** A row that is askew by less than both of these was meant not to be. The offset is in the map's units. */
-const UNSTEADY = { offset: 0.3 * SEAT_PITCH, slope: 0.15 };
+/** A row is straightened if it is off an axis by less than both of these. The offset is in the map's units. */
+const SKEW_TOLERANCE = { offset: 0.3 * SEAT_PITCH, slope: 0.15 };
 
 /** Returns the straight block that has one end of its front or back row at `from`, and the opposite end of the other at `to`. */
 export function blockBetween(plan: BlockPlan, from: Point, to: Point, angle: number): Point[][] {
@@ -36,7 +36,7 @@ export function blockBetween(plan: BlockPlan, from: Point, to: Point, angle: num
 /** Returns the ends of a row, made level or upright if they nearly are. Without snapping, no two traced rows would be parallel. */
 export function squared(from: Point, to: Point): [Point, Point] {
   const [wide, high] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
-  if (Math.min(wide, high) > Math.min(UNSTEADY.offset, UNSTEADY.slope * Math.max(wide, high))) return [from, to];
+  if (Math.min(wide, high) > Math.min(SKEW_TOLERANCE.offset, SKEW_TOLERANCE.slope * Math.max(wide, high))) return [from, to];
   const shared = wide > high ? { y: (from.y + to.y) / 2 } : { x: (from.x + to.x) / 2 };
   return [{ ...from, ...shared }, { ...to, ...shared }];
 }

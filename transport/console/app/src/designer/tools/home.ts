@@ -1,4 +1,4 @@
-// The section and the category that new seats get.
+// Chooses the section and the category that new seats get. Together with the floor, these are their `Home`.
 import { t } from '../../text/t';
 import { nameOnFloor, outlinedAt, type Home } from '../edits/add';
 import type { Edited } from '../edits/edit';
@@ -32,12 +32,13 @@ function nearestWith({ sections }: Design, floor: string, kind: Row['kind'], at:
   return nearest;
 }
 
+/** Describes the seats that are being added. */
 export interface Arrival {
   at: Point;
   /** The section that the person has named, or ''. */
   named: string;
   kind?: Row['kind'];
-  /** The seats are enough for a section of their own. */
+  /** Start a new section instead of joining the nearest one. */
   apart?: boolean;
 }
 

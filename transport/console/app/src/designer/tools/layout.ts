@@ -1,4 +1,5 @@
-// Where the seats of a gesture stand. Angles are in degrees: at 0 the seats face the top, and at 90 the right.
+// Computes the positions of the seats that a click or a drag adds. Angles are in degrees: at 0 the seats face the top, and at 90
+// the right. In a `Frame`, u runs along the rows and v from front to back.
 import { boxAt, middleOf, union } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { layBlock, type BlockPlan, type Shape } from '../edits/add';

@@ -81,14 +81,14 @@ function Stretching() {
   return <CheckField label={t('Stretch to the drag')} hint={t('A drag keeps the number of rows, and sets their spacing.')} value={value} onChange={(stretch) => toolbox.set({ stretch })} />;
 }
 
-/** The plan counts the seats at each end, and the field those of the whole row. */
+/** `widen` is the number of extra seats at each end of a row. The field shows the total of both ends. */
 function Widening() {
   const { value, onChange } = useSettings()('widen');
   const range = { min: -10, max: 10 };
   return <LiveNumber label={t('More seats per row')} hint={t('From {min} to {max}', range)} {...range} value={2 * value} onChange={(more) => onChange(more / 2)} />;
 }
 
-function Joining() {
+function SectionAndCategory() {
   return (
     <>
       <Section placeholder={t('The nearest')} />
@@ -104,7 +104,7 @@ function Row() {
       <div class="designer-pairs">
         <LiveNumber label={t('Seats')} optional placeholder={t('Fill')} min={1} max={MOST.seats} {...bind('rowSeats')} />
         <Length label={t('Seat spacing (m)')} name="spacing" />
-        <Joining />
+        <SectionAndCategory />
       </div>
       <CheckField label={t('Curved')} hint={t('A third click bends the row.')} {...bind('bent')} />
     </>
@@ -112,10 +112,10 @@ function Row() {
 }
 
 function Seat() {
-  return <div class="designer-pairs"><Joining /></div>;
+  return <div class="designer-pairs"><SectionAndCategory /></div>;
 }
 
-function Whole() {
+function SoldWhole() {
   return <CheckField label={t('Sold whole')} hint={t('A buyer must take all its chairs.')} {...useSettings()('whole')} />;
 }
 
@@ -127,9 +127,9 @@ function Box() {
         <LiveNumber label={t('Lines')} min={1} max={MOST.boxLines} {...bind('boxLines')} />
         <LiveNumber label={t('Chairs in a line')} min={1} max={MOST.boxChairs} {...bind('boxChairs')} />
         <Facing />
-        <Joining />
+        <SectionAndCategory />
       </div>
-      <Whole />
+      <SoldWhole />
     </>
   );
 }
@@ -140,10 +140,10 @@ function Table({ chairs }: { chairs: 'roundChairs' | 'rectangularChairs' }) {
     <>
       <div class="designer-pairs">
         <LiveNumber label={t('Chairs')} min={1} max={MOST.chairs} {...bind(chairs)} />
-        <Joining />
+        <SectionAndCategory />
       </div>
       {chairs === 'rectangularChairs' && <CheckField label={t('A chair at each end')} {...bind('chairsAtEnds')} />}
-      <Whole />
+      <SoldWhole />
     </>
   );
 }

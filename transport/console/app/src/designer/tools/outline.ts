@@ -1,4 +1,4 @@
-// An outline makes a section of the rows within it.
+// The "Section outline" tool: the rows within a drawn shape become one section, and the shape becomes its outline.
 import { contains } from '../../../../../web/static/map/layout/polygon.js';
 import { nameOnFloor, type Shape } from '../edits/add';
 import type { Edited } from '../edits/edit';
@@ -12,13 +12,13 @@ import { sunk } from './edits';
 import { newSectionName } from './home';
 
 export interface OutlinePlan {
-  /** Of the section that gets the outline. */
+  /** The name of the section that gets the outline. */
   name: string;
   /** That section, if it exists. */
   section?: Section;
   /** The rows that it takes from other sections. */
   taken: Row[];
-  /** All its rows lie within the outline, which therefore replaces those that it has. */
+  /** Whether all of the section's rows lie within the new outline. If so, it replaces the section's existing outlines. */
   whole: boolean;
 }
 
@@ -30,6 +30,7 @@ export function planOutline(design: Design, floor: string, shape: Shape, named: 
     const rows = section.rows.filter(({ seats }) => 2 * seats.filter(covers).length > seats.length);
     return { section, rows, whole: rows.length === section.rows.filter(({ seats }) => seats.length > 0).length };
   }).filter(({ rows }) => rows.length > 0);
+  // Without a given name, a shape around exactly one whole section outlines that section. Any other shape makes a new one.
   const name = named ? nameOnFloor(design, floor, named) : found.length === 1 && found[0].whole ? found[0].section.name : newSectionName(design, floor);
   const section = design.sections.find((other) => other.name === name);
   return {
@@ -50,5 +51,6 @@ export function addOutline(design: Design, floor: string, shape: Shape, { name, 
     sections: known ? filled.sections : [...filled.sections, section],
     drawings: [...others, { ...shape, key: newKey(), role: 'section', owner: section.key, floor }],
   };
+  // `sunk` moves the new outline below the smaller drawings that it would hide, such as table tops.
   return sunk({ design: outlined, selection: new Set(keysOfSection(outlined, section)) });
 }

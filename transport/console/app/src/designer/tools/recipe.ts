@@ -14,6 +14,7 @@ export interface Situation {
   settings: Settings;
 }
 
+/** Reports whether the floor has a picture of the venue's plan to trace. */
 export const isOverPlan = ({ design, floor }: Pick<Situation, 'design' | 'floor'>): boolean => tracingOn(design, floor) !== undefined;
 
 /** Reports whether a drag of the Rows tool goes from seat to seat, and keeps the number of rows. */
@@ -23,7 +24,7 @@ export interface Added extends Edited {
   status: string;
 }
 
-/** What a gesture would add. The ghost shows it. */
+/** What a gesture would add. The canvas shows it as a preview. */
 export interface Proposal {
   /** By rows. */
   seats?: readonly (readonly Point[])[];

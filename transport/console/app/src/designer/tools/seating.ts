@@ -1,4 +1,5 @@
-// The recipes of the tools that add seats.
+// The tools that add seats. Each is a `Recipe`, whose `propose` turns the points of a click or a drag into a preview and an edit. A
+// `Home` is the floor, section and category that the new seats get.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { plural, t } from '../../text/t';
 import { addRows, layBlock, type Home, type Shape } from '../edits/add';

@@ -14,7 +14,7 @@ export interface Settings extends BlockPlan {
   facing: Facing;
   /** The name of the section to add to. '': the tool chooses. */
   section: string;
-  /** A drag keeps the number of rows, and sets their spacing. Undefined: it does so over a plan. */
+  /** Whether a drag keeps the number of rows, and sets their spacing. Undefined: only on a floor with a traced picture. */
   stretch?: boolean;
   /** Of a single row. 0: as many as fit. */
   rowSeats: number;

@@ -1,4 +1,5 @@
-// The recipes of the tools that add standing areas, outlines and drawings.
+// The tools that add standing areas, outlines and drawings. Each is a `Recipe`, whose `propose` turns the points of a click or a
+// drag into a preview and an edit. `sunk` moves a new shape below the smaller drawings that it would hide.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { measure } from '../../../../../web/static/map/layout/polygon.js';
 import { plural, t } from '../../text/t';
@@ -17,7 +18,7 @@ import type { Form } from './settings';
 /** A shape that is thinner could hardly be seen or selected, in the map's units. */
 const THINNEST = 1;
 const ICON_SIDE = METRE;
-/** Of those that a click places. The pitch has the proportions of a football pitch. */
+/** The sizes used for a click without a drag. The pitch has the proportions of a football pitch. */
 const STAGE_SIZES = { stage: { width: 10 * METRE, height: 3 * METRE }, pitch: { width: 21 * METRE, height: 13.6 * METRE } };
 
 const gestureOf = (form: Form): [GestureKind, Constraint] => (form === 'polygon' ? ['polygon', 'angle'] : ['span', 'square']);

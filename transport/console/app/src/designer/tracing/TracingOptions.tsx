@@ -1,3 +1,4 @@
+// The options of the tool "Trace a plan": choose a picture of the venue to draw over, then scale, move and rotate it.
 import { ImageUp, Move, Ruler, Trash2 } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatPercent } from '../../text/format';

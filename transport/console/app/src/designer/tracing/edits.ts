@@ -1,4 +1,5 @@
-// Edits of a floor's tracing, and of the background that shows the same picture to buyers.
+// Edits of a floor's tracing and background. The tracing is a picture of the venue's plan to draw over, and is never published. The
+// background is an optional image drawing that shows the same picture to buyers.
 import { mapDrawings, mapShared, withFields, type Design, type Drawing, type Tracing } from '../model/design';
 import { newKey } from '../model/ids';
 import { LIMITS } from '../model/rules';

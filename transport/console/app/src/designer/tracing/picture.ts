@@ -35,7 +35,7 @@ export async function readPicture(file: File): Promise<Picture> {
   }
 }
 
-/** Returns a picture in at most so many characters, or undefined if it could then not be read. */
+/** Returns a data: URL of at most `bytes` characters, or undefined if the picture would become too small to read. */
 export async function shrunk(url: string, bytes: number): Promise<string | undefined> {
   if (url.length <= bytes) return url;
   const file = new Blob([Uint8Array.from(atob(url.slice(url.indexOf(',') + 1)), (c) => c.charCodeAt(0))]);
