@@ -95,7 +95,7 @@ func (r *BlockRequest) fields() []string {
 
 // blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.LotLabel{Channel: r.Channel, Reason: r.Reason}, Key: key}
+	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}, Key: key}
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
 			return nil, err
@@ -180,7 +180,7 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 	var ref *catalog.Event
 	var groups blockGroups
 	list, err := read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
-		ref, groups = v.Event, blockGroups{at: map[inventory.LotLabel]int{}}
+		ref, groups = v.Event, blockGroups{at: map[inventory.Label]int{}}
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
@@ -198,11 +198,11 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 // keep the lock on the state machine short.
 type blockGroups struct {
 	list []blockGroup
-	at   map[inventory.LotLabel]int // index in list
+	at   map[inventory.Label]int // index in list
 }
 
 type blockGroup struct {
-	label  inventory.LotLabel
+	label  inventory.Label
 	seats  []uint32
 	places []BlockedPlaces
 }
@@ -211,19 +211,19 @@ func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 	for place := range uint32(x.Shown().Len()) {
 		seat := x.Number(place)
 		if channel := ev.KeptFor(seat); channel != "" || ev.Status(seat) == inventory.Blocked {
-			g := b.group(inventory.LotLabel{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
+			g := b.group(inventory.Label{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
 			g.seats = append(g.seats, seat)
 		}
 	}
 	for _, lot := range ev.Lots() { // a lot is some places of one area that are blocked, or reserved for a channel
 		if !lot.Ended {
-			g := b.group(lot.LotLabel)
+			g := b.group(lot.Label)
 			g.places = append(g.places, BlockedPlaces{x.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})
 		}
 	}
 }
 
-func (b *blockGroups) group(label inventory.LotLabel) *blockGroup {
+func (b *blockGroups) group(label inventory.Label) *blockGroup {
 	i, ok := b.at[label]
 	if !ok {
 		i = len(b.list)

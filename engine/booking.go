@@ -25,6 +25,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -162,13 +163,13 @@ func setMoney(b *Booking, a *billing.Account) {
 }
 
 // addDisputes adds the disputes of booking n, and shows them in its payment status.
-func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []shard.DisputeRecord) {
+func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record) {
 	for _, r := range all {
 		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
 		switch {
-		case r.Status == shard.DisputeOpen:
+		case r.Status == dispute.Open:
 			b.PaymentStatus = PaymentDisputed
-		case r.Status == shard.DisputeLost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
+		case r.Status == dispute.Lost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
 			b.PaymentStatus = PaymentChargedBack
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -117,13 +118,13 @@ func (eng *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (
 	if err != nil {
 		return Booking{}, err
 	}
-	var report shard.DisputeReport
+	var report dispute.Report
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "dispute", r.IdempotencyKey), Idempotent: true, Optimistic: true,
 		Fields: []string{r.BookingID, r.DisputeID, string(r.Status), r.PaymentID, fmt.Sprint(r.Amount), r.Reason},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			var err error
-			if report, err = txn.Get(ctx, ref, func(v txn.View) (shard.DisputeReport, error) { return checkout.DisputeReport(v, n, &r) }); err != nil {
+			if report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return checkout.DisputeReport(v, n, &r) }); err != nil {
 				return nil, err
 			}
 			cmd, err := e.payments.DisputeCommand(ctx, ref, &report)

@@ -133,7 +133,7 @@ func TestLateMoneyTakesPlacesOfTheChannel(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "......")
 	all := inventory.AreaCode(0, w.event().Area(0).Capacity)
 	var out Result
-	w.s.Apply(w.now, &Restrict{Places: []uint32{all}, Label: inventory.LotLabel{Channel: "fans"}, Hash: fans}, &out)
+	w.s.Apply(w.now, &Restrict{Places: []uint32{all}, Label: inventory.Label{Channel: "fans"}, Hash: fans}, &out)
 	w.ok(out)
 	w.ok(w.claimWith(fans, inventory.AreaCode(0, 2)))
 	w.ok(w.pay(1))

@@ -111,7 +111,7 @@ type Restrict struct {
 	Unblock bool
 	// Label has the channel that gets the seats and places, if any, the reason, and the end. With Unblock it only says which places
 	// are meant: see [inventory.Lots.Release].
-	Label inventory.LotLabel
+	Label inventory.Label
 	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
 	Key   inventory.Key
 }

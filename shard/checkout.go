@@ -4,6 +4,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/table"
@@ -39,18 +40,18 @@ type CheckoutInfo struct {
 	Currency  [3]byte
 	Parts     []int64 // as in Pay, until the seats are sold or can no longer be sold
 	Method    string
-	Options   []byte        // while the state is CheckoutPaying or CheckoutLapsed
-	Payment   string        // the provider's id without the provider's name; empty while unknown
-	Began     int64         // unix ms
-	Until     int64         // when the hold expires while it is being paid
-	EndedAt   int64         // unix ms; set in the states marked done
-	Returned  int64         // how much was refunded before; it also identifies the current refund
-	Refunding int64         // of CheckoutRefunding: the amount of the current refund
-	Taken     bool          // of CheckoutUnwinding: the money was captured
-	Late      bool          // the payment succeeded after the hold had ended
-	Key       inventory.Key // while the state is CheckoutPaying or CheckoutLapsed
-	Reason    string        // why the payment was declined, failed or is not wanted
-	Disputes  DisputeTotals // see RecordDispute
+	Options   []byte         // while the state is CheckoutPaying or CheckoutLapsed
+	Payment   string         // the provider's id without the provider's name; empty while unknown
+	Began     int64          // unix ms
+	Until     int64          // when the hold expires while it is being paid
+	EndedAt   int64          // unix ms; set in the states marked done
+	Returned  int64          // how much was refunded before; it also identifies the current refund
+	Refunding int64          // of CheckoutRefunding: the amount of the current refund
+	Taken     bool           // of CheckoutUnwinding: the money was captured
+	Late      bool           // the payment succeeded after the hold had ended
+	Key       inventory.Key  // while the state is CheckoutPaying or CheckoutLapsed
+	Reason    string         // why the payment was declined, failed or is not wanted
+	Disputes  dispute.Totals // see RecordDispute
 }
 
 // Busy reports whether the provider must still be asked for something.

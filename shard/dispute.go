@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -13,7 +14,7 @@ import (
 // won, the refund is sent. If it is lost, the driver makes sure that the refund was not sent before, and reports ReportCovered:
 // the chargeback then covers, that is replaces, the refund up to its amount.
 type RecordDispute struct {
-	DisputeReport
+	dispute.Report
 	Cancel bool // if the report adds or changes a dispute, cancel the booking too
 	Key    inventory.Key
 }
@@ -24,7 +25,7 @@ func (*RecordDispute) Op() *opcode.Op                         { return opRecordD
 func (c *RecordDispute) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
 func (c *RecordDispute) Fields(f *fields.Fields) {
-	f.Nested(&c.DisputeReport, 8*MaxDisputeText)
+	f.Nested(&c.Report, 8*dispute.MaxText)
 	f.Flags(&c.Cancel)
 	keyField(f, &c.Key)
 }
@@ -36,9 +37,9 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 		if out.Err = c.refuse(s, e); out.Err != nil {
 			return
 		}
-		out.Number = s.shownBooking(c.DisputedPayment)
-		n, r := s.disputes.Find(c.DisputedPayment, c.ID)
-		if n != 0 && !r.ChangedBy(&c.DisputeReport) {
+		out.Number = s.shownBooking(c.Payment)
+		n, r := s.disputes.Find(c.Payment, c.ID)
+		if n != 0 && !r.ChangedBy(&c.Report) {
 			return
 		}
 		s.beginFeed()
@@ -46,16 +47,16 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			r.OpenedAt = now
 		}
 		if r.Status != c.Status {
-			if out.Count = 1; c.Status != DisputeOpen {
+			if out.Count = 1; c.Status != dispute.Open {
 				r.ClosedAt = max(now, 1)
 			}
 		}
-		r.DisputeReport = c.DisputeReport
+		r.Report = c.Report
 		uncovered := max(r.Covered-r.Lost(), 0)
 		r.Covered -= uncovered
 		s.disputes.Put(n, r, s.gen)
-		s.oweAgain(now, e, c.DisputedPayment, uncovered)
-		if at := s.checkoutOfPayment(c.DisputedPayment); s.checkouts.Get(at) != nil {
+		s.oweAgain(now, e, c.Payment, uncovered)
+		if at := s.checkoutOfPayment(c.Payment); s.checkouts.Get(at) != nil {
 			s.changes.add(at) // for its driver
 		}
 		if c.Booking == 0 {
@@ -72,10 +73,10 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	switch {
 	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
 		return inventory.ErrBadRequest
-	case !s.hasPayment(c.DisputedPayment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.DisputedPayment)):
+	case !s.hasPayment(c.Payment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
 		return inventory.ErrUnknownBooking
 	}
-	if r := s.checkouts.Get(s.checkoutOfPayment(c.DisputedPayment)); c.Booking == 0 && r != nil &&
+	if r := s.checkouts.Get(s.checkoutOfPayment(c.Payment)); c.Booking == 0 && r != nil &&
 		(r.booking != 0 || r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined) {
 		return ErrPaymentOpen
 	}
@@ -83,15 +84,15 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 }
 
 // Disputes returns the group's disputes, for reading.
-func (s *State) Disputes() *DisputeTable { return &s.disputes }
+func (s *State) Disputes() *dispute.Table { return &s.disputes }
 
-func (s *State) hasPayment(p DisputedPayment) bool {
+func (s *State) hasPayment(p dispute.Payment) bool {
 	e := s.Live(p.Event)
 	return e != nil && p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
 // shownBooking returns the booking that a payment is for; 0: it has none.
-func (s *State) shownBooking(p DisputedPayment) uint32 {
+func (s *State) shownBooking(p dispute.Payment) uint32 {
 	if paidFor := s.PaidFor(p.Event, p.Booking); paidFor != 0 {
 		return paidFor
 	}
@@ -99,7 +100,7 @@ func (s *State) shownBooking(p DisputedPayment) uint32 {
 }
 
 // checkoutOfPayment returns the number of a payment's checkout, which may be 0 or forgotten.
-func (s *State) checkoutOfPayment(p DisputedPayment) uint32 {
+func (s *State) checkoutOfPayment(p dispute.Payment) uint32 {
 	if p.Booking != 0 {
 		return s.at(p.Event).Booking(p.Booking).Checkout
 	}
@@ -108,11 +109,11 @@ func (s *State) checkoutOfPayment(p DisputedPayment) uint32 {
 }
 
 // disputeKey identifies the checkout's payment among the disputes.
-func (r *checkout) disputeKey() DisputedPayment {
+func (r *checkout) disputeKey() dispute.Payment {
 	if r.booking != 0 {
-		return DisputedPayment{Event: r.event, Booking: r.booking}
+		return dispute.Payment{Event: r.event, Booking: r.booking}
 	}
-	return DisputedPayment{Event: r.event, Hold: r.hold, Try: r.try}
+	return dispute.Payment{Event: r.event, Hold: r.hold, Try: r.try}
 }
 
 // describe returns checkout n with its disputes.
@@ -124,13 +125,13 @@ func (s *State) describe(n uint32, r *checkout) CheckoutInfo {
 
 // covered returns the amount of a booking record's refunds that was replaced by chargebacks.
 func (s *State) covered(e *inventory.Event, n uint32) int64 {
-	return s.disputes.Totals(DisputedPayment{Event: e.No(), Booking: n}).Covered
+	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
 }
 
 // disputed returns the amount of a booking record's open and lost disputes, less the refunds that are covered or pending.
 func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
-	for _, d := range s.disputes.Of(DisputedPayment{Event: e.No(), Booking: n}) {
-		if d.Status != DisputeWon {
+	for _, d := range s.disputes.Of(dispute.Payment{Event: e.No(), Booking: n}) {
+		if d.Status != dispute.Won {
 			amount += d.Amount - d.Covered
 		}
 	}
@@ -166,7 +167,7 @@ func (s *State) coverRefund(t *step) {
 }
 
 // oweAgain restores refunds that a chargeback had replaced before it was reversed.
-func (s *State) oweAgain(now int64, e *inventory.Event, p DisputedPayment, amount int64) {
+func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amount int64) {
 	n := s.checkoutOfPayment(p)
 	r := s.checkouts.Get(n)
 	if amount == 0 || r == nil && p.Booking == 0 || r != nil && r.state == CheckoutUnwinding {

@@ -14,6 +14,7 @@
 //	seating    the geometry of a chart, and the search for its best free seats
 //	boxoffice  the box office's state: prices, orders, tickets, resale, waiting lists, check-ins
 //	group      applies a command to seats, box office and waiting rooms together
+//	dispute    the chargebacks of a group's payments
 //	apikey     the revoked API keys, whose commands a group rejects
 //	opcode     the registry of commands; package fields encodes them
 //	table      records in copy-on-write pages; package frame writes them to snapshots

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/table"
@@ -36,7 +37,7 @@ type Frozen struct {
 	bundles   bundleTable
 	checkouts checkoutTable
 	endings   endingTable
-	disputes  DisputeTable
+	disputes  dispute.Table
 	feed      feed
 }
 

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -32,7 +33,7 @@ type State struct {
 	checkouts checkouts
 	extra     extraPayments
 	endings   endingTable // audit records of EndPayment
-	disputes  DisputeTable
+	disputes  dispute.Table
 	feed      feed
 	changes   changeLog                  // of this replica only: in no snapshot and no digest
 	plans     map[[32]byte]*seating.Plan // decoded plans by their checksums; derived
@@ -48,7 +49,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: newDisputeTable(), office: noOffice{}}
+	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with

@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -166,7 +167,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, Key: key}},
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
 		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
-		{Cmd: &shard.RecordDispute{DisputeReport: shard.DisputeReport{DisputedPayment: shard.DisputedPayment{Event: 1, Booking: 2}, ID: "dp_1", Status: shard.DisputeLost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
+		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
 		{Cmd: &Skip{Index: 1 << 40, Position: 2, Term: 3}},
 		{Cmd: &directory.SetBackupID{ID: directory.ID128{1, 2}}},
 		{Cmd: &group.Erase{Event: 1, Items: []group.EraseItem{{Kind: group.EraseBooking, Number: 2, Holder: group.Pseudonym{3}}}}},
@@ -183,7 +184,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.UseLink{ID: "ses_a", Token: [32]byte{1}, Secret: [32]byte{2}, At: 3}},
 		{Cmd: &directory.RevokeSession{ID: "ses_a"}},
 		{Cmd: &apikey.RevokeExpiring{Keys: []apikey.Expiring{{Key: 1, Until: 2}}, At: 3}},
-		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Places: []uint32{inventory.AreaCode(3, 4)}, Label: inventory.LotLabel{Channel: "fans", Reason: "presale", Until: 5}, Hash: [16]byte{6}, Key: key}},
+		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Places: []uint32{inventory.AreaCode(3, 4)}, Label: inventory.Label{Channel: "fans", Reason: "presale", Until: 5}, Hash: [16]byte{6}, Key: key}},
 		{Cmd: &directory.SaveDraft{ChartID: "a", By: directory.Scope{"a"}, Revision: 1 << 63, IfRevision: 2, Key: [16]byte{3}, KeepPictures: true, DraftContent: design}},
 		{Cmd: &directory.DeleteDraft{ChartID: "a", By: directory.Scope{"a"}, IfRevision: 1, Key: [16]byte{2}}},
 		{Cmd: &directory.Draft{ChartID: "a.b", Venue: "a", Revision: 1, Replaced: 2, Origin: [16]byte{3}, SavedAt: 4, DraftContent: design}},

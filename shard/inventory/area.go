@@ -198,7 +198,7 @@ func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
 }
 
 // KeepPlaces takes places off general sale, and returns how many. RefusePlaces has allowed it. The label's channel exists.
-func (e *Event) KeepPlaces(codes []uint32, label LotLabel) uint32 {
+func (e *Event) KeepPlaces(codes []uint32, label Label) uint32 {
 	for _, code := range codes {
 		no, n, _ := SplitCode(code)
 		e.lots.Add(no, n, label)
@@ -209,7 +209,7 @@ func (e *Event) KeepPlaces(codes []uint32, label LotLabel) uint32 {
 }
 
 // ReleasePlaces puts places on general sale as [Lots.Release] does, and returns how many.
-func (e *Event) ReleasePlaces(codes []uint32, label LotLabel) (released uint32) {
+func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
 	for _, code := range codes {
 		no, n, _ := SplitCode(code)
 		if n = e.lots.Release(no, n, label); n > 0 {

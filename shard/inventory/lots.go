@@ -17,8 +17,8 @@ import (
 // MaxLots is the largest number of lots of one event.
 const MaxLots = 1024
 
-// LotLabel is what the places of a lot have in common.
-type LotLabel struct {
+// Label is what the places of a lot have in common.
+type Label struct {
 	Channel string // empty: they are blocked
 	Reason  string
 	Until   int64 // when they go on general sale, unix ms; 0: never
@@ -26,7 +26,7 @@ type LotLabel struct {
 
 // Lot is some places of one area.
 type Lot struct {
-	LotLabel
+	Label
 	Area  uint32
 	Free  uint32 // neither held nor booked
 	Taken uint32 // held or booked; the sum of its shares
@@ -82,23 +82,23 @@ func (l *Lots) FreeFor(area uint32, channel string) (places uint32) {
 func (l *Lots) HasRoomFor(areas int) bool { return len(l.list)+areas <= MaxLots }
 
 // Add takes places, which must be on general sale, off it.
-func (l *Lots) Add(area, places uint32, label LotLabel) {
+func (l *Lots) Add(area, places uint32, label Label) {
 	no := uint32(1)
 	for i := range l.list {
 		lot := &l.list[i]
-		if lot.Area == area && lot.LotLabel == label && !lot.Ended {
+		if lot.Area == area && lot.Label == label && !lot.Ended {
 			lot.Free += places
 			return
 		}
 		no = lot.no + 1
 	}
-	l.list = append(l.list, Lot{LotLabel: label, Area: area, Free: places, no: no})
+	l.list = append(l.list, Lot{Label: label, Area: area, Free: places, no: no})
 }
 
 // Release puts up to so many free places of the label's channel on general sale, and returns how many. It begins with the lot that
 // has exactly this label, and goes on with the newest.
-func (l *Lots) Release(area, places uint32, label LotLabel) uint32 {
-	released := l.cut(area, places, func(lot *Lot) bool { return lot.LotLabel == label })
+func (l *Lots) Release(area, places uint32, label Label) uint32 {
+	released := l.cut(area, places, func(lot *Lot) bool { return lot.Label == label })
 	return released + l.cut(area, places-released, func(lot *Lot) bool { return lot.Channel == label.Channel })
 }
 
@@ -128,7 +128,7 @@ func (l *Lots) End(match func(*Lot) bool) (areas []uint32) {
 			if lot.Free > 0 {
 				areas = append(areas, lot.Area)
 			}
-			lot.Free, lot.Ended, lot.LotLabel = 0, true, LotLabel{Channel: lot.Channel}
+			lot.Free, lot.Ended, lot.Label = 0, true, Label{Channel: lot.Channel}
 		}
 	}
 	l.dropEmpty()

@@ -63,7 +63,7 @@ func (l *Lots) Read(f *frame.Reader) {
 			continue
 		}
 		lot := Lot{no: f.U32(), Area: f.U32(), Free: f.U32(), Ended: f.Flag()}
-		lot.LotLabel = LotLabel{Until: f.I64(), Channel: string(f.Str(maxText)), Reason: string(f.Str(maxText))}
+		lot.Label = Label{Until: f.I64(), Channel: string(f.Str(maxText)), Reason: string(f.Str(maxText))}
 		l.list = append(l.list, lot)
 	}
 }

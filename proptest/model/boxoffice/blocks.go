@@ -76,7 +76,7 @@ func (s *spot) status() inventory.Status {
 func (h *BlockHouse) compareSeats() error {
 	e := h.event()
 	for _, s := range h.spots[:blockSeats] {
-		label := inventory.LotLabel{Channel: e.KeptFor(s.code), Reason: e.Reason(s.code), Until: e.Until(s.code)}
+		label := inventory.Label{Channel: e.KeptFor(s.code), Reason: e.Reason(s.code), Until: e.Until(s.code)}
 		if e.Status(s.code) != s.status() || label != s.label {
 			return fmt.Errorf("seat %d has status %d and %+v, want %d and %+v", s.code, e.Status(s.code), label, s.status(), s.label)
 		}
@@ -101,14 +101,14 @@ func (h *BlockHouse) compareAreas() error {
 func (h *BlockHouse) compareLots() error {
 	type key struct {
 		code  uint32
-		label inventory.LotLabel
+		label inventory.Label
 		taken bool
 	}
 	got, want := map[key]uint32{}, map[key]uint32{}
 	for _, lot := range h.event().Lots() {
 		if !lot.Ended {
-			got[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, false}] += lot.Free
-			got[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, true}] += lot.Taken
+			got[key{inventory.AreaCode(lot.Area, 1), lot.Label, false}] += lot.Free
+			got[key{inventory.AreaCode(lot.Area, 1), lot.Label, true}] += lot.Taken
 		}
 	}
 	for _, s := range h.where(func(s *spot) bool { return s.off && isPlace(s.code) }) {

@@ -12,7 +12,7 @@ import (
 type spot struct {
 	code  uint32 // the seat's number, or the area's code for one place
 	off   bool   // blocked or kept for a channel; if it is taken, that applies again once it is freed
-	label inventory.LotLabel
+	label inventory.Label
 	age   int // orders blocks, higher is newer; places blocked under the same label share it
 	owner *blockOrder
 }
@@ -54,7 +54,7 @@ func listOf(spots []*spot) (list []uint32) {
 	return list
 }
 
-func (s *spot) open() { s.off, s.label = false, inventory.LotLabel{} }
+func (s *spot) open() { s.off, s.label = false, inventory.Label{} }
 
 // end returns when the spot's block ends. Blocks without an end sort after all others, and spots on general sale last.
 func (s *spot) end() int64 {
@@ -116,7 +116,7 @@ func (m *blockModel) remove(o *blockOrder) {
 }
 
 // takeOffSale takes spots off general sale.
-func (m *blockModel) takeOffSale(spots []*spot, label inventory.LotLabel) {
+func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
 			s.age = same[0].age
@@ -129,7 +129,7 @@ func (m *blockModel) takeOffSale(spots []*spot, label inventory.LotLabel) {
 }
 
 // release opens the newest free spot with this code that matches, and reports whether there was one.
-func (m *blockModel) release(code uint32, match func(inventory.LotLabel) bool) bool {
+func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool {
 	kept := m.where(func(s *spot) bool { return s.code == code && s.off && s.owner == nil && match(s.label) })
 	if len(kept) > 0 {
 		slices.MaxFunc(kept, func(a, b *spot) int { return a.age - b.age }).open()

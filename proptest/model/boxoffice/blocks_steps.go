@@ -31,8 +31,8 @@ func (h *BlockHouse) randomSeats() (seatsOf, placesOf []uint32) {
 	return seatsOf, placesOf
 }
 
-func (h *BlockHouse) someLabel() inventory.LotLabel {
-	label := inventory.LotLabel{Channel: property.Pick(h.Dice, "", "fans", "fans", "press"), Reason: property.Pick(h.Dice, "", "house")}
+func (h *BlockHouse) someLabel() inventory.Label {
+	label := inventory.Label{Channel: property.Pick(h.Dice, "", "fans", "fans", "press"), Reason: property.Pick(h.Dice, "", "house")}
 	if h.Roll(3) > 0 {
 		label.Until = h.now + int64(h.Roll(8))*minute
 	}
@@ -91,8 +91,8 @@ func (h *BlockHouse) unblock() error {
 	}
 	changed := 0
 	for _, code := range singleCodes(slices.Concat(c.Seats, c.Places)) {
-		if h.release(code, func(l inventory.LotLabel) bool { return l == c.Label || !isPlace(code) }) ||
-			h.release(code, func(l inventory.LotLabel) bool { return l.Channel == c.Label.Channel }) {
+		if h.release(code, func(l inventory.Label) bool { return l == c.Label || !isPlace(code) }) ||
+			h.release(code, func(l inventory.Label) bool { return l.Channel == c.Label.Channel }) {
 			changed++
 		}
 	}
@@ -152,7 +152,7 @@ func (h *BlockHouse) changeChart() error {
 	for len(h.where(inArea)) > capacity {
 		if i := slices.IndexFunc(h.spots, func(s *spot) bool { return inArea(s) && s.owner == nil && !s.off }); i >= 0 {
 			h.spots = slices.Delete(h.spots, i, i+1)
-		} else if h.release(place, func(inventory.LotLabel) bool { return true }) {
+		} else if h.release(place, func(inventory.Label) bool { return true }) {
 			h.Seen["blocked places taken out"]++
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -167,7 +168,7 @@ func (x *Run) checkTotals() error {
 			if b.State == inventory.BookingBooked {
 				cost[b.Payment] += b.Amount - b.Refunded
 				standing[b.Payment] = true
-				covered := x.house.Disputes().Totals(shard.DisputedPayment{Event: no, Booking: n}).Covered
+				covered := x.house.Disputes().Totals(dispute.Payment{Event: no, Booking: n}).Covered
 				if back := x.promised[[2]uint32{no, n}]; back != b.Refunded+covered {
 					return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, back)
 				}

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 // allowDisputes upgrades the house to the version that records disputes.
@@ -27,23 +28,23 @@ func (x *Run) disputePayment() error {
 	}
 	switch d.chargeback.Status {
 	case 0:
-		d.chargeback = shard.DisputeReport{DisputedPayment: shard.DisputedPayment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: property.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
+		d.chargeback = dispute.Report{Payment: dispute.Payment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: property.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
 		if info.Booking == 0 {
 			d.chargeback.Hold, d.chargeback.Try = info.Hold, info.Try
 		}
-		if err := x.recordDispute(d, shard.DisputeOpen); err != nil || x.Roll(2) == 0 {
+		if err := x.recordDispute(d, dispute.Open); err != nil || x.Roll(2) == 0 {
 			return err
 		}
 		fallthrough
-	case shard.DisputeOpen:
-		return x.decideDispute(d, property.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost, shard.DisputeLost))
-	case shard.DisputeLost:
+	case dispute.Open:
+		return x.decideDispute(d, property.Pick(x.Dice, dispute.Won, dispute.Lost, dispute.Lost))
+	case dispute.Lost:
 		if x.Roll(2) == 0 {
-			return x.decideDispute(d, shard.DisputeWon)
+			return x.decideDispute(d, dispute.Won)
 		}
 	}
-	late, before := &shard.RecordDispute{DisputeReport: d.chargeback}, x.digest()
-	late.Status = shard.DisputeOpen
+	late, before := &shard.RecordDispute{Report: d.chargeback}, x.digest()
+	late.Status = dispute.Open
 	if _, err := x.do(late); err != nil || x.digest() == before {
 		return err
 	}
@@ -51,7 +52,7 @@ func (x *Run) disputePayment() error {
 }
 
 // decideDispute closes a dispute. That takes days, so no call or report is still on its way.
-func (x *Run) decideDispute(d *deposit, to shard.DisputeStatus) error {
+func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	x.leaders = []*process{{since: x.now}}
 	if _, err := x.deliverCalls(true); err != nil {
 		return err
@@ -59,9 +60,9 @@ func (x *Run) decideDispute(d *deposit, to shard.DisputeStatus) error {
 	return x.recordDispute(d, to)
 }
 
-func (x *Run) recordDispute(d *deposit, to shard.DisputeStatus) error {
+func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	d.chargeback.Status = to
-	c := &shard.RecordDispute{DisputeReport: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
+	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
 	out, err := x.do(c)
 	if err == nil && out.Err != nil {
 		err = fmt.Errorf("the dispute of %s was refused: %w", d.id, out.Err)
@@ -76,8 +77,8 @@ func (x *Run) recordDispute(d *deposit, to shard.DisputeStatus) error {
 // closeDisputes decides all open disputes.
 func (x *Run) closeDisputes() error {
 	for _, d := range x.provider.deposits {
-		if d.chargeback.Status == shard.DisputeOpen {
-			if err := x.decideDispute(d, property.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost)); err != nil {
+		if d.chargeback.Status == dispute.Open {
+			if err := x.decideDispute(d, property.Pick(x.Dice, dispute.Won, dispute.Lost)); err != nil {
 				return err
 			}
 		}
@@ -87,17 +88,17 @@ func (x *Run) closeDisputes() error {
 
 // covered returns how much of a payment's refunds the log has replaced by its chargeback.
 func (x *Run) covered(d *deposit) int64 {
-	return x.house.Disputes().Totals(d.chargeback.DisputedPayment).Covered
+	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
 }
 
 // refuseDisputed rejects a refund during a dispute. After a lost dispute a provider allows it, so the run fails if Usher pays twice.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
-	case c.Status == shard.DisputeOpen:
+	case c.Status == dispute.Open:
 		return payment.ErrDisputed
-	case c.Status == shard.DisputeLost && t.x.covered(d) < c.Amount:
+	case c.Status == dispute.Lost && t.x.covered(d) < c.Amount:
 		t.fail("payment %s is refunded, though only %d of its chargeback of %d were deducted", d.id, t.x.covered(d), c.Amount)
-	case c.Status == shard.DisputeLost && d.refunded+d.returning+amount+c.Amount > d.captured:
+	case c.Status == dispute.Lost && d.refunded+d.returning+amount+c.Amount > d.captured:
 		t.fail("payment %s of %d is paid back twice: %d is refunded, after refunds of %d and a chargeback of %d", d.id, d.captured, amount, d.refunded+d.returning, c.Amount)
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/proptest/internal/property"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 // deposit is one payment, with what really happened to its money.
@@ -20,9 +20,9 @@ type deposit struct {
 	captureCount int             // how often money was captured
 	captured     int64           // total captured amount
 	refunds      map[string]*refund
-	refunded     int64               // refunds that have arrived
-	returning    int64               // refunds that are on their way
-	chargeback   shard.DisputeReport // zero: none
+	refunded     int64          // refunds that have arrived
+	returning    int64          // refunds that are on their way
+	chargeback   dispute.Report // zero: none
 }
 
 // fakeProvider is a payment provider that does no more than the contract of payment.Provider says. The checks

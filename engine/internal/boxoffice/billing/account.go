@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -26,7 +27,7 @@ type Account struct {
 	State                      inventory.MoneyState
 
 	Debts    []Debt
-	Disputes []shard.DisputeRecord
+	Disputes []dispute.Record
 
 	entries []ledger.Entry
 	byShop  bool // the shop has collected the sale's payment

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -73,7 +74,7 @@ func PlanTender(v txn.View, booking uint32, r *ledger.TenderCorrection, by strin
 // for all of it.
 func PlanKeptRefund(v txn.View, booking uint32, amount *payment.Money) (entries []shard.JournalEntry, _ error) {
 	a := AccountOf(v, booking)
-	if slices.ContainsFunc(a.Disputes, func(d shard.DisputeRecord) bool { return d.Status == shard.DisputeOpen }) {
+	if slices.ContainsFunc(a.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
 	}
 	var kept payment.Money

@@ -7,11 +7,12 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 // covered returns how much of a payment's refunds is not paid, because chargebacks have already returned that money to the buyer.
 func covered(v txn.View, payment uint32) int64 {
-	return v.Seats().Disputes().Totals(shard.DisputedPayment{Event: v.No, Booking: payment}).Covered
+	return v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: payment}).Covered
 }
 
 // coveredRefunds returns copies of the journal's entries for the refunds that chargebacks have replaced, less any reversals.
@@ -30,16 +31,16 @@ func coveredRefunds(v txn.View, payment uint32) (entries []shard.JournalEntry) {
 // has taken.
 func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (chargedBack int64) {
 	toOffset, open := int64(0), false
-	for _, d := range v.Seats().Disputes().Of(shard.DisputedPayment{Event: v.No, Booking: p.number}) {
+	for _, d := range v.Seats().Disputes().Of(dispute.Payment{Event: v.No, Booking: p.number}) {
 		a.Disputes = append(a.Disputes, *d)
 		e := p.entry
 		e.Type, e.Reason, e.State, e.Amount, e.At = ledger.Chargeback, "", ledger.Succeeded, d.Amount, localtime.FromLog(d.OpenedAt)
-		if a.entries = append(a.entries, e); d.Status == shard.DisputeWon {
+		if a.entries = append(a.entries, e); d.Status == dispute.Won {
 			e.Type, e.At = ledger.ChargebackReversal, localtime.FromLog(d.ClosedAt)
 			a.entries = append(a.entries, e)
 		} else {
 			chargedBack += d.Amount
-			toOffset, open = toOffset+d.Amount-d.Covered, open || d.Status == shard.DisputeOpen
+			toOffset, open = toOffset+d.Amount-d.Covered, open || d.Status == dispute.Open
 		}
 	}
 	replaced := int64(0)

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -60,7 +61,7 @@ func RefunderOf(v txn.View, n uint32) Refunder {
 // ledger.
 func Owes(v txn.View, n uint32) bool {
 	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
-	undisputed := v.Seats().Disputes().Totals(shard.DisputedPayment{Event: v.No, Booking: n}) == shard.DisputeTotals{}
+	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
 	if refunds := shard.JournalSum(entries, shard.JournalRefund); undisputed && refunds > 0 && (refunds == b.Refunded || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
 		return refunds > shard.JournalSum(entries, shard.JournalPayout) // the journal has every refund, and no chargeback replaces one
 	}

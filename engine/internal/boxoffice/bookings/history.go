@@ -15,8 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -103,7 +103,7 @@ func (t *timeline) addSale(v txn.View, booking uint32) {
 	}
 }
 
-var typeByDisputeStatus = map[shard.DisputeStatus]history.Type{shard.DisputeWon: history.DisputeWon, shard.DisputeLost: history.DisputeLost}
+var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.DisputeWon, dispute.Lost: history.DisputeLost}
 
 func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -91,9 +92,9 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	} else if err != nil {
 		return false, err
 	}
-	r := shard.DisputeReport{
+	r := dispute.Report{
 		ID: d.ID, Status: disputeStatuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
-		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), shard.MaxDisputeText)], ""),
+		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), dispute.MaxText)], ""),
 	}
 	copy(r.Currency[:], d.Amount.Currency)
 	if !d.RespondBy.IsZero() {
@@ -103,7 +104,7 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, recorded := range st.Disputes().All() {
 			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == r.PaymentID && recorded.ID == r.ID {
-				if r.DisputedPayment = recorded.DisputedPayment; recorded.Reason == shard.ErasedDisputeReason {
+				if r.Payment = recorded.Payment; recorded.Reason == dispute.ErasedReason {
 					r.Reason = recorded.Reason
 				}
 				changed = recorded.ChangedBy(&r)
@@ -112,8 +113,8 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	}); err != nil || !changed {
 		return true, err
 	}
-	if r.DisputedPayment == (shard.DisputedPayment{}) {
-		if r.DisputedPayment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try); err != nil {
+	if r.Payment == (dispute.Payment{}) {
+		if r.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try); err != nil {
 			return true, err
 		}
 	}
@@ -133,7 +134,7 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 
 // findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered.
-func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p shard.DisputedPayment, err error) {
+func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p dispute.Payment, err error) {
 	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader)
 	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {

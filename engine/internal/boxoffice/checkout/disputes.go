@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -27,16 +28,16 @@ import (
 // Withheld tells staff why a refund waits.
 const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
 
-var disputeStatuses = map[payment.DisputeStatus]shard.DisputeStatus{payment.DisputeOpen: shard.DisputeOpen, payment.DisputeWon: shard.DisputeWon, payment.DisputeLost: shard.DisputeLost}
+var disputeStatuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOpen: dispute.Open, payment.DisputeWon: dispute.Won, payment.DisputeLost: dispute.Lost}
 
 // disputeStatusNames has the public names of the states of a dispute.
-var disputeStatusNames = [...]payment.DisputeStatus{shard.DisputeOpen: payment.DisputeOpen, shard.DisputeWon: payment.DisputeWon, shard.DisputeLost: payment.DisputeLost}
+var disputeStatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
 // DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
 // once one of them has begun: a buyer who was there would get a refund if the dispute is won.
-func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport) (*shard.RecordDispute, error) {
-	cmd := &shard.RecordDispute{DisputeReport: *r}
-	if r.Booking == 0 || r.Status == shard.DisputeWon {
+func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dispute.Report) (*shard.RecordDispute, error) {
+	cmd := &shard.RecordDispute{Report: *r}
+	if r.Booking == 0 || r.Status == dispute.Won {
 		return cmd, nil
 	}
 	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
@@ -62,7 +63,7 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *sha
 
 // AfterDispute logs and counts a dispute's new status. If the dispute has cancelled a multi-event booking, it tells the groups of
 // the other events.
-func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport, res *shard.Result) {
+func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *dispute.Report, res *shard.Result) {
 	booking := ""
 	if res.Number != 0 {
 		booking = ref.BookingID(res.Number)
@@ -73,7 +74,7 @@ func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard
 	}
 	s.metrics.disputes.WithLabelValues(string(disputeStatusNames[r.Status])).Inc()
 	level := slog.LevelWarn
-	if r.Status == shard.DisputeWon {
+	if r.Status == dispute.Won {
 		level = slog.LevelInfo
 	}
 	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(disputeStatusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
@@ -85,10 +86,10 @@ func CheckDispute(q *ledger.DisputeRequest) error {
 	if q.Status == "" {
 		return input.Invalid("status", "is required")
 	}
-	if q.Amount != nil && (q.Amount.Amount <= 0 || q.Amount.Amount > shard.MaxDisputeAmount) {
-		return input.Invalid("amount", "must be 1 to %d minor units", int64(shard.MaxDisputeAmount))
+	if q.Amount != nil && (q.Amount.Amount <= 0 || q.Amount.Amount > dispute.MaxAmount) {
+		return input.Invalid("amount", "must be 1 to %d minor units", int64(dispute.MaxAmount))
 	}
-	return cmp.Or(input.CheckText("dispute_id", q.DisputeID), checkStatus(q.Status), input.CheckPrintable("reason", q.Reason, shard.MaxDisputeText))
+	return cmp.Or(input.CheckText("dispute_id", q.DisputeID), checkStatus(q.Status), input.CheckPrintable("reason", q.Reason, dispute.MaxText))
 }
 
 func checkStatus(s payment.DisputeStatus) error {
@@ -99,21 +100,21 @@ func checkStatus(s payment.DisputeStatus) error {
 }
 
 // DisputeReport returns what a request says about a booking's dispute. Fields that it omits keep their values.
-func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shard.DisputeReport, err error) {
+func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r dispute.Report, err error) {
 	st, e := v.Seats(), v.Inventory()
 	if !st.BookingIsShown(v.No, booking) {
 		return r, inventory.ErrUnknownBooking
 	}
 	for _, n := range billing.Payments(v, booking) {
-		p := shard.DisputedPayment{Event: v.No, Booking: n}
+		p := dispute.Payment{Event: v.No, Booking: n}
 		paid := billing.SaleOf(v, n)
 		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
 			continue
 		}
 		if at, recorded := st.Disputes().Find(p, q.DisputeID); at != 0 {
-			r = recorded.DisputeReport
+			r = recorded.Report
 		} else if r.ID == "" {
-			r = shard.DisputeReport{DisputedPayment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
+			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
 		}
 	}
 	switch {
@@ -126,14 +127,14 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shar
 	case q.Amount != nil:
 		r.Amount = q.Amount.Amount
 	}
-	if r.Status = disputeStatuses[q.Status]; r.Reason != shard.ErasedDisputeReason {
+	if r.Status = disputeStatuses[q.Status]; r.Reason != dispute.ErasedReason {
 		r.Reason = cmp.Or(q.Reason, r.Reason)
 	}
 	return r, nil
 }
 
 // DescribeDispute converts a record. booking is the one that callers see; 0: none.
-func DescribeDispute(ref *catalog.Event, booking uint32, r *shard.DisputeRecord) ledger.Dispute {
+func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledger.Dispute {
 	d := ledger.Dispute{
 		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: disputeStatusNames[r.Status], Reason: r.Reason,
 		Amount:    payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])},
@@ -159,7 +160,7 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		return page, err
 	}
 	type listed struct {
-		shard.DisputeRecord
+		dispute.Record
 		shown    uint32 // the booking that callers see
 		group    int
 		position string // sorts by age, and says nothing about other organizers' disputes
@@ -196,14 +197,14 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		if err != nil {
 			return ledger.DisputePage{}, err
 		}
-		page.Items[i] = DescribeDispute(ref, f.shown, &f.DisputeRecord)
+		page.Items[i] = DescribeDispute(ref, f.shown, &f.Record)
 	}
 	return page, nil
 }
 
 // hasPartIn reports whether a dispute of a group is about a multi-event booking with tickets for an event, which may be nil. A
 // part whose Group is 0 is in the dispute's own group.
-func hasPartIn(st *shard.State, group int, r *shard.DisputeRecord, event *catalog.Event) bool {
+func hasPartIn(st *shard.State, group int, r *dispute.Record, event *catalog.Event) bool {
 	if event == nil || r.Booking == 0 {
 		return false
 	}
@@ -212,7 +213,7 @@ func hasPartIn(st *shard.State, group int, r *shard.DisputeRecord, event *catalo
 }
 
 // positionOf returns a dispute's sort key: the time it was opened, a hash of its id, and as a tie-breaker a hash of its payment.
-func positionOf(r *shard.DisputeRecord, eventID string) string {
+func positionOf(r *dispute.Record, eventID string) string {
 	id, paid := input.Fingerprint("dispute", eventID, r.ID), input.Fingerprint(r.PaymentID, strconv.Itoa(int(r.Booking)))
 	return string(slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), id[:8], paid[:8]))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -194,7 +195,7 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	out.CheckoutID, out.PaymentID = reported.Charge, reported.PaymentID
 	if err := f.s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, d := range st.Disputes().All() {
-			if d.Event == ref.No && d.PaymentID == reported.PaymentID && d.Status != shard.DisputeWon {
+			if d.Event == ref.No && d.PaymentID == reported.PaymentID && d.Status != dispute.Won {
 				out.Reason = reported.Reason + "; " + Withheld
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/group"
 )
 
@@ -15,7 +16,7 @@ func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
 	}
-	return f.eraseReasons(ctx, f.at.group, func(_ *shard.State, d *shard.DisputeRecord) bool {
+	return f.eraseReasons(ctx, f.at.group, func(_ *shard.State, d *dispute.Record) bool {
 		return d.Event == f.at.event && (slices.ContainsFunc(f.bookings, func(it group.EraseItem) bool { return it.Number == d.Booking }) ||
 			slices.ContainsFunc(f.mentions, func(m mention) bool { return m.attends && m.Booking == d.Booking }))
 	})
@@ -24,27 +25,27 @@ func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 // eraseOtherReasons erases the chargeback reasons in a group that contain the person's address, or whose bookings were erased
 // earlier.
 func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
-	return r.eraseReasons(ctx, g, func(s *shard.State, d *shard.DisputeRecord) bool {
+	return r.eraseReasons(ctx, g, func(s *shard.State, d *dispute.Record) bool {
 		return r.searches(eventRef{g, d.Event}) && (r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
 	})
 }
 
 // eraseReasons removes the reasons of the selected disputes, by recording each again in its current state without the reason.
-func (r *run) eraseReasons(ctx context.Context, g int, selected func(*shard.State, *shard.DisputeRecord) bool) error {
-	var withReason []shard.DisputeReport
+func (r *run) eraseReasons(ctx context.Context, g int, selected func(*shard.State, *dispute.Record) bool) error {
+	var withReason []dispute.Report
 	err := r.viewOffice(g, func(o *boxoffice.Office) {
 		for _, d := range o.Seats().Disputes().All() {
-			if d.Booking != 0 && d.Reason != "" && d.Reason != shard.ErasedDisputeReason {
-				withReason = append(withReason, d.DisputeReport)
+			if d.Booking != 0 && d.Reason != "" && d.Reason != dispute.ErasedReason {
+				withReason = append(withReason, d.Report)
 			}
 		}
 	})
 	for len(withReason) > 0 && err == nil {
 		var cmd *shard.RecordDispute
 		err = r.viewOffice(g, func(o *boxoffice.Office) { // one at a time, since selected may read the archive
-			if n, d := o.Seats().Disputes().Find(withReason[0].DisputedPayment, withReason[0].ID); n != 0 && d.Reason != shard.ErasedDisputeReason && selected(o.Seats(), &d) {
-				d.Reason = shard.ErasedDisputeReason
-				cmd = &shard.RecordDispute{DisputeReport: d.DisputeReport}
+			if n, d := o.Seats().Disputes().Find(withReason[0].Payment, withReason[0].ID); n != 0 && d.Reason != dispute.ErasedReason && selected(o.Seats(), &d) {
+				d.Reason = dispute.ErasedReason
+				cmd = &shard.RecordDispute{Report: d.Report}
 			}
 		})
 		if cmd == nil {

@@ -18,24 +18,24 @@ const (
 
 // block is the part of a block, or of a channel, that a change affects.
 type block struct {
-	inventory.LotLabel // its channel, reason and end
-	seats              []uint32
-	places             int
+	inventory.Label // its channel, reason and end
+	seats           []uint32
+	places          int
 }
 
 // blocks groups seats and standing places by why they are off general sale, in the order in which they are added.
 type blocks struct {
 	list    []*block
-	byLabel map[inventory.LotLabel]*block
+	byLabel map[inventory.Label]*block
 }
 
-func (bs *blocks) of(label inventory.LotLabel) *block {
+func (bs *blocks) of(label inventory.Label) *block {
 	b := bs.byLabel[label]
 	if b == nil {
 		if bs.byLabel == nil {
-			bs.byLabel = make(map[inventory.LotLabel]*block)
+			bs.byLabel = make(map[inventory.Label]*block)
 		}
-		b = &block{LotLabel: label}
+		b = &block{Label: label}
 		bs.list, bs.byLabel[label] = append(bs.list, b), b
 	}
 	return b
@@ -44,7 +44,7 @@ func (bs *blocks) of(label inventory.LotLabel) *block {
 // addSeat adds a seat of the event's chart, if it is blocked or in a channel.
 func (bs *blocks) addSeat(v txn.View, seat uint32) {
 	ev := v.Inventory()
-	label := inventory.LotLabel{Channel: ev.KeptFor(seat), Reason: ev.Reason(seat), Until: ev.Until(seat)}
+	label := inventory.Label{Channel: ev.KeptFor(seat), Reason: ev.Reason(seat), Until: ev.Until(seat)}
 	if (label.Channel != "" || ev.Status(seat) == inventory.Blocked) && inForce(label, v.Now) {
 		b := bs.of(label)
 		b.seats = append(b.seats, seat)
@@ -52,7 +52,7 @@ func (bs *blocks) addSeat(v txn.View, seat uint32) {
 }
 
 // inForce is false for a block whose end has passed, although the log has not ended it yet.
-func inForce(label inventory.LotLabel, now int64) bool { return label.Until == 0 || label.Until > now }
+func inForce(label inventory.Label, now int64) bool { return label.Until == 0 || label.Until > now }
 
 // warnings has a sentence for each block, which begins with its name. what returns the rest.
 func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {

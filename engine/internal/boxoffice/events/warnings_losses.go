@@ -66,10 +66,10 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 		room[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
 	}
 	for _, lot := range ev.Lots() {
-		if inForce(lot.LotLabel, v.Now) {
+		if inForce(lot.Label, v.Now) {
 			stay := min(int(lot.Free), room[lot.Area])
 			if room[lot.Area] -= stay; stay < int(lot.Free) {
-				lost[lot.Area].of(lot.LotLabel).places += int(lot.Free) - stay
+				lost[lot.Area].of(lot.Label).places += int(lot.Free) - stay
 			}
 		}
 	}

@@ -53,7 +53,7 @@ func timedBlocks(v txn.View) (timed blocks) {
 	}
 	for _, lot := range ev.Lots() {
 		if lot.Until > v.Now {
-			timed.of(lot.LotLabel).places += int(lot.Free + lot.Taken)
+			timed.of(lot.Label).places += int(lot.Free + lot.Taken)
 		}
 	}
 	return timed
