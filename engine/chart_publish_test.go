@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
@@ -230,4 +231,22 @@ func TestNewRowGoesToThoseWhoWaitedForItsCategory(t *testing.T) {
 	for i, want := range []engine.WaitStatus{engine.WaitOffered, engine.WaitOffered, engine.WaitWaiting, engine.WaitWaiting} {
 		wantEntry(t, e, "two new rows", parties[i], want)
 	}
+}
+
+// TestSmallerChartStillServesTheBoxOffice: after a change of its chart, an event keeps the numbers of the removed seats.
+func TestSmallerChartStillServesTheBoxOffice(t *testing.T) {
+	t.Parallel()
+	e, ctx := enginetest.Open(t), t.Context()
+	numbered := func(seats int) *chart.Chart {
+		return enginetest.Chart(enginetest.Layout{Seats: seats, Seat: func(i int, s *chart.Seat) { s.Number = strconv.Itoa(i%10 + 1) }})
+	}
+	putChart(t, e, "small", numbered(100))
+	event := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-05-01", ChartID: "small"}))(t).EventID
+	book(t, e, hold(t, e, event, seatsOf("A", 1, 10)...))
+	noError(t, publish(t, e, event, numbered(10), nil).Err)
+
+	if found := must(e.Bookings(ctx, engine.BookingQuery{EventID: event, Search: "row A, seat 3"}))(t); len(found.Items) != 1 {
+		t.Errorf("the seat's label finds %d bookings", len(found.Items))
+	}
+	wait(t, e, engine.WaitRequest{EventID: event, HolderID: "ann", Quantity: 2})
 }

@@ -45,8 +45,8 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 			}
 		}
 	}
-	all := seating.NewSeatSet(p.Seats())
-	for seat := range p.Seats() {
+	all := seating.NewSeatSet(p.Count())
+	for seat := range p.Count() {
 		all.Add(seat)
 	}
 	_, ok := p.FindBest(w.best(), all, seating.OrphansAllow, nil)

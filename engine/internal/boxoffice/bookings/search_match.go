@@ -131,7 +131,7 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 	if len(query) == 0 || len(query) > maxLabel {
 		return ids
 	}
-	for _, section := range x.Chart().Sections {
+	for _, section := range x.Shown().Chart().Sections {
 		name, ofSection := tokens(section.Name), 0
 		for ofSection < len(query) && slices.Contains(name, query[ofSection]) {
 			ofSection++
