@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -78,7 +79,7 @@ type Config struct {
 	// Limits bounds what clients may use. Zero fields have the values of DefaultLimits.
 	Limits Limits
 	// Upstream takes the place of Engine in a gateway. Only package gateway sets it.
-	Upstream *upstream.Config
+	Upstream *Upstream
 }
 
 // Limits bounds what clients may use. Zero means the default. Negative values are refused, except in Callers.
@@ -200,7 +201,7 @@ func (c Config) Validate() error {
 // resolve validates c, and returns its engine. A gateway has none.
 func (c Config) resolve() (*backend.Backend, error) {
 	if c.Upstream != nil {
-		return nil, cmp.Or(c.Upstream.Validate(), c.validateOptions())
+		return nil, cmp.Or((*upstream.Config)(c.Upstream).Validate(), c.validateOptions())
 	}
 	if c.Engine == nil || c.Engine == View(nil) {
 		return nil, errors.New("transport: Config.Engine is missing")
@@ -250,4 +251,16 @@ func (c Config) validateOptions() error {
 		}
 	}
 	return nil
+}
+
+// Upstream says how a gateway reaches the cluster. Package gateway fills it from its own Config.
+type Upstream struct {
+	// URLs are those of nodes or other gateways.
+	URLs []string
+	// Key is an API key with the role gateway.
+	Key string
+	// TLS configures connections to https URLs; nil means the defaults.
+	TLS *tls.Config
+	// Dial opens the connections; nil means TCP.
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 }

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/engineapi"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -16,24 +17,24 @@ import (
 // of Stale, and uses that engine's API keys. Newer methods are called on the outermost wrapper if it has them, and otherwise
 // directly on that engine. A wrapper that hides its engine from both searches, or that has several, must have the method
 // Access() *access.Access to say whose keys count.
-type Engine = backend.Engine
+type Engine = engineapi.Engine
 
 // View creates an [Engine] from an [engine.Engine].
 func View(e *engine.Engine) Engine { return backend.View(e) }
 
 // Watcher signals that an event has changed. The Server then reads the changes.
-type Watcher = backend.Watcher
+type Watcher = engineapi.Watcher
 
 // HeatViewer is a client that is viewing an event; see [engine.HeatViewer]. It is used by one goroutine at a time.
-type HeatViewer = backend.HeatViewer
+type HeatViewer = engineapi.HeatViewer
 
 // HeatFrames gives the heat of an event, frame by frame; see [engine.HeatFrames]. It is used by one goroutine at a
 // time.
-type HeatFrames = backend.HeatFrames
+type HeatFrames = engineapi.HeatFrames
 
 // Line is a waiting room as this replica has it; see [engine.Line]. Values for the same waiting room must be equal. It
 // is called from many goroutines at once.
-type Line = backend.Line
+type Line = engineapi.Line
 
 // LineView is a waiting room at one moment.
-type LineView = backend.LineView
+type LineView = engineapi.LineView

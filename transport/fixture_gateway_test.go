@@ -38,7 +38,7 @@ func init() { rights = slices.DeleteFunc(rights, func(r right) bool { return !is
 
 // newGateway does what package gateway does, which these tests cannot import.
 func newGateway(c Config, to upstream.Config) *Server {
-	c.Engine, c.Upstream = nil, &to
+	c.Engine, c.Upstream = nil, (*Upstream)(&to)
 	return must(New(c))
 }
 

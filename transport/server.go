@@ -115,7 +115,7 @@ func New(cfg Config) (*Server, error) {
 // assemble makes the server's parts. The only errors are the Registerer's.
 func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if cfg.Upstream != nil {
-		u, err := upstream.New(*cfg.Upstream, s.log, cfg.Registerer)
+		u, err := upstream.New(upstream.Config(*cfg.Upstream), s.log, cfg.Registerer)
 		if err != nil {
 			return err
 		}

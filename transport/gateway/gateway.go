@@ -16,7 +16,6 @@ import (
 	"reflect"
 
 	"github.com/usherhq/usher/transport"
-	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 )
 
 // Config configures a gateway. Only Upstreams is required.
@@ -72,6 +71,6 @@ func nodeOnlyField(c *transport.Config) string {
 }
 
 func (c Config) server() transport.Config {
-	c.Server.Upstream = &upstream.Config{URLs: c.Upstreams, Key: c.Key, TLS: c.UpstreamTLS, Dial: c.Dial}
+	c.Server.Upstream = &transport.Upstream{URLs: c.Upstreams, Key: c.Key, TLS: c.UpstreamTLS, Dial: c.Dial}
 	return c.Server
 }

@@ -182,7 +182,7 @@ func tagOf(content []byte) string {
 var packers = sync.Pool{New: func() any {
 	w, err := gzip.NewWriterLevel(nil, gzip.BestCompression)
 	if err != nil {
-		panic("files: " + err.Error()) // the level is a constant
+		panic("content: " + err.Error()) // the level is a constant
 	}
 	return w
 }}
@@ -197,7 +197,7 @@ func compress(content []byte) []byte {
 		err = w.Close()
 	}
 	if err != nil {
-		panic("files: " + err.Error()) // a bytes.Buffer does not fail
+		panic("content: " + err.Error()) // a bytes.Buffer does not fail
 	}
 	return out.Bytes()
 }

@@ -36,7 +36,7 @@ var zstdEncoder = sync.OnceValue(newZstdEncoder)
 func newZstdEncoder() *zstd.Encoder {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20))
 	if err != nil {
-		panic("answer: " + err.Error()) // the options are constants
+		panic("response: " + err.Error()) // the options are constants
 	}
 	return e
 }
