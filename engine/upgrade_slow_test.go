@@ -389,7 +389,8 @@ func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
 	hold(t, e, event, seatsOf("A", 1, 10)...)
 	ann := wait(t, e, engine.WaitRequest{EventID: event, HolderID: "ann", Quantity: 1, Category: "stalls"})
 	for _, step := range [][2]string{{"stalls", "front"}, {"front", "circle"}} {
-		noError(t, publish(t, e, event, rowsIn(step[1], "circle"), map[string]string{step[0]: step[1]}).Err)
+		putChart(t, e, "small", rowsIn(step[1], "circle"))
+		must(e.ChangeChart(t.Context(), engine.ChartChange{EventID: event, ChartID: "small", RenamedCategories: map[string]string{step[0]: step[1]}}))(t)
 		if ann = entry(t, e, ann.EntryID); ann.Category != "front" {
 			t.Errorf("after %s has become %s, the entry is %+v", step[0], step[1], ann)
 		}

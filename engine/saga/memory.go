@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 const (
@@ -77,7 +78,7 @@ type recordStep struct {
 	state    shard.CheckoutState
 	returned int64
 	taken    bool
-	disputes shard.DisputeTotals
+	disputes dispute.Totals
 }
 
 // New returns the memory for a checkout that this node takes over. Another node may have called the

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 // TestRefundBesideOthers: staff refunded 5.00 directly at the provider. Less is left than must be
@@ -74,7 +75,7 @@ func TestRefundBeginsWithALookup(t *testing.T) {
 // since its drivers look up a payment after every change of its disputes.
 func TestDisputeReplacesARefundByALookup(t *testing.T) {
 	t.Parallel()
-	for disputes, want := range map[shard.DisputeTotals]saga.Ask{{}: saga.Refund, {Open: true}: saga.Lookup, {Credit: 1}: saga.Lookup} {
+	for disputes, want := range map[dispute.Totals]saga.Ask{{}: saga.Refund, {Open: true}: saga.Lookup, {Credit: 1}: saga.Lookup} {
 		m, c := saga.Fresh(), record(shard.CheckoutRefunding)
 		c.Disputes = disputes
 		if step := saga.Next(hold, c, &m, saga.Times{}); step.Ask != want {
