@@ -5594,7 +5594,7 @@ type TillClosingRequest struct {
 
 // TillCount Amounts are in minor units of `currency`.
 type TillCount struct {
-	// Counted What is in the drawer, with the float, or the card terminal's total. Only that can be negative.
+	// Counted What is in the drawer, with the float, or the card terminal's total. Only a card total can be negative.
 	Counted  int64  `json:"counted"`
 	Currency string `json:"currency"`
 

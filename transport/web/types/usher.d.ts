@@ -2188,7 +2188,7 @@ export interface components {
 			 * @default 0
 			 */
 			float?: number;
-			/** What is in the drawer, with the float, or the card terminal's total. Only that can be negative. */
+			/** What is in the drawer, with the float, or the card terminal's total. Only a card total can be negative. */
 			counted: number;
 		};
 		TillClosing: {
