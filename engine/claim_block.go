@@ -44,6 +44,7 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 	countWins(wins)
 	holds := namedHolds(wins)
 	for i, w := range wins {
+		// grant completes the hold, and deliver hands over the hold or grant's error.
 		w.deliver(&holds[i], w.grant(w.slab.call.caller(int(w.index)), w.res, w.granted(w.res), &holds[i]))
 	}
 }

@@ -68,7 +68,7 @@ type Server struct {
 
 // New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
 func New(cfg Config) (*Server, error) {
-	b, err := cfg.resolve()
+	b, err := cfg.resolve() // b is nil on a gateway
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	ofEngine := s.guard
 	if s.mirrors != nil || cfg.Engine == View(b.Core) {
-		ofEngine = nil // Usher's own panics should be noticed
+		ofEngine = nil // there is no application's wrapper, and Usher's own panics should be noticed
 	}
 	if s.live, err = live.New(b, s.calls, onSockets, live.Limits{
 		Subscriptions: s.limits.Subscriptions,

@@ -137,7 +137,8 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 	r.active.byHold.Set(to.key(), n)
 }
 
-// NoteBooking notes that a hold was booked. Its session is finished if it has no other hold that is still held.
+// NoteBooking notes that a hold was booked. Its session is finished if no other hold is still held.
+// With more than maxHolds the list of holds is incomplete, so the session continues.
 func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
 	no, ok := rs.byEvent[event]
 	if !ok || rs.list[no] == nil { // nobody is inside an archived room

@@ -118,8 +118,7 @@ func (h *neighbourhood) across(i, j, k int) bool {
 // touch reports whether two seats sit beside each other.
 func (h *neighbourhood) touch(i, j int) bool { return h.isPair[[2]int{min(i, j), max(i, j)}] }
 
-// straight reports whether the path leads from its first point to its last and no step deviates by more than 45°. Such
-// a path counts as the shortest.
+// straight reports whether every step advances within 45° of the direction from the path's first point to its last.
 func straight(path []Point) bool {
 	ahead := path[0].to(path[len(path)-1])
 	for i := 1; i < len(path); i++ {

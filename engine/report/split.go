@@ -56,7 +56,8 @@ type divider struct {
 }
 
 // takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is
-// left of each ticket's payment. Only a chargeback can exceed that.
+// left of each ticket's payment. Only a chargeback can exceed that:
+// it then draws on what was kept, and any rest is divided by what each ticket paid.
 func (d divider) takeBack(amount int64, give func(*soldTicket, int64)) {
 	amount = d.upTo(amount, give, func(t *soldTicket) int64 {
 		return onlyIf(t.cancelled, t.amount-(t.refunded-t.forMoves)-t.kept-t.chargedBack)

@@ -51,7 +51,8 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.changed = append(o.changed, event)
 }
 
-// dropFile removes an event's file. The last slot always has a file, as it has after a restore.
+// dropFile removes an event's file. It trims empty slots from the end,
+// so that o.slots is the same as on a replica that was restored from a snapshot.
 func (o *Office) dropFile(event uint32) {
 	o.slots[event] = slot{}
 	for n := len(o.slots); n > 0 && o.slots[n-1] == (slot{}); n-- {
@@ -81,7 +82,7 @@ func (c *DropCharts) apply(o *Office, _ int64, _ *shard.Result) {
 	o.seats.DropCharts(o.unused(slices.Clone(c.Sums))...)
 }
 
-// UnusedCharts returns the sums of the group's charts and plans that no event needs, or not yet. Read-only.
+// UnusedCharts returns the hashes of the group's charts and plans that no event uses now. Read-only.
 func (o *Office) UnusedCharts() shard.Sums { return o.unused(o.seats.Charts.Sums()) }
 
 // unused removes from sums those that an event needs.

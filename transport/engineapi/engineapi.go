@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// Engine is transport.Engine. It is frozen, because applications implement it, and gets no newer methods. It is
+// Engine is transport.Engine; see [engine.Engine] for what its methods do.
+// It is frozen, because applications implement it, and gets no newer methods. It is
 // called from many goroutines at once.
 type Engine interface {
 	Reader
@@ -64,6 +65,7 @@ type Engine interface {
 }
 
 // Reader is the part of an [Engine] that a gateway has too, in its mirrors: what hubs, the route for seats, the page and probes read.
+// For its methods, see [engine.Engine].
 type Reader interface {
 	Event(ctx context.Context, eventID string) (engine.Event, error)
 	Events(ctx context.Context, f engine.EventFilter) (engine.EventPage, error)

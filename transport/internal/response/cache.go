@@ -61,8 +61,8 @@ func (c *Cache) find(want *Wanted, now State) *Entry {
 	return e
 }
 
-// get is like find, but on a miss it renders the response and caches it, replacing the older one. Concurrent callers
-// for the same long body share one rendering.
+// get is like find, but on a miss it renders the response and caches it, replacing the older one. At most two long bodies
+// are rendered at once, and a caller that has waited for that checks the cache again.
 func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error) {
 	if e := c.find(want, now); e != nil {
 		return e, nil

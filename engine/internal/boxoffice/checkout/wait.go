@@ -66,6 +66,7 @@ func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, 
 // buyerAction returns what the provider wants the buyer to do, if another node executes the checkout. It asks
 // that node or, if that is unreachable, the provider.
 func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number uint32) json.RawMessage {
+	// Leader is not nil only if this process leads the group.
 	if s.Replicas.Leader(ref.Group) != nil {
 		return nil
 	}

@@ -31,6 +31,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 	count := uint32(0)
 	for e := range s.found.Newest() { // also yields entries that selects rejects, so they are filtered again
 		var original, result directory.AuditRecord
+		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
 		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &original) != nil || original.Holder+original.Reason == "" && !strings.ContainsAny(original.Action, "@%") {
 			continue
 		}
@@ -40,6 +41,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 			return errors.Join(err, commits.Wait())
 		}
 		isOwn := s.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
+		// An entry that names nothing in scope is skipped if an event is erased, or if its caller is not of the erasure's venues.
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}

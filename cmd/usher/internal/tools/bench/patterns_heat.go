@@ -12,7 +12,7 @@ import (
 const (
 	// heatEvery is how old a heat report may be. Making one reads every seat.
 	heatEvery = 250 * time.Millisecond
-	// heatPlaces is how many places a buyer looks at, at most, to find one with the wanted chance.
+	// heatPlaces is how many sets of seats a buyer considers, at most, to find one with the wanted chance.
 	heatPlaces = 8
 )
 
