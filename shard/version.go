@@ -21,6 +21,9 @@ const (
 // LineageVersion is the cluster version from which a restored cluster records where it comes from, and an erasure what it has found.
 const LineageVersion = 17
 
+// GuestVersion is the cluster version that has guests, mail, the profiles of venues and the staff list.
+const GuestVersion = 17
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

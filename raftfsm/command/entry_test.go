@@ -192,6 +192,11 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.ChartVersion{ChartID: "a.b", Sum: [32]byte{1}, Venue: "a", StoredAt: 2}},
 		{Cmd: &directory.SetAncestry{Replaced: directory.ClusterNames{Clusters: [][16]byte{{1}}, Secrets: [][16]byte{{2}, {3}}}, At: 4, CopyOf: [][16]byte{{5}}}},
 		{Cmd: &directory.NoteErased{ID: [16]byte{1}, Records: []directory.ErasedRecord{{Group: 2, Kind: 3, Event: 4, Number: 5, Tag: 6}}}},
+		{Cmd: &directory.PutGuestSecret{GuestSecret: directory.GuestSecret{Identity: [32]byte{1}, Signing: [32]byte{2}, Old: [32]byte{3}, OldUntil: 4, Rotation: [16]byte{5}, Created: 6, Revision: 8}, Replaces: 7}},
+		{Cmd: &directory.SetProfile{Profile: directory.Profile{Venue: "hall", Details: "{}", Logo: "\x89PNG"}, SetDetails: true, SetLogo: true}},
+		{Cmd: &directory.PutStaff{Staff: directory.Staff{ID: "stf_a", Email: "a@example.org", Name: "ada", Role: "door", Venues: []string{"o2"}, Created: 1, Revision: 3}, Replaces: 2}},
+		{Cmd: &directory.RemoveStaff{ID: "stf_a"}},
+		{Cmd: &directory.PutStaffLink{Session: directory.Session{ID: "ses_a", Name: "ada", Role: "door", Venues: []string{"o2"}, Subject: "stf_a", Link: true, Expires: 1}, Revision: 2}},
 	}
 }
 

@@ -122,6 +122,9 @@ type Directory struct {
 	erasures  erasures
 
 	integrations Integrations
+	guestSecret  *GuestSecret
+	profiles     []*Profile // sorted by venue; never changed in place
+	staff        []*Staff   // in order of creation; never changed in place
 	chartLists   chartLists
 
 	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.

@@ -28,6 +28,9 @@ type Frozen struct {
 	Sessions []*Session
 
 	Integrations Integrations
+	GuestSecret  *GuestSecret // may be nil
+	Profiles     []*Profile
+	Staff        []*Staff
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
 	Tombstones   []Tombstones // by group
@@ -42,7 +45,7 @@ func (d *Directory) Freeze() *Frozen {
 		Names: slices.Clip(d.names), Listed: d.Events(), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
 
-		Integrations: d.integrations, erasures: d.erasures,
+		Integrations: d.integrations, erasures: d.erasures, GuestSecret: d.guestSecret, Profiles: d.profiles, Staff: d.staff,
 	}
 }
 

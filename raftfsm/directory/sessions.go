@@ -40,7 +40,7 @@ type Session struct {
 	Role    string
 	Venues  []string
 	KeyID   string   // the key with whose revocation it ends; "": none
-	Subject string   // the user at the identity provider; "" if there is none
+	Subject string   // the user at the identity provider, or Staff.ID; "" if there is none
 	Link    bool     // it was made as a one-time link
 	Secret  [32]byte // SHA-256 of the secret; of the link's token until Started
 	Created int64

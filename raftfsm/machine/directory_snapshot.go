@@ -108,6 +108,15 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for _, k := range z.Keys {
 		e.entry(z.Time, 0, (*directory.PutKey)(k))
 	}
+	if z.GuestSecret != nil {
+		e.entry(z.Time, 0, &directory.PutGuestSecret{GuestSecret: *z.GuestSecret})
+	}
+	for _, p := range z.Profiles {
+		e.entry(z.Time, 0, &directory.SetProfile{Profile: *p, SetDetails: true, SetLogo: true})
+	}
+	for _, s := range z.Staff {
+		e.entry(z.Time, 0, &directory.PutStaff{Staff: *s})
+	}
 	for _, s := range z.Sessions {
 		e.entry(z.Time, 0, (*directory.PutSession)(s))
 	}

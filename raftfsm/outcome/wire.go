@@ -72,6 +72,7 @@ var Numbered = map[uint16]error{
 	474: boxoffice.ErrChangeOfLongHold, 475: boxoffice.ErrChangeOfChannel, 476: inventory.ErrTwoChannels,
 
 	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
+	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
 }
 
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more

@@ -24,6 +24,7 @@ type file struct {
 	vouchers vouchers
 	journal  entries
 	sellers  sellers
+	mail     mailLogs
 	ledgers  []anyLedger // the ledgers of those above, in the order of their frames
 }
 
@@ -51,8 +52,9 @@ func newFile(event uint32) *file {
 	f.vouchers.init()
 	f.journal.init()
 	f.sellers.init()
+	f.mail.init()
 	f.ledgers = []anyLedger{f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger, f.waitlist.rounds}
-	f.ledgers = append(f.ledgers, f.journal.ledger, f.sellers.ledger)
+	f.ledgers = append(f.ledgers, f.journal.ledger, f.sellers.ledger, f.mail.ledger)
 	f.setHeader(header{})
 	return f
 }
@@ -119,7 +121,7 @@ func (o *Office) checkFile(f *file) error {
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), f.checkins.check(e), f.vouchers.check(),
-		f.journal.check(o.seats, e), f.sellers.check(e),
+		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

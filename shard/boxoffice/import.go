@@ -51,10 +51,16 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	for i := range c.Items {
 		c.Items[i].Order.listLater(f)
 	}
+	for i := range c.Items {
+		f.Text(&c.Items[i].Order.Language, MaxLanguage)
+	}
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ImportBookings) MinVersion() uint32 {
+	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.Language != "" }) {
+		return shard.GuestVersion
+	}
 	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.MinVersion() >= shard.CheckoutVersion }) {
 		return shard.CheckoutVersion
 	}

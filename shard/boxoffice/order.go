@@ -18,6 +18,7 @@ const (
 	MaxOrderKey       = 64  // of a metadata field
 	MaxOrderValue     = 512 // of a metadata field
 	MaxTermsURL       = 512
+	MaxLanguage       = 35
 	// MaxOrder is for the names on tickets, the metadata fields and the terms of an order together.
 	MaxOrder = 32 << 10
 )
@@ -34,6 +35,8 @@ type Order struct {
 	BuyerName string
 	Terms     []string // URLs of the terms and conditions that the buyer has accepted, ascending
 	TermsAt   int64    // when the log got them, unix ms; 0 in a command
+
+	Language string // of the buyer's mail, as a BCP 47 tag. It is encoded after those
 }
 
 // SeatName is the name of the person who will use a ticket.
@@ -85,6 +88,9 @@ func (r *Order) listLater(f *fields.Fields) {
 
 // MinVersion returns the cluster version that the order needs. The oldest releases know only names on seats.
 func (r *Order) MinVersion() uint32 {
+	if r.Language != "" {
+		return shard.GuestVersion
+	}
 	if r.BuyerName != "" || len(r.Terms) > 0 {
 		return shard.CheckoutVersion
 	}
@@ -109,7 +115,7 @@ func (r *Order) IsZero() bool {
 
 // HasPersonalData reports whether the order has anything that an erasure always removes.
 func (r *Order) HasPersonalData() bool {
-	return r.Email != "" || r.BuyerName != "" || len(r.Names) > 0 || len(r.Free) > 0
+	return r.Email != "" || r.BuyerName != "" || r.Language != "" || len(r.Names) > 0 || len(r.Free) > 0
 }
 
 // erased returns the order without its personal data. The terms belong to the sale, and say nothing about the buyer.
@@ -128,7 +134,7 @@ func (r *Order) acceptedAt(at int64) Order {
 
 func (r *Order) equal(s *Order) bool {
 	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free) &&
-		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms)
+		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms) && r.Language == s.Language
 }
 
 // keepsAllOf reports whether the order has every text of an earlier one.

@@ -37,6 +37,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	c.Order.list(f)
 	f.Text(&p.Seller, shard.MaxJournalName)
 	c.Order.listLater(f)
+	f.Text(&c.Order.Language, MaxLanguage)
 }
 
 // MinVersion implements [opcode.Versioned].
@@ -113,9 +114,10 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// EraseOrder removes the e-mail address, the names and the metadata from a booking's order, and replaces its reference unless
-// reference is empty. It reports whether that has changed anything.
+// EraseOrder removes the e-mail address, the names, the metadata and the mail log from a booking's order, and replaces its
+// reference unless reference is empty. It reports whether that has changed the order.
 func (o *Office) EraseOrder(event, booking uint32, reference string) bool {
+	o.eraseMail(event, booking)
 	r := o.read(event).orders.of(booking)
 	erased := r.Order.erased()
 	erased.Reference = cmp.Or(reference, erased.Reference)
@@ -143,6 +145,7 @@ func (r *orderRecord) Fields(f *fields.Fields) {
 	f.Bool(&r.Imported)
 	f.I64(&r.BookedAt)
 	r.Order.listLater(f)
+	f.Text(&r.Order.Language, MaxLanguage)
 }
 
 func (r *orderRecord) keptUntil() int64 { return never }

@@ -29,6 +29,7 @@ func (r *unpaidOrder) Fields(f *fields.Fields) {
 	f.I64(&r.Until)
 	r.Order.list(f)
 	r.Order.listLater(f)
+	f.Text(&r.Order.Language, MaxLanguage)
 }
 
 func (r *unpaidOrder) keptUntil() int64 { return r.Until }

@@ -24,6 +24,7 @@ const (
 	frameRound        frame.Kind = 40
 	frameJournal      frame.Kind = 55
 	frameSellers      frame.Kind = 56
+	frameMail         frame.Kind = 57
 	frameTrailer      frame.Kind = 255
 )
 

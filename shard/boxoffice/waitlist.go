@@ -49,6 +49,7 @@ type JoinWaitlist struct {
 	Entrant    [16]byte
 	Invitation string
 	Terms      Terms // for the offer; at most those of Event
+	Contact    Contact
 }
 
 var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
@@ -64,10 +65,14 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	f.Raw(c.Entrant[:])
 	f.Text(&c.Invitation, MaxInvitation)
 	c.Terms.Fields(f)
+	c.Contact.list(f)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *JoinWaitlist) MinVersion() uint32 {
+	if c.Contact != (Contact{}) {
+		return shard.GuestVersion
+	}
 	if len(c.Terms.Events) > 0 {
 		return shard.TicketsVersion
 	}
@@ -89,7 +94,7 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
 			return
 		}
-		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms}
+		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact}
 		if o.isolated() {
 			p.Behind, p.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
@@ -200,7 +205,8 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// EraseParty gives a party another holder. A party that still waits leaves the list, because nobody could take its offer.
+// EraseParty gives a party another holder, and removes its contact. A party that still waits leaves the list, because nobody could
+// take its offer.
 func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	was := o.read(event).waitlist.get(party)
 	if was == nil {
@@ -210,7 +216,7 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	if w.byHolder[string(r.Holder)] == party {
 		delete(w.byHolder, string(r.Holder)) // the holder's older parties have ended
 	}
-	if r.Holder = holder; r.waits() {
+	if r.Holder, r.Contact = holder, (Contact{}); r.waits() {
 		r.LeftAt = max(now, 1)
 	}
 	w.put(o.gen, party, r)
@@ -238,6 +244,7 @@ type partyRecord struct {
 
 	Terms       Terms // as in JoinWaitlist. Its voucher is not used before the offer
 	VoucherLost bool  // the voucher could not be used for the offer
+	Contact     Contact
 }
 
 // Fields lists the fields of the record.
@@ -255,6 +262,7 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	f.Bytes(&r.Salt, len(inventory.Era{}.Salt))
 	f.Bool(&r.VoucherLost)
 	r.Terms.Fields(f)
+	r.Contact.list(f)
 }
 
 func (r *partyRecord) keptUntil() int64 {
@@ -364,6 +372,7 @@ type Party struct {
 
 	Terms       HoldTerms // that it has asked for; callers must not change them
 	VoucherLost bool      // its offer has no voucher, although Terms has one
+	Contact     Contact
 }
 
 func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
@@ -412,7 +421,7 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	e := o.seats.Event(event)
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
-		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost,
+		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost, Contact: r.Contact,
 	}
 	switch p.Status {
 	case PartyWaiting:

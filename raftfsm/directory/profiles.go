@@ -1,0 +1,81 @@
+package directory
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// The limits of profiles.
+const (
+	MaxProfiles       = 5_000
+	MaxProfileDetails = 8 << 10  // bytes
+	MaxLogo           = 60 << 10 // bytes
+)
+
+// Profile is how a venue presents itself to buyers. The directory interprets neither part. It is replaced, never changed.
+type Profile struct {
+	Venue   string
+	Details string // JSON
+	Logo    string // a picture's file
+}
+
+// Profiles returns all profiles, sorted by venue. The caller must not change them.
+func (d *Directory) Profiles() []*Profile { return d.profiles }
+
+// Profile returns a venue's profile, which may be empty.
+func (d *Directory) Profile(venue string) Profile {
+	if at, known := d.findProfile(venue); known {
+		return *d.profiles[at]
+	}
+	return Profile{Venue: venue}
+}
+
+func (d *Directory) findProfile(venue string) (at int, known bool) {
+	return slices.BinarySearchFunc(d.profiles, venue, func(p *Profile, venue string) int { return strings.Compare(p.Venue, venue) })
+}
+
+// SetProfile replaces one part of a profile, or both. It is idempotent.
+type SetProfile struct {
+	Profile
+	SetDetails, SetLogo bool
+}
+
+var opSetProfile = opcode.Define[SetProfile](opcode.Op{Number: 214, Since: shard.GuestVersion})
+
+func (*SetProfile) Op() *opcode.Op { return opSetProfile }
+
+func (c *SetProfile) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.Venue, MaxKeyText)
+	fields.Blob(f, fields.Len16, &c.Details, MaxProfileDetails)
+	fields.Blob(f, fields.Len16, &c.Logo, MaxLogo)
+	f.Flags(&c.SetDetails, &c.SetLogo)
+}
+
+// apply removes a profile that has become empty. It returns ErrBadRequest beyond MaxProfiles.
+func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
+	p := d.Profile(c.Venue)
+	if c.SetDetails {
+		p.Details = c.Details
+	}
+	if c.SetLogo {
+		p.Logo = c.Logo
+	}
+	all := slices.Clone(d.profiles)
+	at, known := d.findProfile(c.Venue)
+	if known {
+		all = slices.Delete(all, at, at+1)
+	}
+	if p.Details != "" || p.Logo != "" {
+		all = slices.Insert(all, at, &p)
+	}
+	if c.Venue == "" || len(all) > MaxProfiles {
+		out.Err = inventory.ErrBadRequest
+		return
+	}
+	d.profiles = all
+}

@@ -1,0 +1,134 @@
+package directory
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// MaxStaff is how many people the staff list can have.
+const MaxStaff = 5_000
+
+// The errors of commands about staff.
+var (
+	ErrUnknownStaff = errors.New("usher: no such member of staff")
+	ErrStaffExists  = errors.New("usher: another member of staff has this address")
+	ErrTooManyStaff = fmt.Errorf("usher: the staff list may have %d people: remove one first", MaxStaff)
+)
+
+// Staff is a person who may ask for sign-in links. Their sessions have ID as their Subject. It is replaced, never changed.
+type Staff struct {
+	ID       string
+	Email    string // in lower case
+	Name     string
+	Role     string
+	Venues   []string
+	Created  int64  // unix ms
+	Revision uint32 // from 1
+}
+
+// Owns reports whether a session or a link is the person's.
+func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
+
+// Staff returns the staff list, in order of creation. The caller must not change it.
+func (d *Directory) Staff() []*Staff { return d.staff }
+
+func (d *Directory) findStaff(id string) int {
+	return slices.IndexFunc(d.staff, func(p *Staff) bool { return p.ID == id })
+}
+
+// PutStaff adds or replaces a member of staff. A new address, role or list of venues revokes their sessions.
+type PutStaff struct {
+	Staff
+	Replaces uint32 // the Revision that the member must have; 0: they must be new
+}
+
+var opPutStaff = opcode.Define[PutStaff](opcode.Op{Number: 215, Since: shard.GuestVersion})
+
+func (*PutStaff) Op() *opcode.Op { return opPutStaff }
+
+func (c *PutStaff) Fields(f *fields.Fields) {
+	for _, text := range []*string{&c.ID, &c.Name, &c.Role} {
+		fields.Blob(f, fields.Len8, text, MaxKeyText)
+	}
+	fields.Blob(f, fields.Len8, &c.Email, math.MaxUint8)
+	nameFields(f, &c.Venues)
+	f.Limit(len(c.Venues) <= MaxKeyVenues)
+	fields.Fixed64(f, &c.Created)
+	fields.Fixed32(f, &c.Revision)
+	fields.Fixed32(f, &c.Replaces)
+}
+
+// apply returns ErrConflict unless the member has the revision c.Replaces. A retry of an applied command therefore gets it too.
+func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
+	switch at := d.findStaff(c.ID); {
+	case c.ID == "" || c.Email == "" || c.Name == "" || c.Role == "" || c.Revision <= c.Replaces:
+		out.Err = inventory.ErrBadRequest
+	case at < 0 && c.Replaces != 0:
+		out.Err = ErrUnknownStaff
+	case at >= 0 && d.staff[at].Revision != c.Replaces:
+		out.Err = ErrConflict
+	case slices.ContainsFunc(d.staff, func(p *Staff) bool { return p.Email == c.Email && p.ID != c.ID }):
+		out.Err = ErrStaffExists
+	case at < 0 && len(d.staff) >= MaxStaff:
+		out.Err = ErrTooManyStaff
+	case at < 0:
+		d.staff = append(d.staff, new(c.Staff)) // beyond the length of every frozen slice
+	default:
+		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
+			d.sessions.revoke(now, was.Owns)
+		}
+		d.staff = slices.Clone(d.staff)
+		d.staff[at] = new(c.Staff)
+	}
+}
+
+// RemoveStaff removes a member of staff, and revokes their sessions and links. It is idempotent.
+type RemoveStaff struct{ ID string }
+
+var opRemoveStaff = opcode.Define[RemoveStaff](opcode.Op{Number: 216, Since: shard.GuestVersion})
+
+func (*RemoveStaff) Op() *opcode.Op            { return opRemoveStaff }
+func (c *RemoveStaff) Fields(f *fields.Fields) { fields.Blob(f, fields.Len8, &c.ID, MaxKeyText) }
+
+func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
+	if at := d.findStaff(c.ID); at >= 0 {
+		d.sessions.revoke(now, d.staff[at].Owns)
+		d.staff = slices.Concat(d.staff[:at], d.staff[at+1:])
+	}
+}
+
+// PutStaffLink is PutSession for the link of a member of staff. Errors: ErrUnknownStaff if they were removed or changed meanwhile,
+// ErrTooManySessions.
+type PutStaffLink struct {
+	Session  Session
+	Revision uint32 // of the member
+}
+
+var opPutStaffLink = opcode.Define[PutStaffLink](opcode.Op{Number: 217, Since: shard.GuestVersion})
+
+func (*PutStaffLink) Op() *opcode.Op { return opPutStaffLink }
+
+func (c *PutStaffLink) Fields(f *fields.Fields) {
+	(*PutSession)(&c.Session).Fields(f)
+	fields.Fixed32(f, &c.Revision)
+}
+
+// apply leaves the room above MaxOwnSessions to the links that admins make, since anybody can ask for these.
+func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
+	if at := d.findStaff(c.Session.Subject); at < 0 || d.staff[at].Revision != c.Revision || !c.Session.Link {
+		out.Err = ErrUnknownStaff
+		return
+	}
+	if d.sessions.forget(min(now, c.Session.Created)); len(d.sessions.all) >= MaxOwnSessions && d.Session(c.Session.ID) == nil {
+		out.Err = ErrTooManySessions
+		return
+	}
+	(*PutSession)(&c.Session).apply(d, now, out)
+}

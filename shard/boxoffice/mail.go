@@ -1,0 +1,211 @@
+package boxoffice
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// The office stores no messages, only what each buyer was last told. A message is due while that differs from the booking. The
+// engine compares the two whenever the booking appears in the feed.
+
+// Limits of mail.
+const (
+	MaxMailLog    = 12  // messages that are remembered for one booking
+	MaxQueuedMail = 256 // bookings in one QueueMail
+)
+
+// Contact says where and in which language a party of a waiting list gets its offer. Both fields are optional.
+type Contact struct{ Email, Language string }
+
+func (c *Contact) list(f *fields.Fields) {
+	f.Text(&c.Email, MaxOrderEmail)
+	f.Text(&c.Language, MaxLanguage)
+}
+
+// MailContent identifies what a message says, and to whom. Only the engine interprets the hashes.
+type MailContent struct {
+	Address, Tickets, Dates uint64
+	Resends                 uint32 // MailLog.Resends when the message was written
+}
+
+// Mail is a message that the mail server has accepted or rejected.
+type Mail struct {
+	Kind    uint8 // only the engine interprets it
+	Content MailContent
+	Reply   uint32 // the SMTP reply code of a rejection; 0: accepted
+	At      int64  // unix ms; 0 in a command
+}
+
+func (m *Mail) list(f *fields.Fields) {
+	fields.Enum(f, &m.Kind, math.MaxUint8)
+	f.U64(&m.Content.Address)
+	f.U64(&m.Content.Tickets)
+	f.U64(&m.Content.Dates)
+	f.U32(&m.Content.Resends)
+	f.U32(&m.Reply)
+	f.I64(&m.At)
+}
+
+// MailLog has the messages about one booking.
+type MailLog struct {
+	Booking  uint32
+	Resends  uint32 // how often staff have asked for the tickets to be sent again
+	Accepted uint32 // how many messages were accepted, including those that Mails no longer has
+	Mails    []Mail // oldest first, never with two rejections in a row; replaced, never changed in place
+}
+
+// Fields lists the fields of the record.
+func (r *MailLog) Fields(f *fields.Fields) {
+	f.U32(&r.Booking)
+	f.U32(&r.Resends)
+	f.U32(&r.Accepted)
+	fields.List(f, &r.Mails, MaxMailLog, func(f *fields.Fields, m *Mail) { m.list(f) })
+}
+
+func (r *MailLog) keptUntil() int64 { return never }
+
+// IsZero reports whether no message was sent or asked for.
+func (r *MailLog) IsZero() bool { return r.Resends == 0 && len(r.Mails) == 0 }
+
+// Told returns the content of the last message that was accepted; false if there is none.
+func (r *MailLog) Told() (MailContent, bool) {
+	for _, m := range slices.Backward(r.Mails) {
+		if m.Reply == 0 {
+			return m.Content, true
+		}
+	}
+	return MailContent{}, false
+}
+
+// Rejected returns the last message if that was rejected, and otherwise nil.
+func (r *MailLog) Rejected() *Mail {
+	if n := len(r.Mails); n > 0 && r.Mails[n-1].Reply != 0 {
+		return &r.Mails[n-1]
+	}
+	return nil
+}
+
+// NoteMail adds a message to a booking's mail log. It is idempotent.
+type NoteMail struct {
+	Event, Booking uint32
+	Mail           Mail
+}
+
+var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})
+
+func (*NoteMail) Op() *opcode.Op { return opNoteMail }
+
+func (c *NoteMail) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	c.Mail.list(f)
+}
+
+// apply stores nothing for an order without an address: it may have been erased while the message was on its way.
+func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
+		r, m := o.MailLog(c.Event, c.Booking), c.Mail
+		if told, ok := r.Told(); ok && told == m.Content || o.Order(c.Event, c.Booking).Email == "" {
+			return
+		}
+		if last := r.Rejected(); last != nil && (m.Reply != 0 || last.Content == m.Content) {
+			r.Mails = r.Mails[:len(r.Mails)-1]
+		}
+		if m.At = now; m.Reply == 0 {
+			r.Accepted++
+		}
+		r.Mails = slices.Concat(r.Mails[max(len(r.Mails)-MaxMailLog+1, 0):], []Mail{m})
+		o.write(c.Event).mail.store(o.gen, r)
+	})
+}
+
+// QueueMail moves bookings to the end of the feed, so that their mail is looked at again.
+type QueueMail struct {
+	Event    uint32
+	Bookings []uint32
+	Resend   bool // a message is due even if nothing has changed
+	Key      inventory.Key
+}
+
+var opQueueMail = opcode.Define[QueueMail](opcode.Op{Number: 212, Since: shard.GuestVersion, Office: true})
+
+func (*QueueMail) Op() *opcode.Op { return opQueueMail }
+
+func (c *QueueMail) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32s(&c.Bookings, MaxQueuedMail)
+	f.Bool(&c.Resend)
+	key(f, &c.Key)
+}
+
+// Work implements [opcode.Costly].
+func (c *QueueMail) Work() int { return 1 + 2*len(c.Bookings) }
+
+// apply skips bookings without an address. Unless it resends, it skips cancelled ones too: their cancellation is in the feed.
+func (c *QueueMail) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		for _, n := range c.Bookings {
+			if !o.seats.BookingIsShown(c.Event, n) || o.Order(c.Event, n).Email == "" {
+				continue
+			}
+			if c.Resend {
+				r := o.MailLog(c.Event, n)
+				r.Resends++
+				o.write(c.Event).mail.store(o.gen, r)
+			} else if e.Booking(n).State == inventory.BookingCancelled {
+				continue
+			}
+			o.seats.NoteChange(now, c.Event, n, inventory.ChangeDetails, nil)
+		}
+	})
+}
+
+// MailLog returns the mail log of a booking, which may be empty. Callers must not change its list. Read-only.
+func (o *Office) MailLog(event, booking uint32) MailLog {
+	logs := &o.read(event).mail
+	if r := logs.get(logs.byBooking.get(booking)); r != nil {
+		return *r
+	}
+	return MailLog{Booking: booking}
+}
+
+// eraseMail empties a booking's mail log, since a guessed address could be tested against its hashes.
+func (o *Office) eraseMail(event, booking uint32) {
+	if r := o.MailLog(event, booking); !r.IsZero() {
+		o.write(event).mail.store(o.gen, MailLog{Booking: booking})
+	}
+}
+
+// mailLogs has the mail logs of an event's bookings.
+type mailLogs struct {
+	ledger[MailLog]
+	byBooking recordNumbers
+}
+
+func (s *mailLogs) init() {
+	s.byBooking = make(recordNumbers)
+	s.ledger = newLedger(frameMail, func(n uint32, r *MailLog) { s.byBooking.set(r.Booking, n) }, nil)
+}
+
+func (s *mailLogs) store(gen uint64, r MailLog) {
+	if n := s.byBooking.get(r.Booking); n != 0 {
+		s.put(gen, n, r)
+	} else {
+		s.add(gen, r)
+	}
+}
+
+func (s *mailLogs) check(e *inventory.Event) error {
+	for n, r := range s.all() {
+		if _, told := r.Told(); !hasBooking(e, r.Booking) || s.byBooking.get(r.Booking) != n || told != (r.Accepted > 0) {
+			return fmt.Errorf("mail log %d is of booking %d, with %d accepted messages", n, r.Booking, r.Accepted)
+		}
+	}
+	return nil
+}
