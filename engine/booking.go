@@ -226,6 +226,7 @@ type OrderDetails struct {
 	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 strings, numbers and bools, with keys of up to 64 bytes and values of up to 512
 	BuyerName      string            `json:"buyer_name,omitempty"`      // up to 128 bytes
 	AcceptedTerms  []string          `json:"accepted_terms,omitempty"`  // the addresses of the terms that the buyer has accepted, as in Checkout.TermsURL; they never change
+	Language       string            `json:"language,omitempty"`        // of the buyer's mail, as a BCP 47 tag such as de-AT; empty: the venue's
 }
 
 // BookingChange updates a booking's order details. Nil and absent fields are unchanged.
@@ -304,7 +305,7 @@ func seatsToName(first HoldItem, items []HoldItem) []billing.OrderSeats {
 
 // addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
 func addOrder(b *Booking, c *catalog.Catalog, o *boxoffice.OrderInfo) {
-	b.OrderReference, b.Email, b.BuyerName = o.Reference, o.Email, o.BuyerName
+	b.OrderReference, b.Email, b.BuyerName, b.Language = o.Reference, o.Email, o.BuyerName, o.Language
 	if len(o.Terms) > 0 {
 		b.AcceptedTerms, b.TermsAcceptedAt = slices.Clone(o.Terms), new(unixMilli(o.TermsAt))
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/router"
@@ -81,6 +82,9 @@ type Config struct {
 	// PauseVenueWebhooks keeps this node from sending to the webhooks of venues, whose messages then wait. Set it for a copy of
 	// an installation, which has the original's webhooks.
 	PauseVenueWebhooks bool
+	// Mail sends tickets, notices, codes and sign-in links; nil sends none. Give it to all nodes of a cluster, since a group's mail
+	// waits while its leader has none. It counts as one of the 16 Hooks.
+	Mail mail.Sender
 	// Admission verifies admission tokens; nil means that the events' waiting rooms do.
 	Admission Admission
 	// TokenAudience is a name that the aud claim of each buyer's token must include; "" ignores the claim.
@@ -141,6 +145,8 @@ func (c *Config) fill() error {
 		return input.Invalid("Router", "%v", err)
 	}
 	switch {
+	case c.Mail != nil && len(c.Hooks) == maxHooks:
+		return input.Invalid("Hooks", "%d webhooks, but at most %d are allowed together with mail", maxHooks, maxHooks-1)
 	case c.MaxInFlight < 0:
 		return input.Invalid("MaxInFlight", "%d is negative", c.MaxInFlight)
 	case c.EraseWithin < 0:

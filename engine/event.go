@@ -49,6 +49,8 @@ type (
 	Mode = eventspec.Mode
 	// Orphans is the policy on single free seats that a claim would leave between taken ones.
 	Orphans = eventspec.Orphans
+	// MailTo says which of an event's buyers get mail.
+	MailTo = eventspec.MailTo
 )
 
 // The modes.
@@ -66,6 +68,13 @@ const (
 	OrphansAllow  = eventspec.OrphansAllow
 	OrphansAvoid  = eventspec.OrphansAvoid  // leave one only if there is no other choice
 	OrphansForbid = eventspec.OrphansForbid // leave none
+)
+
+// The values of MailTo.
+const (
+	MailToGuests   = eventspec.MailToGuests
+	MailToEveryone = eventspec.MailToEveryone
+	MailToNobody   = eventspec.MailToNobody
 )
 
 // The values of Ask.
@@ -122,6 +131,9 @@ type Event struct {
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
 	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec
 	Checkout         *Checkout             `json:"checkout,omitempty"`           // nil: buyers are asked nothing
+	GuestCheckout    bool                  `json:"guest_checkout,omitempty"`     // as in EventSpec, like the next two
+	ConfirmEmail     bool                  `json:"confirm_email,omitempty"`
+	MailTo           MailTo                `json:"mail_to,omitempty"`
 	Strategy         Mode                  `json:"strategy"`
 	Orphans          Orphans               `json:"orphans,omitempty"`
 	Limits           *Limits               `json:"limits,omitempty"`       // nil: none
@@ -211,6 +223,7 @@ func eventOf(v txn.View, now time.Time) Event {
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v),
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
+		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo,
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
 		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},

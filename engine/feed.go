@@ -297,7 +297,7 @@ func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fa
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
 		return FailedMessagePage{}, err
 	}
-	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), q.After, q.Limit)
+	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), nil, q.After, q.Limit)
 	if err != nil {
 		return FailedMessagePage{}, err
 	}

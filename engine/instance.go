@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -59,6 +60,7 @@ type instance struct {
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
 	outbox     *webhooks.Outbox
+	mail       *mailing.Service
 	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
 
 	integrations *integration.Service

@@ -89,6 +89,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
 		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	})
+	e.mail = e.newMailing()
 	if t := e.replicas.Tracer; t != nil {
 		t.OnPropose = e.payments.NoteCause
 	}
@@ -137,12 +138,15 @@ func (e *instance) open(ctx context.Context) error {
 	if e.lock, err = replicas.OpenNodes(ctx, cfg, e.replicas); err != nil {
 		return ownError(err)
 	}
-	e.outbox, err = webhooks.NewOutbox(webhooks.Config{
+	outbox := webhooks.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Catalog: e.catalog, Networks: e.cfg.WebhookNetworks,
 		Hooks:  convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
 		Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
-	}, add)
-	if err != nil {
+	}
+	if e.cfg.Mail != nil {
+		outbox.Mail = e.mail.Message
+	}
+	if e.outbox, err = webhooks.NewOutbox(outbox, add); err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
 	return e.openShipper()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
@@ -65,6 +66,8 @@ type WaitRequest struct {
 	// Invitation is as in JoinRequest. A holder who has already used an invitation need not give it again.
 	Invitation string
 	Tickets    *OfferTickets // nil: the offer has the usual prices
+	// Email is where the offer is sent, if the party gets mail: see EventSpec.MailTo. Language is as in OrderDetails.
+	Email, Language string
 }
 
 // OfferTickets are the ticket types and the voucher for a party's offer. They are checked like those of a claim for the best
@@ -131,6 +134,7 @@ type WaitlistEntry struct {
 	HoldID     string     `json:"hold_id,omitempty"`         // that the party was offered
 	ExpiresAt  time.Time  `json:"offer_expires_at,omitzero"` // while it is offered seats
 	BookingID  string     `json:"booking_id,omitempty"`      // that the offer became
+	Email      string     `json:"email,omitempty"`
 
 	// Tickets is nil if the party has asked for no ticket types and no voucher. In JSON it has another name than the tickets of a
 	// booking, because readers of the feed may decode both into one type.
@@ -170,10 +174,16 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		return WaitlistEntry{}, err
 	}
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000}
+	if cmd.Contact.Email, err = billing.Email(r.Email); err != nil {
+		return WaitlistEntry{}, err
+	}
+	if cmd.Contact.Language, err = input.Language(r.Language); err != nil {
+		return WaitlistEntry{}, err
+	}
 	w := &cmd.Wish
 	fields := func(category string) []string {
 		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
-		return append([]string{holder, wish}, r.Tickets.fingerprint()...)
+		return append([]string{holder, wish + cmd.Contact.Email}, r.Tickets.fingerprint()...)
 	}
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {
@@ -460,7 +470,7 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 	w := WaitlistEntry{
 		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
 		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),
-		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p),
+		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p), Email: p.Contact.Email,
 	}
 	if p.Wish.Category > 0 {
 		w.Category = ref.Chart.Chart().Categories[p.Wish.Category-1].Name

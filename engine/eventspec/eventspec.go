@@ -46,6 +46,12 @@ type Spec struct {
 	CancelOnDispute payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`
 	// Checkout says what buyers are asked before they pay; nil means nothing.
 	Checkout *Checkout `json:"checkout,omitempty"`
+	// GuestCheckout lets visitors buy without an account at a shop: the cluster issues their tokens.
+	GuestCheckout bool `json:"guest_checkout,omitempty"`
+	// ConfirmEmail makes guests confirm an e-mail address with a code before they join the queue or hold seats.
+	ConfirmEmail bool `json:"confirm_email,omitempty"`
+	// MailTo says which buyers get mail, if the engine sends any; empty means guests.
+	MailTo MailTo `json:"mail_to,omitempty"`
 	// Strategy is the default mode for claims; empty means direct.
 	Strategy Mode `json:"strategy,omitempty"`
 	// Orphans says whether claims may leave single free seats; empty means allow.
@@ -155,6 +161,16 @@ type ReservedType struct {
 	// channel in HoldRequest.Channels. Empty means only staff.
 	Channels []string `json:"channels,omitempty"`
 }
+
+// MailTo says which of an event's buyers get mail. Staff can send any order's tickets, whatever it says.
+type MailTo string
+
+// The values of MailTo.
+const (
+	MailToGuests   MailTo = "guests"
+	MailToEveryone MailTo = "everyone" // also those who have bought at the counter or through a shop
+	MailToNobody   MailTo = "nobody"
+)
 
 // Mode is an allocation pattern: how a claim gets its seats.
 type Mode string

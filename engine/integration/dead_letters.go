@@ -43,7 +43,7 @@ func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLet
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
-	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, q.After, q.Limit)
+	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, nil, q.After, q.Limit)
 	page := DeadLetterPage{Items: []DeadLetter{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
 		page.Items = append(page.Items, DeadLetter{

@@ -1047,6 +1047,7 @@ components:
         email: {type: string, maxLength: 254}
         buyer_name: {type: string, maxLength: 128}
         accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
+        language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
     SeatNames:
       type: object
@@ -1091,6 +1092,7 @@ components:
         email: {type: string, maxLength: 254}
         buyer_name: {type: string, maxLength: 128}
         accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the terms that the buyer accepted at `booked_at`.'}
+        language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
         tickets:
           type: array
@@ -1236,6 +1238,7 @@ components:
         email: {type: string}
         buyer_name: {type: string}
         accepted_terms: {type: array, items: {type: string}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
+        language: {type: string}
         terms_accepted_at: {type: string, format: date-time, description: 'When the payment with `accepted_terms` began.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
     Ticket:

@@ -9,7 +9,7 @@ tags:
     | by | finds |
     |---|---|
     | `holder_id` | Everything of this holder. Letter case counts, unless the ID is an e-mail address |
-    | `email` | Bookings and payments with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import. Also [imported attendees](#imported-attendees). Letter case does not count |
+    | `email` | Bookings, payments and waiting list entries with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import. Also [imported attendees](#imported-attendees). Letter case does not count |
     | `event_id` | Everything of all holders in this event. A booking over several events is erased as a whole |
 
     An erasure by `email` does not find the same holder's other records. If you know both, erase by both. A key that is limited to
@@ -21,14 +21,15 @@ tags:
 
     | record | removed | stays |
     |---|---|---|
-    | Booking, with its tickets, moves, resale and check-ins | `holder_id`, `email`, `buyer_name`, `names`, `metadata`; an `order_reference` that is the erased ID or address | Seats, amounts, the ledger, payment IDs, the booking's `code`, ticket IDs and codes, the accepted terms, any other `order_reference` |
+    | Booking, with its tickets, moves, resale and check-ins | `holder_id`, `email`, `buyer_name`, `language`, `names`, `metadata`; an `order_reference` that is the erased ID or address | Seats, amounts, the ledger, payment IDs, the booking's `code`, ticket IDs and codes, the accepted terms, any other `order_reference` |
     | Chargeback | Its `reason` becomes `(erased)` if its booking is erased, or if it contains the address | Amount, status and IDs |
     | Hold | `holder_id` | An active hold keeps its seats until it expires. The buyer's token no longer reaches it |
     | Payment without a booking | Its order details. The provider's own fields go when the payment ends, at the latest after half the deadline | Amount, status and payment ID |
-    | Waiting list entry | `holder_id`. A party that still waits leaves the list | An offer that was already made |
+    | Waiting list entry | `holder_id`, `email`. A party that still waits leaves the list | An offer that was already made |
     | Invitation | `holder_id`. It is withdrawn if its code is the erased ID or address or, for `event_id`, any address | It remains used. With `event_id`, invitations to a series stay until the sales of its other events have ended |
     | Audit log entry | `holder_id`, the query and the `reason` of entries about the person, and of undone check-ins at their events whose tickets are no longer known; reasons and paths that contain the address | Time, key, address of the caller, action and status |
     | Feed, webhooks and dead letters | They store no personal data, and show the booking as it is now | |
+    | [Mail](/docs/api/mail) | Queued and dead-lettered messages, and the booking's mail log. Links in earlier messages stop working | What the mail server already has |
     | Queue ticket | It stores no personal data | A keyed hash of the holder, which the proof of the draw needs |
     | Idempotency record | It stores no personal data | Hashes of the request, for 24 hours, so that a late retry is not applied twice |
 

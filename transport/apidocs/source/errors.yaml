@@ -184,6 +184,12 @@ too_many_webhooks:
   group: Callers
   cause: 'The venue has 5 webhooks, or all venues together have 5,000.'
   do: 'Delete a webhook that is no longer used.'
+mail_off:
+  status: 409
+  title: The server sends no mail
+  group: Callers
+  cause: 'The call needs to send a message, and this node was started without `--mail`.'
+  do: 'Start all nodes with [`--mail`](/docs/api/mail).'
 
 # Events and charts
 unknown_event:

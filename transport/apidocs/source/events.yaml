@@ -769,6 +769,9 @@ components:
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
+        guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as guests, without an account at a shop.'}
+        confirm_email: {type: boolean, default: false, description: 'Guests must confirm an e-mail address before they join the queue or hold seats.'}
+        mail_to: {type: string, enum: [guests, everyone, nobody], default: guests, description: 'Which buyers [get mail](/docs/api/mail#who-gets-mail).'}
         strategy:
           type: string
           enum: [direct, skip_locked, optimistic, lease, queue, auto]
@@ -847,6 +850,9 @@ components:
           - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
         cancel_on_dispute: {oneOf: [{type: string, enum: [open, lost]}, {type: 'null'}]}
+        guest_checkout: {oneOf: [{type: boolean}, {type: 'null'}]}
+        confirm_email: {oneOf: [{type: boolean}, {type: 'null'}]}
+        mail_to: {oneOf: [{type: string, enum: [guests, everyone, nobody]}, {type: 'null'}]}
         orphans: {oneOf: [{type: string, enum: [allow, avoid, forbid]}, {type: 'null'}]}
         limits:
           oneOf:
@@ -1027,6 +1033,9 @@ components:
         has_vouchers: {type: boolean, description: 'True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.'}
         keep_after_decline: {type: boolean}
         cancel_on_dispute: {type: string, enum: [open, lost]}
+        guest_checkout: {type: boolean}
+        confirm_email: {type: boolean}
+        mail_to: {type: string, enum: [guests, everyone, nobody]}
         strategy: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto]}
         orphans: {type: string, enum: [allow, avoid, forbid]}
         limits: {$ref: '#/components/schemas/Limits'}

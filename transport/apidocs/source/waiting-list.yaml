@@ -306,6 +306,8 @@ components:
         accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be companion seats.}
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the event''s waiting room is `invited_only`, and the holder has not used an invitation yet.'}
+        email: {type: string, maxLength: 254, description: 'Where the offer is sent, if the buyer [gets mail](/docs/api/mail#who-gets-mail).'}
+        language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
         ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'How many of the party are of each [ticket type](#ticket-types-and-vouchers).'}
         voucher: {type: string, minLength: 1, maxLength: 128, description: The code of a voucher for the offer.}
     OfferTickets:
@@ -333,6 +335,7 @@ components:
         ahead: {type: integer, format: int64, description: The number of waiting parties that joined earlier. Some may want different seats.}
         hold_id: {type: string, description: The hold that was offered.}
         offer_expires_at: {type: string, format: date-time}
+        email: {type: string}
         booking_id: {type: string}
         pricing:
           type: object

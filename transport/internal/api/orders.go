@@ -35,6 +35,7 @@ func erasureReply(r engine.Erasure) Response {
 // readOrder reads what a shop stores with a booking.
 func readOrder(body *request.Fields) engine.OrderDetails {
 	d := engine.OrderDetails{OrderReference: body.TextOrEmpty("order_reference"), Email: body.TextOrEmpty("email"), BuyerName: body.TextOrEmpty("buyer_name")}
+	d.Language = body.TextOrEmpty("language")
 	if body.Has("accepted_terms") {
 		d.AcceptedTerms = body.Texts("accepted_terms")
 	}

@@ -39,6 +39,7 @@ func readWait(c *Request) engine.WaitRequest {
 	r.Accessible = int(body.OptionalInteger("accessible", 0, engine.MaxParty))
 	r.Companion = int(body.OptionalInteger("companion", 0, engine.MaxParty))
 	r.Invitation = body.TextOrEmpty("invitation")
+	r.Email, r.Language = body.TextOrEmpty("email"), body.TextOrEmpty("language")
 	r.IdempotencyKey = c.IdempotencyKey()
 	if t := readOfferTickets(c); len(t.Types) > 0 || t.Voucher != "" {
 		r.Tickets = &t

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/engine/progress"
@@ -40,6 +41,14 @@ type Optional struct {
 	PreviewCancellation func(ctx context.Context, eventID string) (preview.Cancellation, error)
 	EventRevision       func(ctx context.Context, eventID string) (engine.EventRevision, error)
 	Published           func(ctx context.Context, eventID string) (bool, error)
+
+	// Mail
+	SendsMail      func() bool
+	MailLog        func(ctx context.Context, bookingID string) (mail.Log, error)
+	ResendMail     func(context.Context, mail.Resend) (mail.Log, error)
+	FailedMail     func(context.Context, mail.FailedQuery) (mail.FailedPage, error)
+	RetryMail      func(context.Context) (int, error)
+	SendOrderLinks func(context.Context, mail.OrderSearch) error
 
 	// Holds
 	Holds        func(context.Context, engine.HoldQuery) (engine.HoldPage, error)

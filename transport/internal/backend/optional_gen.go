@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/engine/progress"
@@ -87,6 +88,34 @@ func (o *Optional) bind(from any) {
 		Published(ctx context.Context, eventID string) (bool, error)
 	}); ok {
 		o.Published = has.Published
+	}
+	if has, ok := from.(interface{ SendsMail() bool }); ok {
+		o.SendsMail = has.SendsMail
+	}
+	if has, ok := from.(interface {
+		MailLog(ctx context.Context, bookingID string) (mail.Log, error)
+	}); ok {
+		o.MailLog = has.MailLog
+	}
+	if has, ok := from.(interface {
+		ResendMail(context.Context, mail.Resend) (mail.Log, error)
+	}); ok {
+		o.ResendMail = has.ResendMail
+	}
+	if has, ok := from.(interface {
+		FailedMail(context.Context, mail.FailedQuery) (mail.FailedPage, error)
+	}); ok {
+		o.FailedMail = has.FailedMail
+	}
+	if has, ok := from.(interface {
+		RetryMail(context.Context) (int, error)
+	}); ok {
+		o.RetryMail = has.RetryMail
+	}
+	if has, ok := from.(interface {
+		SendOrderLinks(context.Context, mail.OrderSearch) error
+	}); ok {
+		o.SendOrderLinks = has.SendOrderLinks
 	}
 	if has, ok := from.(interface {
 		Holds(context.Context, engine.HoldQuery) (engine.HoldPage, error)

@@ -8,7 +8,7 @@ import (
 // Limit identifies a rate limit.
 type Limit int
 
-// The limits. Each name says for whom it counts (a holder, an address or a key), and what.
+// The limits. Each name says for whom it counts (a holder, an IP address, a key or a mailbox), and what.
 const (
 	HolderCalls Limit = iota
 	AddressCalls
@@ -21,6 +21,8 @@ const (
 	AddressSockets
 	HolderGuesses
 	AddressGuesses
+	RecipientMails
+	AddressMails
 	count // the number of limits
 )
 
@@ -46,6 +48,8 @@ var rules = [count]struct {
 	AddressSockets: {"address-sockets", 5000, "an address may have %d websockets", 0, 0},
 	HolderGuesses:  {"holder-guesses", 60, "a holder may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
 	AddressGuesses: {"address-guesses", 20_000, "the holders at an address may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
+	RecipientMails: {"recipient-mails", 5, "a mailbox may be sent %d such messages an hour", time.Hour, time.Hour},
+	AddressMails:   {"address-mails", 100, "an address may ask for %d codes and links an hour", time.Hour, time.Hour},
 }
 
 // crowd multiplies an address limit for the callers whose addresses a proxy hides, because they all share one bucket.

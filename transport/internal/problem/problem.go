@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/engine/till"
@@ -173,6 +174,7 @@ var kinds = []struct {
 	{integration.ErrUnknownWebhook, Kind{404, "unknown_webhook", "No such webhook", false}},
 	{integration.ErrWebhookExists, Kind{409, "webhook_exists", "The venue has a webhook with this URL", false}},
 	{integration.ErrTooManyWebhooks, Kind{409, "too_many_webhooks", "There are too many webhooks", false}},
+	{mail.ErrOff, Kind{409, "mail_off", "The server sends no mail", false}},
 	{context.DeadlineExceeded, timedOut},
 	{context.Canceled, timedOut},
 }

@@ -36,6 +36,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	spec.PriceSettings = readPriceSettings(body)
 	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
 	spec.CancelOnDispute = Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
+	spec.GuestCheckout, spec.ConfirmEmail = body.Flag("guest_checkout", false), body.Flag("confirm_email", false)
+	spec.MailTo = Choice(body, "mail_to", engine.MailToGuests, engine.MailToEveryone, engine.MailToNobody)
 	if body.Has("checkout") {
 		spec.Checkout = readCheckout(body.Object("checkout"))
 	}

@@ -27,11 +27,12 @@ type OrderDetails struct {
 	Metadata       map[string]any
 	BuyerName      string
 	AcceptedTerms  []string
+	Language       string
 }
 
 // IsZero reports whether no field is set.
 func (d *OrderDetails) IsZero() bool {
-	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0 && d.BuyerName == "" && len(d.AcceptedTerms) == 0
+	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0 && d.BuyerName == "" && len(d.AcceptedTerms) == 0 && d.Language == ""
 }
 
 // WithoutNames returns the details that do not refer to seats.
@@ -88,6 +89,9 @@ func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seat
 		return o, err
 	}
 	if o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName); err != nil {
+		return o, err
+	}
+	if o.Language, err = input.Language(d.Language); err != nil {
 		return o, err
 	}
 	if o.Terms, err = acceptedTerms(d.AcceptedTerms); err != nil {
@@ -210,7 +214,8 @@ func OrderOverflows(value string) bool {
 	return errors.Is(err, strconv.ErrRange)
 }
 
-// OrderFingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes.
+// OrderFingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes. It
+// leaves out the language, which a buyer may switch between two attempts.
 func OrderFingerprint(o *boxoffice.Order) string {
 	b := make([]byte, 0, 256)
 	add := func(texts ...string) {

@@ -84,7 +84,7 @@ func (f *findings) search(ctx context.Context) error {
 	return walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).LastHold() }, f.visitHold)
 }
 
-// commitAll erases bookings last. Only their orders have e-mail addresses, so an attempt that fails earlier can find the rest again.
+// commitAll erases bookings last. Their orders have the e-mail addresses, so an attempt that fails earlier can find the rest again.
 func (f *findings) commitAll(ctx context.Context) error {
 	if err := f.note(ctx); err != nil { // first, because erased records cannot be found again
 		return err
@@ -165,7 +165,7 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 
 func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	p, ok := o.Party(f.at.event, n)
-	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n) || f.predatesErasure(p.JoinedAt) && f.owns(holder, "")) {
+	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n) || f.predatesErasure(p.JoinedAt) && f.owns(holder, p.Contact.Email)) {
 		f.parties = append(f.parties, group.EraseItem{Kind: group.EraseParty, Number: n, Holder: f.pseudonym(holder)})
 		f.linkedHolds[p.Hold] = true
 	}

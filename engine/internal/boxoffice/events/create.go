@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -206,6 +207,10 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 
 // awaitSupport waits until all nodes enforce the settings. An older node would ignore some of them.
 func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) error {
+	if set.GuestCheckout || set.ConfirmEmail || set.MailTo != "" {
+		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // now, so that no guest has to write to the log
+		return err
+	}
 	if set.IDSuffix != 0 {
 		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
 	}

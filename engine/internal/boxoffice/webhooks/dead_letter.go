@@ -19,7 +19,13 @@ import (
 // limit, a receiver that rejects everything during an outage would have all its messages dead-lettered.
 const deadLetterAllowance = 10
 
-const retryRemedy = " Fix the receiver, then run: usher hooks retry --all"
+// remedy tells operators what to do about dead letters.
+func (r *receiver) remedy() string {
+	if r.isMail() {
+		return " See: usher mail failed"
+	}
+	return " Fix the receiver, then run: usher hooks retry --all"
+}
 
 // deadLetterRecord describes the last time that a receiver's message was dead-lettered.
 type deadLetterRecord struct {
@@ -78,11 +84,11 @@ func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 	}
 	n := shard.MaxAside
 	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { n = s.AsideCount(d.to.id) })
-	if n < shard.MaxAside {
+	if n < shard.MaxAside || d.to.isMail() && d.dropHopelessMail(ctx) {
 		return true
 	}
 	if !d.to.reportedFull[d.group].Swap(true) {
-		d.to.alert("usher: a webhook receiver rejects messages and the dead-letter list is full, so later messages are blocked.", retryRemedy, "group", d.group, "set_aside", n)
+		d.to.alert("usher: "+d.to.noun()+" rejects messages and the dead-letter list is full, so later messages are blocked.", d.to.remedy(), "group", d.group, "set_aside", n)
 	}
 	return false
 }
@@ -101,12 +107,12 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	d.to.noteDeadLetter(d.outbox.Jobs.Now(), d.to.setAsideAfter)
 	d.to.reportedFull[d.group].Store(false)
 	d.to.counts.deadLetter.Inc()
-	const problem = "usher: a webhook receiver rejected a message: it was dead-lettered, and delivery continues."
+	problem := "usher: " + d.to.noun() + " rejected a message: it was dead-lettered, and delivery continues."
 	about := []any{"message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", a.err}
-	if before == 0 || d.to.webhook != nil { // operators need to act once, however many messages follow
-		d.to.alert(problem, retryRemedy, about...)
+	if before == 0 && !d.to.isMail() || d.to.webhook != nil { // operators need to act once, however many messages follow
+		d.to.alert(problem, d.to.remedy(), about...)
 	} else {
-		d.to.log.Warn(problem+retryRemedy, about...)
+		d.to.log.Warn(problem+d.to.remedy(), about...)
 	}
 	return true
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -80,17 +81,17 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 	return p, nil
 }
 
-// Failed returns up to limit dead-lettered messages of some subscribers, oldest first. after is the value of next from an
+// Failed returns up to limit dead-lettered messages of some subscribers within a scope, oldest first. after is the value of next from an
 // earlier call, or empty to start. next is empty if there are no more. incomplete says that a group has halted.
 // Failed returns input.ErrCursor, or an error of the read.
-func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, limit int) (found []Failed, next string, incomplete bool, err error) {
+func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Identity, after string, limit int) (found []Failed, next string, incomplete bool, err error) {
 	from, err := parseFailedPosition(after)
 	if err != nil {
 		return nil, "", false, err
 	}
 	if incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
-		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 })...)
+		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 || !scope.Reaches(f.EventID) })...)
 		slices.SortFunc(found, func(a, b Failed) int { return a.position.compare(b.position) })
 		found = found[:min(len(found), limit+1)]
 		return err

@@ -72,6 +72,7 @@ func (d *delivery) run(ctx context.Context) {
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.changed()
 		feed := d.readNext()
+		d.sendMailAhead(ctx, feed)
 		for i := range d.buf {
 			if !d.deliver(ctx, feed, &d.buf[i]) {
 				break
@@ -136,7 +137,8 @@ func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntr
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	if d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
+	mailedOffer := d.to.isMail() && f.Kind == inventory.NewsOffered // only the position records that it was sent
+	if mailedOffer || d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
 		d.storeProgress(ctx)
 	}
 	return true
@@ -186,7 +188,7 @@ func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 	if d.to.webhook != nil {
 		return d.outbox.forgetDeleted(ctx, d.group)
 	}
-	known, configured := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber), d.outbox.Configured()
+	known, configured := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber), append(d.outbox.Configured(), MailSubscriber)
 	return len(known) >= shard.MaxSubscribers &&
 		d.outbox.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
 }

@@ -80,6 +80,13 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Pass, bool) {
 	return Pass{}, false
 }
 
+// EnterIfUp is Enter for a fresh message that does not wait. It returns false while the receiver is down.
+func (g *Gate) EnterIfUp() (Pass, bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return Pass{gate: g, fresh: true, since: g.changes}, g.failed == 0
+}
+
 // Up tells the gate that the receiver responded as one that is up, whether it accepted the message or not. back is true
 // if a warning had said that it was down.
 func (p Pass) Up() (back bool) {

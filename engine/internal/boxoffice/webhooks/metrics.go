@@ -14,12 +14,12 @@ type resultCounters struct{ delivered, failed, gone, deadLetter prometheus.Count
 func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	o.results = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "hook_deliveries_total",
-		Help: "Delivery attempts, by the webhook's index in the configuration (venues: the webhooks of all venues) and by result: delivered, failed (will be retried), gone (410: delivery has stopped). set_aside counts dead-lettered messages.",
+		Help: "Delivery attempts, by the webhook's index in the configuration (venues: the webhooks of all venues; mail: the mail server) and by result: delivered, failed (will be retried), gone (410: delivery has stopped). set_aside counts dead-lettered messages.",
 	}, []string{"hook", "result"})
 	all := []prometheus.Collector{o.results}
-	for i, r := range o.receivers {
-		r.counts = o.counters(strconv.Itoa(i))
-		labels := prometheus.Labels{"hook": strconv.Itoa(i)}
+	measure := func(name string, r *receiver) {
+		r.counts = o.counters(name)
+		labels := prometheus.Labels{"hook": name}
 		all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "hook_lag", ConstLabels: labels,
 			Help: "Changes that were not delivered to the webhook yet, in the groups that this process leads.",
@@ -27,6 +27,12 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 			Namespace: "usher", Name: "hook_set_aside", ConstLabels: labels,
 			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
 		}, func() float64 { return float64(r.countDeadLetters(o.Replicas)) }))
+	}
+	for i, r := range o.receivers {
+		measure(strconv.Itoa(i), r)
+	}
+	if o.mail != nil {
+		measure("mail", o.mail)
 	}
 	return add(all...)
 }

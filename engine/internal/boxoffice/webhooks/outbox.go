@@ -38,7 +38,7 @@ import (
 // room for another hook, the leader deletes those that it is not configured with.
 //
 // The webhooks of venues come from the directory (venues.go), and are delivered in the same way. A
-// fanout for each group wakes only those that have work.
+// fanout for each group wakes only those that have work. The mail server is one more receiver (mail.go).
 
 // Config holds what an Outbox needs.
 type Config struct {
@@ -52,6 +52,8 @@ type Config struct {
 	// Message returns the message for a change. It returns nil if the booking has changed since,
 	// because another message will report that, or if it is out of scope.
 	Message func(ctx context.Context, e *Entry, scope *access.Identity) (*Message, error)
+	// Mail returns the mail that a change makes due, or nil. It is nil if the engine sends no mail.
+	Mail func(ctx context.Context, e *Entry) (*Message, error)
 }
 
 const (
@@ -68,6 +70,8 @@ type Message struct {
 	ID, Type       string
 	Event, Booking string // the ids that users see
 	Body           []byte // JSON
+	// SendMail delivers a mail, which has no Body. Its errors are those of mail.Sender.
+	SendMail func(context.Context) error
 }
 
 // Outbox delivers the feeds of the groups that this process leads to all receivers.
@@ -75,6 +79,7 @@ type Outbox struct {
 	Config
 	Waiters   Waiters     // the callers who wait for the feed
 	receivers []*receiver // in the order of Config.Hooks
+	mail      *receiver   // nil without Config.Mail
 	venues    atomic.Pointer[venueHooks]
 	results   *prometheus.CounterVec
 }
@@ -84,8 +89,8 @@ type receiver struct {
 	id     [16]byte
 	host   string
 	log    *slog.Logger // names the hook
-	sender *Sender
-	gate   *Gate // shared by the deliveries of all groups
+	sender *Sender      // nil for the mail server
+	gate   *Gate        // shared by the deliveries of all groups
 	counts resultCounters
 
 	subscription
@@ -112,6 +117,9 @@ func NewOutbox(cfg Config, add func(...prometheus.Collector) error) (*Outbox, er
 	for i, h := range cfg.Hooks {
 		o.receivers = append(o.receivers, o.newReceiver(h.ID(), &h, NewSender(h, responseTimeout), "hook", i))
 	}
+	if cfg.Mail != nil {
+		o.mail = o.newMailReceiver()
+	}
 	return o, o.register(add)
 }
 
@@ -123,6 +131,16 @@ func (o *Outbox) newReceiver(id [16]byte, h *Hook, sender *Sender, name ...any) 
 		subscription: subscription{h.News, h.Imported}, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, DefaultSetAsideAfter),
 		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: make([]sync.Mutex, groups),
 	}
+}
+
+func (r *receiver) isMail() bool { return r.id == MailSubscriber }
+
+// noun names the receiver in log messages.
+func (r *receiver) noun() string {
+	if r.isMail() {
+		return "the mail server"
+	}
+	return "a webhook receiver"
 }
 
 // alert logs a problem of the receiver, and what the operator can do. A venue's receiver is not the operator's to fix, so its
@@ -163,6 +181,7 @@ func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
 		d := o.newDelivery(r, g.No())
 		term.Go(func() { d.run(term.Context()) })
 	}
+	o.startMail(term, g.No())
 	f := &fanout{outbox: o, term: term, group: g, running: map[*receiver]runningDelivery{}}
 	term.Go(func() { f.run(term.Context()) })
 	term.Poll(forgetInterval, func() time.Duration {
@@ -190,7 +209,7 @@ func (o *Outbox) markUp(r *receiver, pass Pass) {
 	if !pass.Up() {
 		return
 	}
-	r.log.Info("usher: a webhook receiver is up again")
+	r.log.Info("usher: " + r.noun() + " is up again")
 	for _, other := range o.receivers {
 		if other != r && r.webhook == nil && other.host == r.host {
 			other.gate.Hurry()
@@ -203,7 +222,7 @@ func (o *Outbox) markUp(r *receiver, pass Pass) {
 func (o *Outbox) markDown(r *receiver, pass Pass, wait time.Duration, err error) bool {
 	held, alert := pass.Down(wait)
 	if alert {
-		r.log.Warn("usher: a webhook receiver is down: one message at a time is retried until it responds", "err", err)
+		r.log.Warn("usher: "+r.noun()+" is down: one message at a time is retried until it responds", "err", err)
 	}
 	return held
 }

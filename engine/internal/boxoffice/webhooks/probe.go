@@ -20,7 +20,7 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	if !ok {
 		return
 	}
-	item, err := d.outbox.Message(ctx, &Entry{feed, *change}, d.to.whole)
+	item, err := d.message(ctx, feed, change)
 	if err != nil || item == nil {
 		pass.Drop()
 		d.probed[change.Seq] = false // count it as tried, or chooseProbe would never start a new round

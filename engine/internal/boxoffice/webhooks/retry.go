@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -57,7 +58,7 @@ func (out *outgoing) try(ctx context.Context) {
 	acceptedBefore := d.to.accepted.Load()
 	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports that. After a long outage, the
 	// receiver therefore gets each booking only once, in its present state.
-	item, err := d.outbox.Message(ctx, &Entry{out.feed, *out.change}, d.to.whole)
+	item, err := d.message(ctx, out.feed, out.change)
 	switch {
 	case err != nil:
 		pass.Drop()
@@ -95,7 +96,7 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 		out.result = resultDeadLettered
 		return
 	case res.refused && out.failed == 1:
-		out.d.to.log.Warn("usher: a webhook receiver rejected a message: later messages wait while it is retried",
+		out.d.to.log.Warn("usher: "+out.d.to.noun()+" rejected a message: later messages wait while it is retried",
 			"message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", out.setAsideAfter, "err", res.err)
 	}
 	if alone || !res.held {
@@ -142,16 +143,33 @@ type sendResult struct {
 	err      error
 }
 
+// message returns the message for a change, or nil if the receiver needs none.
+func (d *delivery) message(ctx context.Context, feed Feed, change *inventory.FeedEntry) (*Message, error) {
+	if d.to.isMail() {
+		return d.outbox.Mail(ctx, &Entry{feed, *change})
+	}
+	return d.outbox.Message(ctx, &Entry{feed, *change}, d.to.whole)
+}
+
 // send sends a message once, and tells the receiver's gate whether the receiver is up.
 func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res sendResult) {
-	now := d.outbox.Wall()
-	d.to.expireOldSecret(now)
-	err := d.to.sender.Send(ctx, item.ID, now, item.Body)
+	var err error
+	if d.to.isMail() {
+		err = item.SendMail(ctx)
+	} else {
+		now := d.outbox.Wall()
+		d.to.expireOldSecret(now)
+		err = d.to.sender.Send(ctx, item.ID, now, item.Body)
+	}
 	res.err = err
 	var response *AnswerError
-	if errors.As(err, &response) {
+	var rejected *mail.RejectedError
+	switch {
+	case errors.As(err, &response):
 		res.status, res.refused, res.suspect = uint16(response.Status), response.Refuses(), response.Refuses() || response.Fails()
-	} else {
+	case errors.As(err, &rejected):
+		res.status, res.refused = uint16(rejected.Code), true
+	default:
 		res.suspect = !Unreachable(err)
 	}
 	switch {

@@ -63,6 +63,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		s.checkSale(),
 		CheckOrphans(s.Orphans),
 		input.OneOf("cancel_on_dispute", s.CancelOnDispute, payment.DisputeOpen, payment.DisputeLost),
+		input.OneOf("mail_to", s.MailTo, eventspec.MailToGuests, eventspec.MailToEveryone, eventspec.MailToNobody),
 		checkLimits(s.Limits),
 		s.fillRoom(),
 		s.fillCheckout(),

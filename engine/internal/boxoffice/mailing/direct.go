@@ -1,0 +1,128 @@
+package mailing
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+const (
+	maxDirect     = 10_000 // messages that wait on one node
+	directSenders = 8
+	directTries   = 3
+	directBackoff = 2 * time.Second
+	directLife    = 5 * time.Minute // after which the person has given up, or has asked again
+)
+
+// Compose writes a message at its turn. It returns nil if there is nothing to send.
+type Compose func(context.Context) (*mail.Message, error)
+
+// directQueue has the messages that people have just asked this node for. A crash loses them.
+type directQueue struct {
+	mu      sync.Mutex
+	waiting []directMessage
+	senders int
+}
+
+type directMessage struct {
+	compose  Compose
+	deadline time.Duration // by Jobs.Now
+}
+
+// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Errors:
+// mail.ErrOff, outcome.ErrOverload.
+func (s *Service) Post(compose Compose) error {
+	if s.Send == nil {
+		return mail.ErrOff
+	}
+	q := &s.direct
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.waiting) >= maxDirect {
+		return fmt.Errorf("%w: too many messages are waiting for the mail server", outcome.ErrOverload)
+	}
+	if q.waiting = append(q.waiting, directMessage{compose, s.Jobs.Now() + directLife}); q.senders < directSenders {
+		q.senders++
+		s.Jobs.Go(s.sendWaiting)
+	}
+	return nil
+}
+
+// next returns false if the sender must end.
+func (q *directQueue) next() (m directMessage, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.waiting) == 0 {
+		q.waiting, q.senders = nil, q.senders-1
+		return m, false
+	}
+	m, q.waiting = q.waiting[0], q.waiting[1:]
+	return m, true
+}
+
+func (s *Service) sendWaiting() {
+	ctx := s.Jobs.Context()
+	for m, ok := s.direct.next(); ok && ctx.Err() == nil; m, ok = s.direct.next() {
+		if err := s.sendDirect(ctx, m); err != nil && ctx.Err() == nil {
+			s.Logger.Warn("usher: a code or a link could not be sent by mail", "err", err)
+		}
+	}
+}
+
+func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
+	if s.Jobs.Now() > d.deadline {
+		return errors.New("it has waited too long for the mail server")
+	}
+	composing, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	m, err := d.compose(composing)
+	if m == nil || err != nil {
+		return err
+	}
+	m.ID = rand.Text()
+	for try := 1; ; try++ {
+		err := s.send(ctx, m)
+		rejected, ok := errors.AsType[*mail.RejectedError](err)
+		if err == nil || try == directTries || ctx.Err() != nil || ok && !webhooks.RetriesMail(rejected.Code) {
+			return err
+		}
+		s.Jobs.Sleep(ctx, directBackoff)
+	}
+}
+
+// maxOrderLinks is how many orders one message lists.
+const maxOrderLinks = 50
+
+// OrderLinks returns the message that lists an address's bookings for some events, or nil if it has none with valid tickets.
+func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
+	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
+	for _, ref := range found {
+		b, err := s.read(ctx, ref, false)
+		if err != nil {
+			return nil, err
+		}
+		// The search may ignore more than letter case, and links must go only to the address of their order.
+		if b == nil || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) || len(m.Orders) == maxOrderLinks {
+			continue
+		}
+		if b.order.Link, err = s.link(ctx, b.order.BookingID, q.Email); err != nil {
+			return nil, err
+		}
+		m.To, m.Language, m.Orders = b.stored.Email, cmp.Or(m.Language, b.stored.Language), append(m.Orders, b.order)
+	}
+	if len(m.Orders) == 0 {
+		return nil, nil
+	}
+	m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, q.VenueID)
+	return m, err
+}

@@ -1,0 +1,148 @@
+package mailing
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// baseline is the kind of a log entry without a message. The buyer of an imported booking has heard of it from the earlier system,
+// and gets mail only about later changes.
+const baseline mail.Kind = ""
+
+// loggedKinds has the kinds by their numbers in mail logs, which never change.
+var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
+
+func kindNumber(k mail.Kind) uint8 { return uint8(slices.Index(loggedKinds, k)) }
+
+func kindOf(number uint8) mail.Kind {
+	if int(number) >= len(loggedKinds) { // of a newer release
+		return mail.OrderChanged
+	}
+	return loggedKinds[number]
+}
+
+// booking is a booking whose buyer gets mail.
+type booking struct {
+	records.Ref
+	stored  boxoffice.OrderInfo
+	log     boxoffice.MailLog
+	order   mail.Order
+	content boxoffice.MailContent // of a message that is written now
+	over    bool                  // all its events have ended
+}
+
+// isFollowed reports whether the buyer of booking n gets mail. One who has had some is kept informed, unless nobody is.
+func isFollowed(v txn.View, n uint32) bool {
+	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
+		return false
+	}
+	log := v.Office.MailLog(v.No, n)
+	told, _ := log.Told()
+	return log.Resends > told.Resends || !log.IsZero() && v.Settings.MailTo != eventspec.MailToNobody ||
+		getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
+}
+
+// read returns nil if the buyer gets no mail. Only for the others does it wait until the replicas are as fresh as ctx asks.
+func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
+	b, followed := &booking{Ref: ref}, false
+	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
+		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
+			followed, b.stored, b.log = isFollowed(v, ref.Number), v.Office.Order(v.No, ref.Number), v.Office.MailLog(v.No, ref.Number)
+			b.over = settings.HasEnded(v.Settings.StartsAt, v.Offsale, s.Wall())
+			return nil
+		}); err != nil || !followed {
+			return nil, err
+		}
+	}
+	if b.order, err = s.Order(ctx, ref, signed); errors.Is(err, inventory.ErrUnknownBooking) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	b.order.Sequence, b.content = int(b.log.Accepted), contentOf(&b.order, b.stored.Email, b.log.Resends)
+	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
+	return b, nil
+}
+
+// contentOf hashes what a buyer needs to know. The hashes are stored, so what goes into them never changes. Tickets and Dates are 0
+// for an order without valid tickets.
+func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailContent {
+	c := boxoffice.MailContent{Address: addressHash(o.BookingID, email), Resends: resends}
+	var tickets, dates []string
+	for _, ev := range o.Events {
+		if len(ev.Tickets) > 0 {
+			dates = append(dates, ev.EventID, ev.StartsAt.Format("2006-01-02 15:04"))
+		}
+		for _, t := range ev.Tickets {
+			tickets = append(tickets, t.TicketID, t.Section, t.Row, t.Number, t.Name)
+		}
+	}
+	if len(tickets) > 0 {
+		c.Tickets, c.Dates = hash(tickets...), hash(dates...)
+	}
+	return c
+}
+
+func addressHash(bookingID, email string) uint64 { return hash(bookingID, strings.ToLower(email)) }
+
+// hash never returns 0.
+func hash(texts ...string) uint64 {
+	sum := sha256.Sum256([]byte(strings.Join(texts, "\x00")))
+	return binary.BigEndian.Uint64(sum[:]) | 1
+}
+
+// isDue reports whether the buyer has yet to be told something. After the event, only a cancellation is news.
+func (b *booking) isDue() bool {
+	told, _ := b.log.Told()
+	return b.content != told && (!b.over || b.content.Resends > told.Resends || b.content.Tickets == 0 && told.Tickets != 0)
+}
+
+// wasRejected reports whether the mail server has rejected the message that is due.
+func (b *booking) wasRejected() bool {
+	last := b.log.Rejected()
+	return last != nil && last.Content == b.content
+}
+
+// kind returns the kind of the message that is due.
+func (b *booking) kind() mail.Kind {
+	now := b.content
+	told, before := b.log.Told()
+	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })
+	switch {
+	case !before && b.stored.Imported && now.Resends == 0:
+		return baseline
+	case now.Tickets == 0 && cancelled:
+		return mail.EventCancelled
+	case now.Tickets == 0:
+		return mail.OrderCancelled
+	case now.Address != told.Address:
+		return mail.Tickets
+	case now.Tickets != told.Tickets && now.Dates != told.Dates && cancelled:
+		return mail.EventCancelled
+	case now.Tickets != told.Tickets:
+		return mail.OrderChanged
+	case now.Dates != told.Dates:
+		return mail.EventPostponed
+	}
+	return mail.Tickets
+}
+
+// messageID is the same for each attempt to send the message that is due, so that mail programs can drop a duplicate.
+func (b *booking) messageID() string {
+	c := b.content
+	sum := sha256.Sum256(fmt.Appendln(nil, b.order.BookingID, b.log.Accepted, c.Address, c.Tickets, c.Dates, c.Resends))
+	return fmt.Sprintf("%x", sum[:16])
+}

@@ -1,0 +1,129 @@
+package mailing
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// DescribeEvent returns an event as messages have it, without tickets.
+func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
+	if err = txn.Read(ctx, ref, func(v txn.View) error {
+		s, c := &v.Settings, v.Office.Cancellation(v.No)
+		ev = mail.Event{
+			EventID: v.ID, Name: s.Name, StartsAt: s.StartsAt.In(localtime.Zone(s.Timezone)), AllDay: s.ShowTime == "",
+			Cancelled: c.At != 0, CancelReason: c.Reason, Refunds: c.Refund,
+		}
+		return nil
+	}); err == nil {
+		ev.Venue, _, err = venues.Read(ref.Replicas, ref.Settings.VenueID)
+	}
+	return ev, err
+}
+
+// AboutEvent returns a message that has an event and its venue.
+func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.Message, error) {
+	ev, err := DescribeEvent(ctx, ref)
+	m := &mail.Message{Kind: kind, Event: &ev}
+	if err == nil {
+		m.Venue, m.Logo, err = venues.Read(ref.Replicas, ref.Settings.VenueID)
+	}
+	return m, err
+}
+
+// offer returns the message for a party of a waiting list, or nil if its offer has ended or it gets no mail.
+func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
+	var p boxoffice.Party
+	open := false
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		p, open = v.Office.Party(v.No, f.About)
+		open = open && p.Status == boxoffice.PartyOffered && p.Contact.Email != "" && getsMail(v.Event, p.Holder)
+		return nil
+	}); err != nil || !open {
+		return nil, err
+	}
+	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
+	m.ID, m.To, m.Language = strings.ReplaceAll(f.ID(), "_", ""), p.Contact.Email, p.Contact.Language
+	m.Quantity, m.ExpiresAt = int(p.Wish.Quantity), time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
+	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
+		ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
+		m.Link, err = s.link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), m.To)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: ref.ID, SendMail: func(ctx context.Context) error { return s.send(ctx, m) }}, nil
+}
+
+// queueAffected puts those bookings into the feed again for which the change seq of their event has made a message due. It is safe
+// to repeat.
+func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) error {
+	for n, more := uint32(1), true; more; {
+		var candidates []uint32
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			e := v.Inventory()
+			for end := min(n+boxoffice.MaxQueuedMail-1, e.Bookings()); n <= end; n++ {
+				// A booking with a later change gets its turn anyway. The order of a bundle may be with another event.
+				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 || b.Seq < seq && isFollowed(v, n)) {
+					candidates = append(candidates, n)
+				}
+			}
+			if more = n <= e.Bookings(); v.Office.Cancellation(v.No).Refund { // each booking is about to change, and gets its refund then
+				candidates, more = nil, false
+			}
+			return ctx.Err()
+		}); err != nil {
+			return err
+		}
+		if err := s.queueIfDue(ctx, ref, candidates); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// queueIfDue queues the whole bookings that contain some bookings of an event.
+func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []uint32) error {
+	var due []records.Ref
+	for _, n := range numbers {
+		whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: n})
+		var b *booking
+		if err == nil {
+			b, err = s.read(ctx, whole, false)
+		}
+		if err != nil && !errors.Is(err, inventory.ErrUnknownBooking) {
+			return err
+		}
+		if b != nil && b.isDue() && !b.wasRejected() {
+			due = append(due, whole)
+		}
+	}
+	for len(due) > 0 { // one command for each first event
+		first := due[0].Event
+		cmd := &boxoffice.QueueMail{Event: first.No}
+		for _, b := range due {
+			if b.Event.ID == first.ID {
+				cmd.Bookings = append(cmd.Bookings, b.Number)
+			}
+		}
+		if _, err := ref.Replicas.Commit(ctx, first.Group, cmd); err != nil {
+			return err
+		}
+		due = slices.DeleteFunc(due, func(b records.Ref) bool { return b.Event.ID == first.ID })
+	}
+	return nil
+}

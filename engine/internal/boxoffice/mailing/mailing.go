@@ -1,0 +1,187 @@
+// Package mailing decides which mail is due, and hands it to the engine's mail.Sender.
+//
+// No message is stored. A booking's mail log has hashes of what its buyer was last told, and a message is due while the booking
+// differs from them (due.go). The outbox of package webhooks asks about each booking that appears in the feed, and retries. So
+// quick changes make one message, a restored cluster sends only what its backup had not, and an erased order gets nothing.
+//
+// Codes and sign-in links are useless after minutes, and anybody can ask for them, so they bypass the log (direct.go).
+package mailing
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	sendTimeout = time.Minute
+	noteTimeout = 2 * time.Second // for one attempt to log that a message was sent
+)
+
+// Service sends the mail of an engine.
+type Service struct {
+	Catalog *catalog.Catalog
+	Jobs    *jobs.Runner
+	Logger  *slog.Logger
+	Wall    func() time.Time
+	// Send is mail.Sender.Send; nil if the engine sends no mail.
+	Send func(context.Context, *mail.Message) error
+	// Order returns a booking's ids, money, events and tickets. The tickets have QR codes only if signed is true.
+	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
+
+	direct directQueue
+}
+
+// Message is webhooks.Config.Mail.
+func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
+	relevant := f.Kind != inventory.NewsEventDeleted
+	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
+		relevant = relevant && o.Seats().NewestPlace(&f.FeedEntry) == f.Seq && (f.Kind.IsNews() || o.Order(f.Event, f.Booking).Email != "")
+	}); err != nil || !relevant {
+		return nil, err
+	}
+	ref, err := s.Catalog.ByNumber(ctx, f.Group, f.Event)
+	// A replica that is behind, or a leader that was deposed, would send old news or send them twice.
+	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
+	switch {
+	case errors.Is(err, shard.ErrUnknownEvent):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case f.Kind == inventory.NewsOffered:
+		return s.offer(ctx, ref, f)
+	case f.Kind.IsNews():
+		return nil, s.queueAffected(ctx, ref, f.Seq)
+	}
+	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: f.Booking}, f)
+}
+
+// getsMail reports whether an event's settings give a holder mail.
+func getsMail(ref *catalog.Event, holder string) bool {
+	to := ref.Settings.MailTo
+	return to == eventspec.MailToEveryone || to != eventspec.MailToNobody && guests.IsHolder(holder)
+}
+
+func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks.Entry) (*webhooks.Message, error) {
+	b, err := s.read(ctx, ref, true)
+	if b == nil || !b.isDue() {
+		return nil, err
+	}
+	kind := b.kind()
+	if kind == baseline {
+		return nil, s.note(ctx, b, kind, 0)
+	}
+	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
+	if m.Orders[0].Link, err = s.link(ctx, b.order.BookingID, m.To); err != nil {
+		return nil, err
+	}
+	if m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, ref.Event.Settings.VenueID); err != nil {
+		return nil, err
+	}
+	return &webhooks.Message{ID: f.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
+		err := s.send(ctx, m)
+		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
+			_ = s.note(ctx, b, kind, max(rejected.Code, 1)) // the dead letter records the rejection too
+		} else if err == nil {
+			return s.note(ctx, b, kind, 0)
+		}
+		return err
+	}}, nil
+}
+
+func (s *Service) send(ctx context.Context, m *mail.Message) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	return s.Send(ctx, m)
+}
+
+// note adds a message to a booking's mail log. It retries until ctx ends, and tries once even then, because the message would
+// otherwise be sent again.
+func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
+	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
+	for {
+		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
+		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)
+		if err != nil {
+			select { // not Jobs.Sleep: the caller may be no job
+			case <-attempt.Done():
+			case <-ctx.Done():
+			}
+		}
+		if cancel(); err == nil || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+func (s *Service) link(ctx context.Context, id, email string) (string, error) {
+	secret, err := guests.EnsureSecret(ctx, s.Catalog.Replicas, s.Wall())
+	if err != nil {
+		return "", err
+	}
+	return guests.Link(&secret.Signing, id, email), nil
+}
+
+// Log returns the messages about a booking, with the one that is due.
+func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
+	ctx = replicas.OneRead(ctx)
+	out := mail.Log{BookingID: ref.Event.BookingID(ref.Number), Items: []mail.LogEntry{}}
+	var log boxoffice.MailLog
+	var email string
+	if err := txn.Read(ctx, ref.Event, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, ref.Number) {
+			return inventory.ErrUnknownBooking
+		}
+		log, email = v.Office.MailLog(v.No, ref.Number), v.Office.Order(v.No, ref.Number).Email
+		return nil
+	}); err != nil {
+		return mail.Log{}, err
+	}
+	b, err := s.read(ctx, ref, false)
+	if b != nil {
+		log, email = b.log, b.stored.Email // a message may have been sent between the two reads
+	}
+	for _, m := range log.Mails {
+		if kindOf(m.Kind) != baseline {
+			out.Items = append(out.Items, logEntry(&m, out.BookingID, email))
+		}
+	}
+	if b != nil && b.isDue() && !b.wasRejected() && b.kind() != baseline {
+		out.Items = append(out.Items, mail.LogEntry{Kind: b.kind(), Status: mail.Queued, To: email})
+	}
+	return out, err
+}
+
+func logEntry(m *boxoffice.Mail, bookingID, email string) mail.LogEntry {
+	entry := mail.LogEntry{Kind: kindOf(m.Kind), Status: mail.Sent, At: time.UnixMilli(m.At).UTC(), ReplyCode: int(m.Reply)}
+	if m.Reply != 0 {
+		entry.Status = FailureStatus(entry.ReplyCode)
+	}
+	if m.Content.Address == addressHash(bookingID, email) {
+		entry.To = email
+	}
+	return entry
+}
+
+// FailureStatus returns the status of a message that failed with an SMTP reply code.
+func FailureStatus(code int) mail.Status {
+	if webhooks.RetriesMail(code) {
+		return mail.Deferred
+	}
+	return mail.Rejected
+}

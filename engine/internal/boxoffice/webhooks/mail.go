@@ -1,0 +1,133 @@
+package webhooks
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+)
+
+// The mail server is a receiver like a shop's, but its messages go to different people, so their order does not matter. Several
+// are sent at a time, and one that is rejected is dead-lettered at once. If the rejection was temporary, it is retried from there.
+
+// MailSubscriber is the id under which the logs have the position and the dead letters of mail.
+var MailSubscriber = [16]byte{'m', 'a', 'i', 'l'}
+
+const (
+	// mailAtOnce is how many messages of one group are sent at a time.
+	mailAtOnce = 4
+	// The backoff of a deferred message is its age, within these limits.
+	minMailBackoff, maxMailBackoff = 2 * time.Second, time.Hour
+	// rejectedMailKept is how long a rejected message stays among the dead letters. Its booking's mail log has it for good.
+	rejectedMailKept = 7 * 24 * time.Hour
+	// mailHopelessAfter is the age at which a deferred message may be dropped from a full list.
+	mailHopelessAfter = 24 * time.Hour
+)
+
+// RetriesMail reports whether a message that failed with this SMTP reply code, or 0 for no reply, is retried automatically.
+func RetriesMail(code int) bool { return code < 500 }
+
+func (o *Outbox) newMailReceiver() *receiver {
+	r := o.newReceiver(MailSubscriber, &Hook{News: true, Imported: true}, nil)
+	r.log, r.setAsideAfter = o.Logger, 0
+	return r
+}
+
+// startMail starts the delivery of a group's mail, and the job that looks after its dead letters.
+func (o *Outbox) startMail(term *jobs.Runner, group int) {
+	if o.mail == nil {
+		return
+	}
+	d := o.newDelivery(o.mail, group)
+	term.Go(func() { d.run(term.Context()) })
+	var due int64
+	var newest *deadLetterRecord
+	term.Poll(time.Second, func() time.Duration {
+		last, now := o.mail.lastDeadLetter.Load(), o.Replicas.Reader(group).Now()
+		if o.mail.delivers[group].Load() && (now >= due || last != newest) {
+			due, newest = d.reviewDeadMail(term.Context(), now), last
+		}
+		return jobs.Never
+	})
+}
+
+// reviewDeadMail retries deferred messages and drops rejected ones when their time has come. It returns when to call it again.
+// Both times are in unix ms of log time.
+func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
+	next = now + time.Minute.Milliseconds()
+	letters, _ := d.outbox.deadLetters(d.group, [][16]byte{MailSubscriber}) // a halted replica has none
+	for i := range letters {
+		a, step, wait := &letters[i].Aside, shard.AsideDrop, rejectedMailKept
+		if RetriesMail(int(a.Status)) {
+			step, wait = shard.AsideRetry, min(max(ageAtFailure(a), minMailBackoff), maxMailBackoff)
+		}
+		switch due := a.Since + wait.Milliseconds(); {
+		case a.Retry:
+		case due > now:
+			next = min(next, due)
+		default:
+			if _, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: a.Seq, Step: step}); err != nil {
+				return now
+			}
+		}
+	}
+	return next
+}
+
+func ageAtFailure(a *shard.AsideInfo) time.Duration {
+	return time.Duration(a.Since-a.At) * time.Millisecond
+}
+
+// dropHopelessMail makes room in a full list of dead letters, so that wrong addresses cannot block the mail of others. It returns
+// false if every message in the list may still be delivered.
+func (d *delivery) dropHopelessMail(ctx context.Context) bool {
+	letters, _ := d.outbox.deadLetters(d.group, [][16]byte{MailSubscriber})
+	for i := range letters {
+		if a := &letters[i].Aside; !RetriesMail(int(a.Status)) && !a.Retry || ageAtFailure(a) > mailHopelessAfter {
+			_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: a.Seq, Step: shard.AsideDrop})
+			return err == nil
+		}
+	}
+	return false
+}
+
+// sendMailAhead sends the mail for the bookings in buf several at a time, while the server is up. A message that fails is left to
+// deliver, which tries it again at its turn.
+func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
+	if !d.to.isMail() || len(d.buf) < 2 {
+		return
+	}
+	done := make([]bool, len(d.buf))
+	var taken atomic.Int64
+	var senders sync.WaitGroup
+	for range mailAtOnce {
+		senders.Go(func() {
+			for i := int(taken.Add(1)) - 1; i < len(d.buf) && ctx.Err() == nil; i = int(taken.Add(1)) - 1 {
+				if d.buf[i].Kind.IsNews() || d.probed[d.buf[i].Seq] {
+					continue
+				}
+				pass, up := d.to.gate.EnterIfUp()
+				if !up {
+					return
+				}
+				item, err := d.message(ctx, feed, &d.buf[i])
+				if item == nil {
+					pass.Drop()
+				}
+				if err != nil {
+					return
+				}
+				done[i] = item == nil || d.send(ctx, pass, item).accepted
+			}
+		})
+	}
+	senders.Wait()
+	for i := range done {
+		if done[i] {
+			d.probed[d.buf[i].Seq] = true
+		}
+	}
+}

@@ -1,0 +1,19 @@
+package input
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+var languageTag = regexp.MustCompile(`^[A-Za-z]{2,3}(-[A-Za-z0-9]{1,8})*$`)
+
+// Language returns a language as a BCP 47 tag. It may be empty. The form de_AT of Java and PHP is accepted too.
+func Language(text string) (string, error) {
+	tag := strings.ReplaceAll(strings.TrimSpace(text), "_", "-")
+	if tag != "" && (len(tag) > boxoffice.MaxLanguage || !languageTag.MatchString(tag)) {
+		return "", Invalid("language", "is not a language tag, such as en or de-AT")
+	}
+	return tag, nil
+}

@@ -1,0 +1,199 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// SendsMail reports whether the engine has a Config.Mail.
+//
+//go:noinline
+func (eng *Engine) SendsMail() bool { return instanceOf(eng).cfg.Mail != nil }
+
+// MailLog returns the latest messages about a booking. Errors: ErrUnknownBooking, read errors.
+func (eng *Engine) MailLog(ctx context.Context, bookingID string) (mail.Log, error) {
+	e := instanceOf(eng)
+	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return mail.Log{}, err
+	}
+	return e.mail.Log(ctx, records.Ref{Event: ref, Number: n})
+}
+
+// ResendMail queues a message with a booking's tickets, or with its cancellation. To correct an address, use ChangeBooking, which
+// sends them by itself. Errors: ErrUnknownBooking, mail.ErrOff, *InvalidError, idempotency errors, and consensus errors.
+func (eng *Engine) ResendMail(ctx context.Context, r mail.Resend) (mail.Log, error) {
+	e := instanceOf(eng)
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return mail.Log{}, err
+	}
+	if e.cfg.Mail == nil {
+		return mail.Log{}, mail.ErrOff
+	}
+	return commit(ctx, txn.Op[mail.Log]{
+		Event: ref, Key: idempotencyKey(ctx, "resend mail", r.IdempotencyKey), Fields: []string{r.BookingID},
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+			if err == nil && b.Email == "" {
+				err = input.Invalid("email", "the booking has no e-mail address: add one first")
+			}
+			return &boxoffice.QueueMail{Event: ref.No, Bookings: []uint32{n}, Resend: true, Key: key}, err
+		},
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (mail.Log, error) {
+			return e.mail.Log(ctx, records.Ref{Event: ref, Number: n})
+		},
+	})
+}
+
+// FailedMail lists the dead-lettered mail of the caller's venues. Errors: *InvalidError, read errors.
+func (eng *Engine) FailedMail(ctx context.Context, q mail.FailedQuery) (mail.FailedPage, error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
+		return mail.FailedPage{}, err
+	}
+	found, next, incomplete, err := e.outbox.Failed(ctx, [][16]byte{webhooks.MailSubscriber}, identityFrom(ctx), q.After, q.Limit)
+	page := mail.FailedPage{Items: []mail.Failed{}, Next: next, Incomplete: incomplete}
+	for _, f := range found {
+		code := int(f.Aside.Status)
+		item := mail.Failed{EventID: f.EventID, BookingID: f.BookingID, Status: mailing.FailureStatus(code), ReplyCode: code, At: unixMilli(f.Aside.Since)}
+		if f.Aside.Retry {
+			item.Status = mail.Deferred
+		}
+		page.Items = append(page.Items, item)
+	}
+	return page, err
+}
+
+// RetryMail tries the dead-lettered mail of all venues again, and returns how many messages that is. It is safe to retry. Errors:
+// consensus errors.
+func (eng *Engine) RetryMail(ctx context.Context) (int, error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx); err != nil {
+		return 0, err
+	}
+	return e.outbox.ResendOrDrop(ctx, [][16]byte{webhooks.MailSubscriber}, nil, shard.AsideRetry)
+}
+
+// SendOrderLinks sends an address the links to its orders for a venue's coming events, if it has any that get mail. It searches in
+// the background, so the caller learns nothing. It has no rate limit of its own. Errors: *InvalidError, mail.ErrOff, ErrOverloaded.
+func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
+	e := instanceOf(eng)
+	var badEmail, badLanguage error
+	if q.Email, badEmail = billing.Email(q.Email); q.Email == "" {
+		badEmail = cmp.Or[error](badEmail, input.Invalid("email", "is required"))
+	}
+	q.Language, badLanguage = input.Language(q.Language)
+	if err := e.checkReady(ctx, input.CheckID("venue_id", q.VenueID), badEmail, badLanguage); err != nil {
+		return err
+	}
+	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) {
+		ctx = replicas.OneRead(ctx)
+		found, err := e.comingBookings(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		return e.mail.OrderLinks(ctx, q, found)
+	})
+}
+
+// comingBookings searches the next input.MaxPage events of a venue, in the order of their dates.
+func (e *instance) comingBookings(ctx context.Context, q mail.OrderSearch) (found []records.Ref, _ error) {
+	from := e.cfg.Clock.Wall().UTC().AddDate(0, 0, -2).Format(time.DateOnly) // last night, in any time zone
+	coming, err := e.Events(ctx, EventFilter{VenueID: q.VenueID, From: from, Status: EventOpen, Limit: input.MaxPage})
+	seen := make(map[string]bool)
+	for i := range coming.Items {
+		page, err := e.Bookings(ctx, BookingQuery{EventID: coming.Items[i].EventID, Email: q.Email, Status: BookingBooked})
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range page.Items {
+			ref, n, err := e.find(ctx, catalog.BookingID(b.BookingID))
+			if err != nil {
+				return nil, err
+			}
+			if !seen[b.BookingID] {
+				found, seen[b.BookingID] = append(found, records.Ref{Event: ref, Number: n}), true
+			}
+		}
+	}
+	return found, err
+}
+
+// newMailing returns the service that sends the engine's mail.
+func (e *instance) newMailing() *mailing.Service {
+	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder}
+	if sender := e.cfg.Mail; sender != nil {
+		s.Send = func(ctx context.Context, m *mail.Message) error {
+			return e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
+		}
+	}
+	return s
+}
+
+// mailOrder is mailing.Service.Order.
+func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (o mail.Order, _ error) {
+	b, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, false)
+	tickets := convert(b.Tickets, func(t Ticket) SignedTicket { return SignedTicket{Ticket: t} })
+	if err == nil && signed {
+		tickets, err = e.sign(ctx, b.Tickets, b.Code)
+	}
+	if err != nil {
+		return o, err
+	}
+	if o = (mail.Order{BookingID: b.BookingID, Code: b.Code}); b.Ledger != nil {
+		l := b.Ledger
+		o.Amount, o.Refunded, o.Owed = moneyOrNil(l.Paid, l.Currency), moneyOrNil(l.Refunded-l.Owed, l.Currency), moneyOrNil(l.Owed, l.Currency)
+	}
+	for _, id := range slices.Compact(append([]string{b.EventID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
+		event, err := e.catalog.Event(ctx, id)
+		if err != nil {
+			return o, err
+		}
+		ev, err := mailing.DescribeEvent(ctx, event)
+		if err != nil {
+			return o, err
+		}
+		for i := range tickets {
+			if tickets[i].EventID == id && !ev.Cancelled {
+				ev.Tickets = append(ev.Tickets, mailTicket(event, &tickets[i]))
+			}
+		}
+		o.Events = append(o.Events, ev)
+	}
+	return o, nil
+}
+
+func moneyOrNil(amount int64, currency string) *Money {
+	if amount <= 0 {
+		return nil
+	}
+	return &Money{Amount: amount, Currency: currency}
+}
+
+func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
+	out := mail.Ticket{
+		TicketID: t.TicketID, QRCode: t.Signed, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
+		Type: cmp.Or(ref.Settings.TicketTypeInfo[t.TicketType].DisplayName, t.TicketType), Name: t.Name, Price: t.Price,
+	}
+	if no, ok := ref.Chart.FindArea(t.AreaID); ok {
+		out.Area = cmp.Or(ref.Chart.Areas()[no].Name, t.AreaID)
+	}
+	return out
+}

@@ -1,0 +1,114 @@
+// Package mail defines the messages that an engine sends to buyers and staff. The engine decides what to say and when. A [Sender]
+// writes the text and delivers it: package transport/mailer has one for SMTP, or implement your own.
+package mail
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/venue"
+)
+
+// ErrOff means that the engine has no Sender.
+var ErrOff = errors.New("usher: this server sends no mail")
+
+// Sender delivers messages. Send is called from several goroutines at once, and must return when ctx ends.
+type Sender interface {
+	// Send returns nil once a mail server has accepted the message, and a *RejectedError if the message or its recipient is at
+	// fault. Any other error means that the server is down or misconfigured, and makes all messages wait. Errors are logged, so
+	// they must not contain the recipient.
+	Send(ctx context.Context, m *Message) error
+}
+
+// RejectedError means that the mail server works, but does not accept one message.
+type RejectedError struct {
+	// Code is the SMTP reply code. After one from 400 to 499, the message is retried.
+	Code int
+	// Reason is for the log.
+	Reason string
+}
+
+func (e *RejectedError) Error() string {
+	return fmt.Sprintf("the message was rejected with %d: %s", e.Code, e.Reason)
+}
+
+// Kind says what a message is about.
+type Kind string
+
+// The kinds of messages. The first five have one element in Message.Orders, with all tickets that are valid now.
+const (
+	Tickets        Kind = "tickets"
+	OrderChanged   Kind = "order_changed"
+	OrderCancelled Kind = "order_cancelled"
+	EventPostponed Kind = "event_postponed" // to any other time, even an earlier one
+	EventCancelled Kind = "event_cancelled" // an order for several events may still have tickets for the others
+	WaitlistOffer  Kind = "waitlist_offer"  // has Event, Quantity, Link and ExpiresAt
+	OrderLinks     Kind = "order_links"     // the response to "Find my tickets": has Orders, whose tickets lack QRCode
+	GuestCode      Kind = "guest_code"      // has Event, Code and ExpiresAt
+	StaffSignIn    Kind = "staff_sign_in"   // has Name, Link and ExpiresAt, and no Venue
+)
+
+// Message is one message to one person. Its texts come from buyers and organizers, so a Sender must escape them.
+type Message struct {
+	// ID is made of letters and digits. A message that is sent again after a failure has the same one.
+	ID   string
+	Kind Kind
+	// To is the recipient's address as they have typed it. It may be malformed, and must never be read as a list.
+	To       string
+	Name     string // of the recipient; may be empty
+	Language string // a BCP 47 tag; empty: that of Venue, or else English
+	Venue    venue.Profile
+	Logo     venue.Logo
+
+	Orders []Order
+
+	Event    *Event
+	Quantity int
+	Code     string
+	// Link is the token that opens the offer, or that signs in. An offer to a shop's buyer has none.
+	Link      string
+	ExpiresAt time.Time
+}
+
+// Order is a booking as its buyer sees it.
+type Order struct {
+	BookingID string
+	Code      string // short, for people to read out
+	Link      string // the token that opens the order
+	Events    []Event
+	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
+	Sequence int
+
+	Amount   *payment.Money // what was paid; nil: nothing
+	Refunded *payment.Money // what has been paid back, or is on its way through the payment provider; nil: nothing
+	Owed     *payment.Money // what the venue has yet to pay back itself, as at its counter; nil: nothing
+}
+
+// Event is an event that a message is about.
+type Event struct {
+	EventID  string
+	Name     string // may be empty
+	Venue    venue.Profile
+	StartsAt time.Time // in the event's time zone
+	AllDay   bool      // it has a date, but no time
+	Tickets  []Ticket  // those of the order that are valid
+
+	Cancelled    bool
+	CancelReason string
+	Refunds      bool // the cancellation refunds all orders
+}
+
+// Ticket admits one person.
+type Ticket struct {
+	TicketID string
+	QRCode   string // the text to encode
+	// A ticket has a seat or, for standing room, the name of an area.
+	Section, Row, Number, Area string
+	Category                   string
+	Type                       string // the display name of its ticket type; may be empty
+	Name                       string // of the attendee; may be empty
+	Price                      *payment.Money
+}

@@ -1,0 +1,61 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+func (a *API) mailRoutes() []Route {
+	b := a.Backend
+	return []Route{
+		dispatch.Public("/v1/mail", access.See, a.mailStatus).If(b.SendsMail != nil),
+		dispatch.Define("GET", "/v1/mail/failed", access.Read, scope.None, readFailedMailQuery, b.FailedMail, dispatch.OK).Costly(), // the engine limits it to the caller
+		dispatch.Define("POST", "/v1/mail/retry", access.Govern, scope.None, readMailRetry, a.retryMail, messageCount).Costly().If(b.RetryMail != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/mail", access.Read, scope.Booking, dispatch.ReadID("booking_id"), b.MailLog, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/mail", access.Run, scope.Booking, readResend, b.ResendMail, accepted),
+		dispatch.Define("POST", "/v1/venues/{venue_id}/order-links", access.See, scope.None, readOrderSearch, a.sendOrderLinks, accepted).If(b.SendOrderLinks != nil),
+	}
+}
+
+func accepted[T any](v T) Response { return Response{Status: http.StatusAccepted, Value: v} }
+
+func (a *API) mailStatus(c *Request) (Response, error) {
+	return dispatch.OK(map[string]bool{"enabled": a.Backend.SendsMail()}), c.Decoded()
+}
+
+func readFailedMailQuery(c *Request) (q mail.FailedQuery) {
+	q.After, q.Limit = c.Query().Page()
+	return q
+}
+
+func readMailRetry(c *Request) struct{} {
+	c.IdempotencyKey() // checked, but not used: a retry changes nothing
+	return struct{}{}
+}
+
+func (a *API) retryMail(ctx context.Context, _ struct{}) (int, error) {
+	return a.Backend.RetryMail(ctx)
+}
+
+func readResend(c *Request) mail.Resend {
+	return mail.Resend{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+func readOrderSearch(c *Request) mail.OrderSearch {
+	body := c.Body()
+	c.IdempotencyKey() // checked, but not used: nothing is stored
+	return mail.OrderSearch{VenueID: c.Path("venue_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}
+}
+
+func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{}, error) {
+	if err := a.Limiter.Mail(engine.CallerFrom(ctx), mail.OrderLinks, q.Email); err != nil {
+		return struct{}{}, err
+	}
+	return struct{}{}, a.Backend.SendOrderLinks(ctx, q)
+}
