@@ -371,7 +371,8 @@ type VenueFilter struct {
 // Venue is a venue in a list.
 type Venue struct {
 	VenueID string `json:"venue_id"`
-	Events  int    `json:"events"` // also ended and cancelled ones
+	Events  int    `json:"events"`         // also ended and cancelled ones
+	Name    string `json:"name,omitempty"` // from its profile
 }
 
 // VenuePage is one page of venues; Next is empty on the last page.
@@ -380,7 +381,7 @@ type VenuePage struct {
 	Next  string  `json:"next,omitempty"`
 }
 
-// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event. Errors: as for Charts.
+// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event or a profile. Errors: as for Charts.
 func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
@@ -395,7 +396,11 @@ func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error)
 		list, page.Next = list[:f.Limit], list[f.Limit-1].ID
 	}
 	for _, v := range list {
-		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events})
+		p, err := e.profiles.Profile(e.replicas, v.ID)
+		if err != nil {
+			return VenuePage{}, err
+		}
+		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events, Name: p.Name})
 	}
 	return page, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
@@ -53,6 +54,7 @@ type instance struct {
 	payments   *checkout.Service
 	queues     *queue.Queues
 	doorLists  tickets.Lists
+	profiles   venues.Cache
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set
 	metrics    *metrics.Counts
 	backups    sync.Mutex          // held while a backup is made

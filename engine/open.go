@@ -90,6 +90,9 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	})
 	e.mail = e.newMailing()
+	if cfg.Mail != nil {
+		e.access.UseMail(e.mail.Post)
+	}
 	if t := e.replicas.Tracer; t != nil {
 		t.OnPropose = e.payments.NoteCause
 	}

@@ -109,7 +109,7 @@ func (c *callers) knowsKeys() error {
 	return keysUnknownErr
 }
 
-// withKeyRoutes serves the routes for keys, sessions and the audit log beside h, since a new server's first key is made here. They have
+// withKeyRoutes serves the routes for keys, sessions, staff and the audit log beside h, since a new server's first key is made here. They have
 // no rate limit or budget, so that a stolen key cannot keep its owner from revoking it.
 func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config

@@ -72,11 +72,14 @@ func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
 const nearEvents = 10
 
 // shownEvent returns the event that the page will show: the one in the page's URL, otherwise the next one whose sale
-// has not ended, otherwise the first one.
+// has not ended, otherwise the first one. A venue's page shows none.
 func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 	if id := r.URL.Query().Get("event"); id != "" {
 		ev, err := s.reader.Event(r.Context(), id)
 		return ev, err == nil
+	}
+	if r.URL.Query().Get("venue") != "" {
+		return ev, false
 	}
 	now := time.Now()
 	near, err := s.reader.Events(r.Context(), engine.EventFilter{From: now.UTC().AddDate(0, 0, -2).Format(time.DateOnly), Limit: nearEvents})

@@ -124,7 +124,6 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	s.reader, s.origins = b.Reader, newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
-	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers)
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err
@@ -140,6 +139,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if err != nil {
 		return err
 	}
+	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers, limiter)
 	onSockets := socketCallers{s.callers, limiter}
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
@@ -43,8 +44,11 @@ func (c SignIn) validate() error {
 	return checkOrigin("SignIn.URL", c.URL)
 }
 
-func newSessions(cfg *Config, c *callers) *sessions.Service {
-	s := &sessions.Service{Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, RequireURL: cfg.SignIn.RequireURL, TLS: cfg.TLS != nil, Keyless: c.keylessMay}
+func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Service {
+	s := &sessions.Service{
+		Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, RequireURL: cfg.SignIn.RequireURL, TLS: cfg.TLS != nil,
+		Limiter: limiter, Keyless: c.keylessMay,
+	}
 	if c.hasSessions() {
 		s.Access = c.access
 	}

@@ -7,6 +7,8 @@
 //	recognise     authenticates a caller by a key or a token
 //	session       a session and its secret
 //	sessions      starts, lists and revokes sessions and one-time links
+//	staff         the list of people who sign in by mail
+//	staff_links   sends them their links
 //	identity      an authenticated caller
 //	token         the tokens of buyers
 //	token_fast    verifies the usual tokens without the JWT library

@@ -37,7 +37,8 @@ type service struct {
 	replicas cluster
 	ready    func(context.Context) error // returns nil while the engine is open
 	now      func() time.Time
-	audience string // that buyers' tokens must name; "": any
+	post     postFunc // nil: the engine sends no mail
+	audience string   // that buyers' tokens must name; "": any
 
 	ring    atomic.Pointer[ring]
 	used    sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id

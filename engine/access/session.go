@@ -41,7 +41,7 @@ type Person struct {
 	Name   string // for the audit log
 	Role   Role   // any of [Roles] but Gateway
 	Venues []string
-	// Subject identifies the person at an identity provider. Links have none.
+	// Subject identifies the person at an identity provider. That of a link is the [Staff.StaffID] with whose removal it ends.
 	Subject string
 }
 

@@ -35,7 +35,8 @@ func (a *service) started(s *directory.Session, secret string) Started {
 // NewLink is a request for a one-time link.
 type NewLink struct {
 	Person
-	// By is who asks for the link. The link and its session end with that caller's key, or with the key behind that caller's session.
+	// By is who asks for the link. The link and its session end with that caller's key, or with the key or the member of staff
+	// behind that caller's session.
 	By *Identity
 	// Validity is how long the link can be used, and Length how long its session lasts from then on. 0 means the default.
 	Validity, Length time.Duration
@@ -57,13 +58,21 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 	if s.KeyID, err = a.keyBehind(n.By); err != nil {
 		return Link{}, err
 	}
-	var token string
-	token, s.Secret = newSecret(linkPrefix, s.ID)
-	s.Link, s.Length = true, cmp.Or(n.Length, DefaultSessionLength).Milliseconds()
+	if maker, _ := a.session(n.By.SessionID()); maker != nil && maker.Link { // without a directory, the proposal fails too
+		s.Subject = cmp.Or(maker.Subject, s.Subject) // or else an admin could outlast their removal
+	}
+	token := makeLink(s, n.Length)
 	if err := a.putSession(ctx, s, cmp.Or(n.Validity, DefaultLinkValidity)); err != nil {
 		return Link{}, err
 	}
 	return Link{describeSession(s), token}, nil
+}
+
+// makeLink turns a new session into an unused link.
+func makeLink(s *directory.Session, length time.Duration) (token string) {
+	token, s.Secret = newSecret(linkPrefix, s.ID)
+	s.Link, s.Length = true, cmp.Or(length, DefaultSessionLength).Milliseconds()
+	return token
 }
 
 func checkLength(field string, length, limit time.Duration) error {

@@ -154,6 +154,24 @@ unknown_session:
   group: Callers
   cause: 'No session has this id. A session is forgotten some time after it has expired.'
   do: 'List the sessions with `GET /v1/sessions`.'
+unknown_staff:
+  status: 404
+  title: No such member of staff
+  group: Callers
+  cause: 'Nobody on the staff list has this id. The person may have been removed.'
+  do: 'List the staff with `GET /v1/staff`.'
+staff_exists:
+  status: 409
+  title: The address is already on the staff list
+  group: Callers
+  cause: 'Another entry has this e-mail address, in any letter case.'
+  do: 'Change that entry, or use another address.'
+too_many_staff:
+  status: 409
+  title: The staff list is full
+  group: Callers
+  cause: 'The staff list has 5,000 people.'
+  do: 'Remove those who have left.'
 too_many_sessions:
   status: 409
   title: There are too many sessions

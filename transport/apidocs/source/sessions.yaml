@@ -75,6 +75,30 @@ paths:
           headers:
             Set-Cookie: {$ref: '#/components/headers/SessionCookie'}
       x-errors: [origin_not_allowed, not_found]
+  /v1/sign-in/mail:
+    post:
+      operationId: mailSignInLink
+      tags: [Sessions]
+      x-right: see
+      summary: Ask for a link by mail
+      description: |
+        Sends a one-time link to an address on the [staff list](/docs/api/staff). The link is valid for 15 minutes. The address is
+        looked up in the background, so the response does not tell whether it is on the list. Requests are
+        [limited](/docs/operations/rate-limits) by recipient and by IP address.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SignInMailRequest'}
+            example: {email: ada@example.org}
+      responses:
+        '202':
+          description: The request is accepted
+          content:
+            application/json:
+              schema: {type: object, properties: {}}
+              example: {}
+      x-errors: [mail_off, origin_not_allowed, not_found]
   /v1/sign-in/oidc:
     post:
       operationId: beginSignIn
@@ -122,7 +146,7 @@ paths:
       summary: Create a one-time link
       description: |
         Creates a session that starts when somebody opens its link. The link and the session end with the caller's key, or with the
-        key from which the caller's own session was made.
+        key or the [member of staff](/docs/api/staff) behind the caller's own session.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       requestBody:
@@ -175,6 +199,14 @@ components:
         sessions: {type: boolean, description: 'False if an application that embeds Usher authenticates the callers itself.'}
         keyless: {type: string, enum: [everything, public, nothing], description: 'What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.'}
         provider: {type: string, description: The identity provider's name. Absent if there is none.}
+        mail: {type: boolean, description: 'True if staff can [ask for a link by mail](#ask-for-a-link-by-mail). Otherwise absent.'}
+    SignInMailRequest:
+      type: object
+      additionalProperties: false
+      required: [email]
+      properties:
+        email: {type: string, maxLength: 254, description: In any letter case.}
+        language: {type: string, maxLength: 35, description: 'Of the message, as a BCP 47 tag. Defaults to English.'}
     SignInRequest:
       type: object
       additionalProperties: false
@@ -205,13 +237,12 @@ components:
         venues: {type: array, items: {type: string}, description: Empty for all venues.}
         method: {type: string, enum: [link, key, oidc]}
         key_id: {type: string, description: The key from which the session was made. Revoking it ends the session.}
-        subject: {type: string, description: The person's id at the identity provider.}
+        subject: {type: string, description: 'The person''s id at the identity provider. For a link, the `staff_id` of the person who got or made it.'}
         status: {type: string, enum: [unused, active], description: '`unused` until the link is opened.'}
         created_at: {type: string, format: date-time}
         expires_at: {type: string, format: date-time, description: 'When the session ends, or the link while it is unused.'}
     SignInLink:
       x-extends: Session
-      x-without: [subject]
       type: object
       required: [token, url, qr_svg]
       properties:

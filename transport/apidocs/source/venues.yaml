@@ -10,7 +10,7 @@ paths:
       tags: [Venues]
       x-right: read
       summary: List venues
-      description: Returns the venues of the caller's key, sorted by id. A key for all venues gets those that have an event.
+      description: Returns the venues of the caller's key, sorted by id. A key for all venues gets those that have an event or a profile.
       parameters:
       - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
@@ -22,7 +22,105 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/VenuePage'}
               example:
-                items: [{venue_id: metalist, events: 2}]
+                items: [{venue_id: metalist, events: 2, name: Metalist Stadium}]
+  /v1/venues/{venue_id}:
+    get:
+      operationId: venueProfile
+      tags: [Venues]
+      x-right: see
+      summary: Read a venue's profile
+      description: |
+        Returns what buyers see of a venue on its page, on tickets and in mail. Without a profile, the response has only `venue_id`,
+        whether or not the venue has events. Shared caches may keep it for a second.
+      parameters:
+      - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {$ref: '#/components/parameters/Consistency'}
+      - {$ref: '#/components/parameters/IfNoneMatch'}
+      responses:
+        '200':
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+          description: The profile
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/VenueProfile'}
+              example: {venue_id: metalist, name: Metalist Stadium, contact_email: tickets@metalist.example}
+        '304': {description: The profile has not changed.}
+    put:
+      operationId: setVenueProfile
+      tags: [Venues]
+      x-right: make
+      summary: Set a venue's profile
+      description: |
+        Replaces the profile, except for its logo. Omitted and empty fields are removed. The profile is public at once, even if the
+        venue has no published event. Up to 5,000 venues can have one.
+      parameters:
+      - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/VenueProfileRequest'}
+            example: {name: Metalist Stadium, contact_email: tickets@metalist.example}
+      responses:
+        '200':
+          description: The profile
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/VenueProfile'}
+  /v1/venues/{venue_id}/logo:
+    get:
+      operationId: venueLogo
+      tags: [Venues]
+      x-right: see
+      summary: Read a venue's logo
+      description: Returns the file as it was uploaded. Pages of any origin can show it as an image.
+      parameters:
+      - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {name: sha256, in: query, description: 'The profile''s `logo_sha256`. The response can then be cached forever. A replaced logo is not found.', schema: {type: string}}
+      - {$ref: '#/components/parameters/IfNoneMatch'}
+      responses:
+        '200':
+          description: The logo
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+          content:
+            image/png: {schema: {type: string, format: binary}}
+            image/jpeg: {schema: {type: string, format: binary}}
+        '304': {description: The logo has not changed.}
+      x-errors: [not_found]
+    put:
+      operationId: setVenueLogo
+      tags: [Venues]
+      x-right: make
+      summary: Set a venue's logo
+      description: |
+        The body is a PNG or JPEG file of at most 60 KiB, with no more pixels than 2048 × 2048. Its content determines the format,
+        whatever the `Content-Type`. Other formats are rejected, because not all mail programs show them. Errors name the field `logo`.
+      parameters:
+      - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      requestBody:
+        required: true
+        content:
+          image/png: {schema: {type: string, format: binary}}
+          image/jpeg: {schema: {type: string, format: binary}}
+          application/octet-stream: {schema: {type: string, format: binary}}
+      responses:
+        '200':
+          description: The profile, with the new `logo_sha256`
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/VenueProfile'}
+    delete:
+      operationId: deleteVenueLogo
+      tags: [Venues]
+      x-right: make
+      summary: Remove a venue's logo
+      description: Succeeds for a venue without a logo too.
+      parameters:
+      - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      responses:
+        '204': {description: The venue has no logo}
   /v1/venues/{venue_id}/usage:
     get:
       operationId: venueUsage
@@ -85,8 +183,33 @@ components:
             required: [venue_id, events]
             properties:
               venue_id: {type: string}
+              name: {type: string, description: From its profile.}
               events: {type: integer, format: int64, description: 'How many events it has, including ended and cancelled ones.'}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+    VenueProfile:
+      type: object
+      required: [venue_id]
+      properties:
+        venue_id: {type: string}
+        name: {type: string}
+        address: {type: string, description: 'The postal address, with `\n` between its lines.'}
+        contact_email: {type: string, description: Where buyers' replies go.}
+        terms_url: {type: string}
+        privacy_url: {type: string}
+        language: {type: string, description: 'Of mail to buyers whose language is unknown, as a BCP 47 tag.'}
+        logo_sha256: {type: string, description: Absent if the venue has no logo.}
+    VenueProfileRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: string, maxLength: 120}
+        address: {type: string, maxLength: 500, description: 'The postal address, in up to 8 lines with any line ends.'}
+        contact_email: {type: string, maxLength: 254, description: 'Where buyers'' replies go: one address, without a name.'}
+        terms_url: {type: string, maxLength: 1000, description: 'The terms of sale, as an `https` or `http` URL.'}
+        privacy_url: {type: string, maxLength: 1000, description: 'The privacy notice, likewise.'}
+        language: {type: string, maxLength: 35, description: 'Of mail to buyers whose language is unknown, as a BCP 47 tag.'}
+        venue_id: {type: string, description: Must be the one in the path.}
+        logo_sha256: {type: string, description: 'Ignored, so that a profile can be sent back as it was read.'}
     QuotaChange:
       type: object
       additionalProperties: false

@@ -91,6 +91,8 @@ type chartUpload struct {
 	*charts.Reading
 }
 
+var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"}
+
 func readChartUpload(c *Request) chartUpload {
 	how := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
@@ -109,7 +111,7 @@ func readChartUpload(c *Request) chartUpload {
 	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
 	kind := request.First(c.Header.Values("Content-Type"))
 	if strings.HasPrefix(kind, "multipart/") {
-		c.Reject(&problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"})
+		c.Reject(errFormUpload)
 	}
 	if data, o, ok := readUpload(c); ok {
 		var err error

@@ -162,9 +162,11 @@ func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 		return Response{}, err
 	}
 	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
+		names := exports.NewNames(ctx, a.Backend)
 		if r.Readable {
-			return exports.NewNames(ctx, a.Backend).Guests(r.Format, w)
+			return names.Guests(r.Format, w)
 		}
+		event.Name = names.Title(&event)
 		return exports.Guests(r.Format, w, &event)
 	}
 	return a.download("tickets", kind, header, func(w io.Writer) error {

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/venue"
 )
 
 //go:generate go run generate.go
@@ -30,6 +31,13 @@ type Optional struct {
 	DeleteChart   func(context.Context, engine.ChartDeletion) error
 	PreviewUpload func(ctx context.Context, chartID string, c *chart.Chart, eventIDs []string) ([]preview.Move, error)
 	Drafts        func() *draft.Service
+
+	// Profiles of venues
+	VenueProfile    func(ctx context.Context, venueID string) (venue.Profile, error)
+	SetVenueProfile func(context.Context, venue.Profile) (venue.Profile, error)
+	VenueLogo       func(ctx context.Context, venueID string) (venue.Logo, error)
+	SetVenueLogo    func(ctx context.Context, venueID string, file []byte) (venue.Profile, error)
+	DeleteVenueLogo func(ctx context.Context, venueID string) error
 
 	// Events
 	Venues              func(context.Context, engine.VenueFilter) (engine.VenuePage, error)

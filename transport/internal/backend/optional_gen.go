@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/venue"
 )
 
 // bind sets each field for which from has a method, and leaves the others unchanged.
@@ -43,6 +44,31 @@ func (o *Optional) bind(from any) {
 	}
 	if has, ok := from.(interface{ Drafts() *draft.Service }); ok {
 		o.Drafts = has.Drafts
+	}
+	if has, ok := from.(interface {
+		VenueProfile(ctx context.Context, venueID string) (venue.Profile, error)
+	}); ok {
+		o.VenueProfile = has.VenueProfile
+	}
+	if has, ok := from.(interface {
+		SetVenueProfile(context.Context, venue.Profile) (venue.Profile, error)
+	}); ok {
+		o.SetVenueProfile = has.SetVenueProfile
+	}
+	if has, ok := from.(interface {
+		VenueLogo(ctx context.Context, venueID string) (venue.Logo, error)
+	}); ok {
+		o.VenueLogo = has.VenueLogo
+	}
+	if has, ok := from.(interface {
+		SetVenueLogo(ctx context.Context, venueID string, file []byte) (venue.Profile, error)
+	}); ok {
+		o.SetVenueLogo = has.SetVenueLogo
+	}
+	if has, ok := from.(interface {
+		DeleteVenueLogo(ctx context.Context, venueID string) error
+	}); ok {
+		o.DeleteVenueLogo = has.DeleteVenueLogo
 	}
 	if has, ok := from.(interface {
 		Venues(context.Context, engine.VenueFilter) (engine.VenuePage, error)

@@ -1,6 +1,7 @@
 package response
 
 import (
+	"cmp"
 	"container/list"
 	"context"
 	"net/http"
@@ -155,7 +156,7 @@ func (e *Entry) in(coding string) *Form {
 // form returns the entry's response with this body.
 func (e *Entry) form(coding string, body []byte) *Form {
 	h := e.head.Clone()
-	h.Set("Content-Type", e.want.Type)
+	h.Set("Content-Type", cmp.Or(e.at.Type, e.want.Type))
 	h.Set("Content-Length", Itoa(uint64(len(body))))
 	if coding != "" {
 		h.Set("Content-Encoding", coding)

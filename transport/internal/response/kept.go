@@ -19,6 +19,7 @@ type State struct {
 	Stale   time.Duration // the time since this node last heard from a leader; 0 if it has one
 	Private bool          // not everybody may see it
 	Uniform bool          // of an event: see engine.Event
+	Type    string        // Content-Type, if that depends on the content; only Wanted.Read sets it
 }
 
 // Values of Cache-Control.

@@ -3,6 +3,7 @@
 //
 //	sessions  the routes for admins: list, revoke, make a one-time link
 //	signin    the routes for browsers: sign in and out
+//	staff     the staff list, and links by mail
 //	provider  signing in through an identity provider
 //	cookie    how a browser holds a session, and which requests may use it
 package sessions
@@ -19,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -37,6 +39,7 @@ type Service struct {
 	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
 	RequireURL bool              // URL is never guessed
 	TLS        bool              // the main listener speaks HTTPS
+	Limiter    *limits.Limiter   // of links by mail
 	// Keyless says what callers without a key may do: one of the constants below.
 	Keyless func() (string, error)
 }
@@ -62,11 +65,11 @@ func ifAvailable[In, Out any](s *Service, call func(context.Context, In) (Out, e
 func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispatch.Route {
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Session, error) { return s.Access.Sessions(ctx) }
 	readLink := func(c *dispatch.Request) linkRequest { return s.readLink(c, consoleAt(c)) }
-	return []dispatch.Route{
+	return append(s.staffRoutes(),
 		dispatch.Define("GET", "/v1/sessions", access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
 		dispatch.Define("POST", "/v1/sessions", access.Govern, scope.None, readLink, ifAvailable(s, s.createLink), linkCreated).Long(),
 		dispatch.Define("DELETE", "/v1/sessions/{session_id}", access.Govern, scope.None, readSessionID, ifAvailable(s, dispatch.WithoutResult(s.Access.RevokeSession)), dispatch.NoContent),
-	}
+	)
 }
 
 // URLOf returns the origin and base path at which a request has reached the main listener.
@@ -119,10 +122,7 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	}
 	body := c.Body()
 	r := linkRequest{origin: cmp.Or(strings.TrimSuffix(body.OptionalText("origin"), "/"), s.URL, guessed)}
-	r.Name, r.Role = body.Text("name"), access.Role(body.Text("role"))
-	if body.Has("venues") && !body.TakeEmptyList("venues") {
-		r.Venues = body.Texts("venues")
-	}
+	r.Name, r.Role, r.Venues = body.Text("name"), access.Role(body.Text("role")), readVenues(body)
 	r.Validity = time.Duration(body.OptionalInteger("valid_seconds", 1, int64(access.MaxLinkValidity/time.Second))) * time.Second
 	r.Length = cmp.Or(time.Duration(body.OptionalInteger("session_seconds", 1, int64(access.MaxSessionLength/time.Second)))*time.Second, s.Length)
 	if s.RequireURL && r.origin == "" {

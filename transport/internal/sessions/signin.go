@@ -19,6 +19,7 @@ func (s *Service) BrowserRoutes() []dispatch.Route {
 		dispatch.Define("GET", signInPath, access.See, scope.None, dispatch.ReadNothing, s.options, dispatch.OK),
 		dispatch.Define("POST", signInPath, access.See, scope.None, s.readSignIn, ifAvailable(s, s.signIn), signedIn),
 		dispatch.Define("DELETE", signInPath, access.See, scope.None, s.readBrowser, ifAvailable(s, dispatch.WithoutResult(s.signOut)), dispatch.NoContent),
+		dispatch.Define("POST", signInPath+"/mail", access.See, scope.None, s.readLinkByMail, ifAvailable(s, s.mailLink), dispatch.AsIs),
 		dispatch.Define("POST", signInPath+"/oidc", access.See, scope.None, s.readBrowser, ifAvailable(s, s.begin), dispatch.OK),
 	}
 	for i, t := range routes {
@@ -31,12 +32,14 @@ type options struct {
 	Sessions bool   `json:"sessions"`
 	Keyless  string `json:"keyless"`
 	Provider string `json:"provider,omitempty"`
+	Mail     bool   `json:"mail,omitempty"`
 }
 
 func (s *Service) options(context.Context, dispatch.None) (o options, err error) {
 	if o.Sessions = s.Access != nil; o.Sessions && s.Provider != nil {
 		o.Provider = s.Provider.Name()
 	}
+	o.Mail = o.Sessions && s.Access.MailsLinks()
 	o.Keyless, err = s.Keyless()
 	return o, err
 }

@@ -25,7 +25,7 @@ const (
 )
 
 // Compose writes a message at its turn. It returns nil if there is nothing to send.
-type Compose func(context.Context) (*mail.Message, error)
+type Compose = func(context.Context) (*mail.Message, error)
 
 // directQueue has the messages that people have just asked this node for. A crash loses them.
 type directQueue struct {

@@ -142,7 +142,7 @@ type ListedVenue struct {
 	Events int
 }
 
-// OwnVenues returns a page of venues, sorted by id: the caller's or, for an unrestricted caller, all that have an event.
+// OwnVenues returns a page of venues, sorted by id: the caller's or, for an unrestricted caller, all that have an event or a profile.
 func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list []ListedVenue, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {
@@ -152,11 +152,15 @@ func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list 
 		return nil, err
 	}
 	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		ids := slices.Values(venues)
+		ids := slices.Clone(venues)
 		if len(venues) == 0 {
-			ids = d.Venues()
+			ids = slices.Collect(d.Venues())
+			for _, p := range d.Profiles() {
+				ids = append(ids, p.Venue)
+			}
 		}
-		for _, id := range slices.Compact(slices.Sorted(ids)) {
+		slices.Sort(ids)
+		for _, id := range slices.Compact(ids) {
 			if id > after && len(list) < limit {
 				list = append(list, ListedVenue{id, len(d.EventsAt(id))})
 			}

@@ -72,10 +72,20 @@ func (n *Names) event(id string) *namedEvent {
 			return &namedEvent{name: id, zone: time.UTC}
 		}
 		return &namedEvent{
-			name: cmp.Or(e.Name, e.VenueID), when: strings.TrimSpace(e.EventDate + " " + e.ShowTime), chart: e.ChartSHA256,
+			name: n.Title(&e), when: strings.TrimSpace(e.EventDate + " " + e.ShowTime), chart: e.ChartSHA256,
 			zone: e.Local(time.Time{}).Location(), types: e.TicketTypeInfo, cancelled: e.CancelledAt != nil,
 		}
 	})
+}
+
+// Title returns an event's name, or else that of its venue.
+func (n *Names) Title(e *engine.Event) string {
+	if e.Name != "" || n.backend.VenueProfile == nil {
+		return cmp.Or(e.Name, e.VenueID)
+	}
+	p, err := n.backend.VenueProfile(n.ctx, e.VenueID)
+	n.found(err)
+	return cmp.Or(p.Name, e.VenueID)
 }
 
 // Zone returns the time zone of an event.

@@ -1,0 +1,22 @@
+package input
+
+import (
+	"regexp"
+	"strings"
+)
+
+const (
+	maxPlainAddress = 254                                  // bytes, by RFC 5321
+	addressAtom     = "[\\pL\\pM\\pN!#$%&'*+/=?^_`{|}~-]+" // RFC 5322, with the letters of all scripts
+	domainLabel     = `[\pL\pM\pN-]+`
+)
+
+var plainAddress = regexp.MustCompile(`^` + addressAtom + `(\.` + addressAtom + `)*@` + domainLabel + `(\.` + domainLabel + `)+$`)
+
+// PlainAddress returns one e-mail address without a display name, quotes or comments. Its error does not repeat the text.
+func PlainAddress(field, text string) (string, error) {
+	if text = NFC(strings.TrimSpace(text)); len(text) > maxPlainAddress || !plainAddress.MatchString(text) {
+		return "", Invalid(field, "must be one e-mail address without a name, such as ann@example.org")
+	}
+	return text, nil
+}

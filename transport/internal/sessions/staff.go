@@ -1,0 +1,75 @@
+package sessions
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+func (s *Service) staffRoutes() []dispatch.Route {
+	const all, one = "/v1/staff", "/v1/staff/{staff_id}"
+	list := func(ctx context.Context, _ dispatch.None) ([]access.Staff, error) { return s.Access.Staff(ctx) }
+	added := func(p access.Staff) dispatch.Response { return dispatch.Created(all+"/"+p.StaffID, p) }
+	return []dispatch.Route{
+		dispatch.Define("GET", all, access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
+		dispatch.Define("POST", all, access.Govern, scope.None, s.readNewStaff, ifAvailable(s, s.Access.AddStaff), added),
+		dispatch.Define("PATCH", one, access.Govern, scope.None, readStaffChange, ifAvailable(s, s.Access.ChangeStaff), dispatch.OK),
+		dispatch.Define("DELETE", one, access.Govern, scope.None, readStaffID, ifAvailable(s, dispatch.WithoutResult(s.Access.RemoveStaff)), dispatch.NoContent),
+	}
+}
+
+// readVenues returns nil for all venues.
+func readVenues(body *request.Fields) []string {
+	if !body.Has("venues") || body.TakeEmptyList("venues") {
+		return nil
+	}
+	return body.Texts("venues")
+}
+
+func (s *Service) readNewStaff(c *dispatch.Request) access.NewStaff {
+	body := c.Body()
+	return access.NewStaff{
+		Email: body.Text("email"), Name: body.Text("name"), Role: access.Role(body.Text("role")), Venues: readVenues(body),
+		SessionLength: s.Length, By: c.Caller.Identity, IdempotencyKey: c.IdempotencyKey(),
+	}
+}
+
+func readStaffChange(c *dispatch.Request) access.StaffChange {
+	body := c.Body()
+	ifGiven := func(name string) *string {
+		if !body.Has(name) {
+			return nil
+		}
+		return new(body.Text(name))
+	}
+	change := access.StaffChange{StaffID: readStaffID(c), Email: ifGiven("email"), Name: ifGiven("name"), Role: (*access.Role)(ifGiven("role"))}
+	if body.Has("venues") {
+		change.Venues = new(readVenues(body))
+	}
+	return change
+}
+
+func readStaffID(c *dispatch.Request) string {
+	c.IdempotencyKey() // checked, but not used: the same change has no effect the second time
+	return c.Path("staff_id")
+}
+
+// readLinkByMail takes no origin from the request: the mailer's configuration says where a link leads.
+func (s *Service) readLinkByMail(c *dispatch.Request) access.LinkByMail {
+	c.Reject(checkOwnPage(c))
+	body := c.Body()
+	return access.LinkByMail{Email: body.Text("email"), Language: body.TextOrEmpty("language"), SessionLength: s.Length}
+}
+
+func (s *Service) mailLink(ctx context.Context, r access.LinkByMail) (dispatch.Response, error) {
+	if err := s.Limiter.Mail(engine.CallerFrom(ctx), mail.StaffSignIn, r.Email); err != nil {
+		return dispatch.Response{}, err
+	}
+	return dispatch.Response{Status: http.StatusAccepted, Value: struct{}{}}, s.Access.MailLink(ctx, r)
+}
