@@ -3,9 +3,11 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
@@ -138,10 +140,14 @@ func (e *instance) comingBookings(ctx context.Context, q mail.OrderSearch) (foun
 
 // newMailing returns the service that sends the engine's mail.
 func (e *instance) newMailing() *mailing.Service {
-	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder}
+	s := &mailing.Service{Catalog: e.catalog, Bundles: e.bundles, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder}
 	if sender := e.cfg.Mail; sender != nil {
 		s.Send = func(ctx context.Context, m *mail.Message) error {
-			return e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
+			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
+			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // most likely over this message, so the others need not wait
+				return &mail.RejectedError{Code: 451, Reason: "the sender panicked"} // RFC 5321: local error in processing
+			}
+			return err
 		}
 	}
 	return s
@@ -176,6 +182,11 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 			}
 		}
 		o.Events = append(o.Events, ev)
+	}
+	if slices.ContainsFunc(o.Events, func(ev mail.Event) bool { return ev.Refunds }) { // the whole booking is about to be cancelled
+		for i := range o.Events {
+			o.Events[i].Tickets = nil
+		}
 	}
 	return o, nil
 }
