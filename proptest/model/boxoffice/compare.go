@@ -61,6 +61,9 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil), boxoffice.OrderAt{Booking: n}) {
 		return fmt.Errorf("its buyer %q is not found", b.buyer)
 	}
+	if err := b.mail.compare(o.MailLog(0, n)); err != nil {
+		return err
+	}
 	if b.order != "" {
 		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil)
 		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {

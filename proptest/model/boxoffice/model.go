@@ -46,6 +46,7 @@ type booking struct {
 	order    string   // its reference; empty: it has no order
 	buyer    string   // the buyer's name in its order
 	terms    []string // that its buyer has accepted
+	mail     mailLog
 
 	takenBack map[uint32]int // how many entries its resale may list as taken back, by seat or place
 }

@@ -22,7 +22,7 @@ func (h *House) erase() error {
 	if b == nil || !property.OneIn(h.Dice, 3) {
 		return nil
 	}
-	b.buyer = ""
+	b.buyer, b.mail = "", mailLog{}
 	for i := range b.tickets {
 		b.tickets[i].name = ""
 	}

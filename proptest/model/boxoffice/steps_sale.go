@@ -141,6 +141,9 @@ func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
 		}
 	}
 	order.Reference, order.BuyerName, order.Terms = b.order, b.buyer, b.terms
+	if wanted {
+		order.Email = b.buyer + "@example.org"
+	}
 	return order
 }
 

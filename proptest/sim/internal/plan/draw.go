@@ -44,7 +44,7 @@ const (
 
 	ProviderDown Kind = "provider-down"
 	StoreDown    Kind = "store-down"    // the backup's object store
-	ReceiverDown Kind = "receiver-down" // of the webhooks
+	ReceiverDown Kind = "receiver-down" // of the webhooks, and the mail server
 
 	LoseObject    Kind = "lose-object"    // one object of the backup is deleted
 	CorruptObject Kind = "corrupt-object" // one bit of such an object changes
@@ -108,7 +108,7 @@ func Draw(seed uint64) Plan {
 	if p.Nodes == 5 {
 		p.Voters = oneOf(r, 3, 5)
 	}
-	for _, on := range []*bool{&p.Room, &p.Gateway, &p.Backup, &p.Webhooks, &p.Erasure} {
+	for _, on := range []*bool{&p.Room, &p.Gateway, &p.Backup, &p.Webhooks, &p.Erasure, &p.Mail} {
 		*on = r.IntN(5) < 2
 	}
 	// Each run leaves out half of the kinds, so that the others meet more often (Groce et al., "Swarm Testing").

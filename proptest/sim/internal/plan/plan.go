@@ -33,7 +33,7 @@ type Plan struct {
 	CloseDelay  time.Duration // between a node's failure and its owner's call of Close
 	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
 
-	Room, Gateway, Backup, Webhooks, Erasure bool // the optional workloads
+	Room, Gateway, Backup, Webhooks, Erasure, Mail bool // the optional workloads
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
 	Disaster string
 
@@ -107,6 +107,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	for name, v := range map[string]*bool{
 		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
+		"mail": &p.Mail,
 	} {
 		s.BoolVar(v, name, *v, "")
 	}

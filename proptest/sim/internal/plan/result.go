@@ -41,6 +41,7 @@ func RarePaths() []string {
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
 		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
+		"mail deferred", "mail repeated after a lost reply", "mail repeated after a failover", "postponement mailed",
 		"kept money refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {

@@ -38,6 +38,9 @@ func audit() {
 	if script.Webhooks {
 		eventually("webhooks", checkWebhooks)
 	}
+	if script.Mail {
+		eventually("mail", checkMail)
+	}
 	if script.Gateway {
 		eventually("watchers", checkWatchers)
 	}

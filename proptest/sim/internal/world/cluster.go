@@ -130,6 +130,9 @@ func (n *node) config(p *kernel.Process) engine.Config {
 	if script.Webhooks && !n.restored {
 		c.Hooks = []engine.Hook{receiverHook()}
 	}
+	if script.Mail && !n.restored {
+		c.Mail = mailServer{p}
+	}
 	if script.Backup && !n.restored {
 		c.Backup = &engine.ContinuousBackup{Store: bucket, SnapshotEvery: 15 * time.Second}
 	}

@@ -104,6 +104,9 @@ func createEvent(change func(*engine.EventSpec)) *event {
 	}
 	spec.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(childPrice), "premium": euros(childPrice)}}
 	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(ticketFee))}}
+	if script.Mail {
+		spec.MailTo = engine.MailToEveryone
+	}
 	if change != nil {
 		change(&spec)
 	}

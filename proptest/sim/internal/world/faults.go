@@ -63,6 +63,7 @@ func hasFault(kinds ...plan.Kind) bool {
 
 func announce(f plan.Fault, target string) {
 	count(plan.Faults)
+	upsets = append(upsets, kernel.Now())
 	count(string(f.Kind))
 	note("FAULT %s for %v", strings.TrimSpace(string(f.Kind)+" "+target), f.For)
 }

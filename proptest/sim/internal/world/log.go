@@ -82,6 +82,7 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 	case ok && r.Message == "election won" && h.node != nil:
 		leaders[group] = h.source
 		count(plan.Elections)
+		upsets = append(upsets, kernel.Now())
 		note("%s leads group %s", h.source, group)
 	case ok && r.Message == "updating configuration":
 		kernel.Trace("%s", line)
