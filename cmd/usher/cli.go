@@ -50,6 +50,7 @@ type rootCmd struct {
 	Report   commands.ReportCmd   `cmd:"" help:"Add up sales and attendance."`
 	Payments commands.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
 	Hooks    commands.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
+	Mail     commands.MailCmd     `cmd:"" help:"See what was mailed to buyers, and send it again."`
 	Venue    commands.VenueCmd    `cmd:"" help:"Manage what belongs to one venue."`
 	Feed     commands.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
 	Erase    commands.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
