@@ -65,7 +65,7 @@ func TestHaltedGroup(t *testing.T) {
 	h.claim(halted, "bob", `"seat_ids":["s2"]`).fails(503, "halted").field("outcome", "not_applied")
 	h.book("s1")
 	webhook := h.post("/v1/venues/arena/webhooks", `{"url":"https://shop.example/"}`).is(201) // the venue has no bookings, so nothing is sent
-	for _, path := range []string{"/v1/events", "/v1/bookings?holder_id=ann", "/v1/reservations?holder_id=ann", "/v1/feed", "/v1/disputes", webhook.location() + "/dead-letters"} {
+	for _, path := range []string{"/v1/events", "/v1/bookings?holder_id=ann", "/v1/reservations?holder_id=ann", "/v1/feed", "/v1/disputes", "/v1/mail/failed", webhook.location() + "/dead-letters"} {
 		h.get(path).is(200).field("incomplete", true).lacks(halted)
 	}
 	for _, path := range []string{"/payments/open", "/payments/ended", "/hooks/failed"} {
