@@ -93,8 +93,8 @@ func (eng *Engine) RetryMail(ctx context.Context) (int, error) {
 	return e.outbox.ResendOrDrop(ctx, [][16]byte{webhooks.MailSubscriber}, nil, shard.AsideRetry)
 }
 
-// SendOrderLinks sends an address the links to its orders for a venue's coming events, if it has any that get mail. It searches in
-// the background, so the caller learns nothing. It has no rate limit of its own. Errors: *InvalidError, mail.ErrOff, ErrOverloaded.
+// SendOrderLinks sends an address the links to its orders for a venue's coming events, if it has any that get mail. The caller
+// does not learn which. It has no rate limit of its own. Errors: *InvalidError, mail.ErrOff, ErrOverloaded, read errors.
 func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	e := instanceOf(eng)
 	var badEmail, badLanguage error
@@ -105,33 +105,30 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	if err := e.checkReady(ctx, input.CheckID("venue_id", q.VenueID), badEmail, badLanguage); err != nil {
 		return err
 	}
-	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) {
-		ctx = replicas.OneRead(ctx)
-		found, err := e.comingBookings(ctx, q)
-		if err != nil {
-			return nil, err
-		}
-		return e.mail.OrderLinks(ctx, q, found)
-	})
+	if e.cfg.Mail == nil {
+		return mail.ErrOff
+	}
+	found, err := e.comingBookings(replicas.OneRead(WithCaller(ctx, Caller{})), q) // buyers keep their tickets for an unpublished event
+	if err != nil {
+		return err
+	}
+	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found) })
 }
 
-// comingBookings searches the next input.MaxPage events of a venue, in the order of their dates.
+// comingBookings searches the next input.MaxPage events of a venue, in the order of their dates. It reads only indexes, so its time
+// does not tell whether it has found anything.
 func (e *instance) comingBookings(ctx context.Context, q mail.OrderSearch) (found []records.Ref, _ error) {
 	from := e.cfg.Clock.Wall().UTC().AddDate(0, 0, -2).Format(time.DateOnly) // last night, in any time zone
 	coming, err := e.Events(ctx, EventFilter{VenueID: q.VenueID, From: from, Status: EventOpen, Limit: input.MaxPage})
-	seen := make(map[string]bool)
-	for i := range coming.Items {
-		page, err := e.Bookings(ctx, BookingQuery{EventID: coming.Items[i].EventID, Email: q.Email, Status: BookingBooked})
-		if err != nil {
-			return nil, err
+	for i := 0; i < len(coming.Items) && err == nil && len(found) < mailing.MaxOrderLinks; i++ {
+		var query records.BookingQuery
+		var page records.Page[records.Ref]
+		if query, err = (&BookingQuery{EventID: coming.Items[i].EventID, Email: q.Email, Status: BookingBooked}).check(); err == nil {
+			page, err = records.Bookings(ctx, e.catalog, query, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
 		}
-		for _, b := range page.Items {
-			ref, n, err := e.find(ctx, catalog.BookingID(b.BookingID))
-			if err != nil {
-				return nil, err
-			}
-			if !seen[b.BookingID] {
-				found, seen[b.BookingID] = append(found, records.Ref{Event: ref, Number: n}), true
+		for _, r := range page.Items {
+			if !slices.Contains(found, r) { // a booking may be of several events
+				found = append(found, r)
 			}
 		}
 	}

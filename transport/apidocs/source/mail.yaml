@@ -136,7 +136,7 @@ paths:
       summary: Find my tickets
       description: |
         Sends an address the links to its orders for the venue's coming events, up to 50 of those that [get mail](#who-gets-mail).
-        If it has none, nothing is sent. The search runs in the background, so the response does not tell.
+        If it has none, nothing is sent. The response is the same either way.
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string}, example: metalist}
       requestBody:

@@ -19,7 +19,7 @@ func (a *API) mailRoutes() []Route {
 		dispatch.Define("POST", "/v1/mail/retry", access.Govern, scope.None, readMailRetry, a.retryMail, messageCount).Costly().If(b.RetryMail != nil),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}/mail", access.Read, scope.Booking, dispatch.ReadID("booking_id"), b.MailLog, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/mail", access.Run, scope.Booking, readResend, b.ResendMail, accepted),
-		dispatch.Define("POST", "/v1/venues/{venue_id}/order-links", access.See, scope.None, readOrderSearch, a.sendOrderLinks, accepted).If(b.SendOrderLinks != nil),
+		dispatch.Define("POST", "/v1/venues/{venue_id}/order-links", access.See, scope.None, readOrderSearch, a.sendOrderLinks, accepted).Costly().If(b.SendOrderLinks != nil),
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/records"
@@ -100,19 +101,20 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	}
 }
 
-// maxOrderLinks is how many orders one message lists.
-const maxOrderLinks = 50
+// MaxOrderLinks is how many orders one message lists.
+const MaxOrderLinks = 50
 
 // OrderLinks returns the message that lists an address's bookings for some events, or nil if it has none with valid tickets.
 func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
+	ctx = replicas.OneRead(ctx)
 	for _, ref := range found {
 		b, err := s.read(ctx, ref, false)
 		if err != nil {
 			return nil, err
 		}
 		// The search may ignore more than letter case, and links must go only to the address of their order.
-		if b == nil || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) || len(m.Orders) == maxOrderLinks {
+		if b == nil || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) || len(m.Orders) == MaxOrderLinks {
 			continue
 		}
 		if b.order.Link, err = s.link(ctx, b.order.BookingID, q.Email); err != nil {
