@@ -127,15 +127,16 @@ func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
 	if r.Seller != "" {
 		fields = append(fields, "seller "+r.Seller)
 	}
-	numbered := fields
-	if !a.order.IsZero() {
-		numbered = append(fields, billing.OrderFingerprint(&a.order))
+	numbered, order := fields, a.order
+	order.Language = "" // it may come from a header, which a retry over a websocket lacks
+	if !order.IsZero() {
+		numbered = append(fields, billing.OrderFingerprint(&order))
 	}
 	if len(r.Names) == 0 {
 		key.SetFields(&a.request, numbered...)
 		return
 	}
-	key.SetNumberedFields(&a.request, billing.AppendOrderAsSent(slices.Clip(fields), a.order, r.Names), numbered, resolved)
+	key.SetNumberedFields(&a.request, billing.AppendOrderAsSent(slices.Clip(fields), order, r.Names), numbered, resolved)
 }
 
 // setOrder converts the order of the booking that the hold will become.

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -167,6 +168,13 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	if c.stage = claimChecked; len(c.parts) > 1 && !r.AnyOf {
 		if err := c.oneCurrency(); err != nil {
 			return err
+		}
+	}
+	if guests.IsHolder(c.holder) { // spares all other claims the lookup of their caller
+		for i := range c.parts {
+			if err := checkGuestCaller(ctx, c.parts[i].ref); err != nil {
+				return err
+			}
 		}
 	}
 	items, people := r.items(), 0

@@ -137,6 +137,9 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 
 // quote validates the request like a claim, and prices it. It checks the ticket types and the voucher locally, in place of the log.
 func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
+	if err := checkGuestCaller(ctx, ref); err != nil {
+		return q, err
+	}
 	wanted := HoldRequest{
 		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
 		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter,

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -186,11 +187,19 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	// Check the requests locally, as an anonymous visitor: what passes is valid for any caller. The others go through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
+	var sharing []*catalog.Event
 	for _, i := range indexes {
+		r := &c.rs[i]
+		if guests.IsHolder(r.HolderID) {
+			if r = c.asGuest(visitor, i, &sharing); r == nil {
+				c.alone(i)
+				continue
+			}
+		}
 		var guest waitroom.Guest
-		entrant, err := c.e.entrant(visitor, room, &c.rs[i])
+		entrant, err := c.e.entrant(visitor, room, r)
 		if err == nil {
-			guest, err = checkedGuest(visitor, room, entrant, &c.rs[i])
+			guest, err = checkedGuest(visitor, room, entrant, r)
 		}
 		if err != nil {
 			c.alone(i)
@@ -219,6 +228,26 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	for _, k := range rejected { // this replica now has the state that has rejected them
 		c.reject(sent[k], whyNoTicket(visitor, room, batch.Guest(k)))
 	}
+}
+
+// asGuest returns request i with the nights that its guest may wait for, or nil if Join must decide. sharing keeps the result of
+// sharingRoom for the room's other requests.
+func (c *joinCall) asGuest(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
+	r, caller := c.rs[i], identityFrom(c.callers[i])
+	ref := c.e.catalog.Cached(r.EventID)
+	if ref == nil || !caller.IsGuest() {
+		return nil
+	}
+	var err error
+	if *sharing == nil {
+		if *sharing, err = c.e.sharingRoom(ctx, ref); err != nil {
+			return nil
+		}
+	}
+	if r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights); err != nil {
+		return nil
+	}
+	return &r
 }
 
 func (c *joinCall) reject(i int, err error) {

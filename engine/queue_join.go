@@ -39,7 +39,10 @@ type JoinRequest struct {
 // consensus errors.
 func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e := instanceOf(eng)
-	_, room, err := e.eventRoom(ctx, r.EventID)
+	ref, room, err := e.eventRoom(ctx, r.EventID)
+	if err == nil && identityFrom(ctx).IsGuest() {
+		r.Nights, err = e.guestNights(ctx, ref, identityFrom(ctx).Holder, r.Nights)
+	}
 	if err != nil {
 		return Place{}, err
 	}

@@ -199,7 +199,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		// A wrong code costs no log entry, and a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-			if err := txn.Local(ctx, ref, func(v txn.View) error { return checkParty(v, &r, w) }); err != nil {
+			if err := txn.Local(ctx, ref, func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, w)) }); err != nil {
 				return nil, err
 			}
 			cmd.Key = key

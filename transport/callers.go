@@ -115,6 +115,8 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	switch {
 	case err != nil:
 		return engine.Caller{}, err
+	case !hasKeys && !c.closed && access.IsGuestToken(request.BearerToken(authorization)):
+		// Verified below, so that a guest is the same holder before and after the first key.
 	case !hasKeys && c.trust && !c.closed:
 		return engine.Caller{}, nil
 	case !hasKeys && keysUnknownErr != nil:

@@ -147,7 +147,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	})
 	s.api = api.New(api.Config{
 		Backend: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
-		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers,
+		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers, OwnAuth: cfg.Callers != nil,
 
 		CacheBytes:  s.limits.CacheBytes,
 		VersionWait: s.limits.VersionWait,

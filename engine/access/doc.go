@@ -12,6 +12,7 @@
 //	identity      an authenticated caller
 //	token         the tokens of buyers
 //	token_fast    verifies the usual tokens without the JWT library
+//	guests        the tokens that the cluster signs itself
 //	ring          the keys in memory, which are read for each call
 //	keyless       calls without a key, while a shop migrates to keys
 //	event_secret  secrets that all nodes share

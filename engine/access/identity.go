@@ -16,7 +16,8 @@ type Identity struct {
 	// readable.
 	Venues, Events []string
 	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A
-	// buyer has that of the key that signed its token. It is empty for a key of all venues, and for a caller without a key.
+	// buyer has that of the key that signed its token, and a guest that of the newest shop key that names its venue, or else the
+	// venue. It is empty for a key of all venues, and for a caller without a key.
 	Organizer string
 
 	// Page is set if the call comes from a web page whose origin only some venues allow. Venues is then narrowed to those.
@@ -28,6 +29,9 @@ type Identity struct {
 	Tier     string   // the waiting room's tier that the buyer may join
 	Channels []string // names of the channels whose seats the buyer may claim
 	Origin   string   // the only web origin allowed to send the token; "" allows all
+	// Booking is set for the token of an order link. It has only a visitor's permissions, and package transport lets it read and
+	// resell this booking.
+	Booking string
 
 	// Expires is when the caller's credential expires; zero: never.
 	Expires time.Time
@@ -36,7 +40,7 @@ type Identity struct {
 // May reports whether the caller has the permission, at least for some objects. Govern affects all venues, so a caller that is
 // limited to some venues or events never has it.
 func (i *Identity) May(right Right) bool {
-	return i == nil || i.Role.May(right) && (right != Govern || !i.Limited())
+	return i == nil || i.Role.May(right) && (right != Govern || !i.Limited()) && (i.Booking == "" || Nobody.May(right))
 }
 
 // Permissions lists what the caller may do, at least for some objects, in alphabetical order.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -14,7 +15,9 @@ import (
 type ring struct {
 	applied uint64 // the last entry of the log that it has
 	keys    []*directory.Key
-	byID    map[string]*directory.Key
+	secret  *directory.GuestSecret
+	byID    map[string]*directory.Key // also has guests.Keys, which are not API keys
+	shops   map[string]venueShops
 	keyless int64 // when a call without a key was last recorded, in unix ms
 }
 
@@ -59,17 +62,17 @@ func (a *service) currentKeys() (*ring, error) {
 		return old, nil
 	}
 	r := &ring{applied: applied}
-	if err := a.view(func(d *directory.Directory) { r.keys, r.keyless = d.Keys(), d.Keyless() }); err != nil {
+	if err := a.view(func(d *directory.Directory) { r.keys, r.keyless, r.secret = d.Keys(), d.Keyless(), d.GuestSecret() }); err != nil {
 		if old != nil {
 			return old, nil // a replica that has stopped still serves the callers that it knew from memory
 		}
 		return r, err
 	}
-	if old != nil && len(old.keys) == len(r.keys) && (len(r.keys) == 0 || &old.keys[0] == &r.keys[0]) {
-		r.byID = old.byID // the directory never changes its list, but makes another one
+	if old != nil && old.secret == r.secret && len(old.keys) == len(r.keys) && (len(r.keys) == 0 || &old.keys[0] == &r.keys[0]) {
+		r.byID, r.shops = old.byID, old.shops // the directory never changes its list, but makes another one
 	} else {
-		r.byID = make(map[string]*directory.Key, len(r.keys))
-		for _, k := range r.keys {
+		r.byID, r.shops = make(map[string]*directory.Key, len(r.keys)), shopsOf(r.keys)
+		for _, k := range append(guests.Keys(r.secret), r.keys...) {
 			r.byID[k.ID] = k
 		}
 	}

@@ -56,7 +56,7 @@ func (t *tokens) put(token string, i *Identity) {
 	t.now[token] = i
 }
 
-// buyer authenticates the buyer for whom a shop has signed a token.
+// buyer authenticates the buyer for whom a shop, or the cluster, has signed a token.
 func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
 	i := a.verifyFast(token)
 	if i == nil {
@@ -106,7 +106,11 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", ErrUnauthenticated, explainToken(token, err))
 	}
-	identity, err := parsed.identity(k, a.audience, a.now())
+	r, err := a.currentKeys()
+	if err != nil {
+		return nil, err
+	}
+	identity, err := parsed.identity(r, k, a.audience, a.now())
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnauthenticated, err)
 	}

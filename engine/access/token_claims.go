@@ -24,6 +24,7 @@ type claims struct {
 	Tier     string  `json:"tier"`
 	Channels texts   `json:"channels"`
 	Origin   string  `json:"origin"`
+	Booking  string  `json:"usher_booking"` // ignored in a shop's token
 }
 
 // subject is a string, or the digits of a whole number in its place: many shops number their customers.
@@ -68,7 +69,7 @@ func malformed(err error) string {
 }
 
 // identity returns the buyer whom the claims describe. A buyer never has more access than the signing key.
-func (c *claims) identity(k *directory.Key, audience string, now time.Time) (*Identity, error) {
+func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.Time) (*Identity, error) {
 	switch {
 	case c.Subject == "":
 		return nil, errors.New("the token has no sub, which names the holder")
@@ -95,6 +96,9 @@ func (c *claims) identity(k *directory.Key, audience string, now time.Time) (*Id
 		} else if i.Venues = slices.DeleteFunc(slices.Clone(i.Venues), func(v string) bool { return !own(v) }); len(i.Venues) == 0 {
 			return nil, errors.New("the token names venues outside its key's scope")
 		}
+	}
+	if err := r.applyIssuer(i, c.Booking); err != nil {
+		return nil, err
 	}
 	return i, nil
 }

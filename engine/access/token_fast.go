@@ -88,7 +88,7 @@ func (a *service) verifyFast(token string) *Identity {
 		return nil
 	}
 	parsed.ExpiresAt = &jwt.NumericDate{Time: exp}
-	i, _ := parsed.identity(k, a.audience, now) // verify returns the error
+	i, _ := parsed.identity(r, k, a.audience, now) // verify returns the error
 	return i
 }
 
@@ -138,6 +138,8 @@ func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 			c.Tier = p.stringOr(c.Tier)
 		case "origin":
 			c.Origin = p.stringOr(c.Origin)
+		case "usher_booking":
+			c.Booking = p.stringOr(c.Booking)
 		case "exp":
 			exp = p.time()
 		case "nbf":

@@ -129,6 +129,30 @@ rate_limited:
   of: every
   cause: 'The key, holder or IP address has exceeded one of its [rate limits](/docs/operations/rate-limits#rate-limits). `detail` begins with the name of the limit.'
   do: 'Wait for the time given in `Retry-After`.'
+guest_checkout_off:
+  status: 403
+  title: The event has no guest checkout
+  group: Callers
+  cause: 'A guest wants to buy at an event without `guest_checkout`.'
+  do: 'Sign in at the shop, or turn on [guest checkout](/docs/api/guests).'
+confirmation_required:
+  status: 403
+  title: An e-mail address must be confirmed
+  group: Callers
+  cause: 'The guest is anonymous, and the event or one that shares its waiting room has `confirm_email`.'
+  do: '[Send a code](/docs/api/guests#send-a-confirmation-code), and get a new token with it.'
+code_invalid:
+  status: 403
+  title: The code is wrong or has expired
+  group: Callers
+  cause: 'The code is mistyped, older than 10 minutes, or for another address, venue or challenge.'
+  do: 'Type it again, or ask for a new one.'
+link_invalid:
+  status: 403
+  title: The link is not valid
+  group: Callers
+  cause: 'The link is incomplete, its address was corrected or erased, its offer has ended, or its secret was replaced.'
+  do: 'Ask for a new link with [Find my tickets](/docs/api/mail#find-my-tickets).'
 check_required:
   status: 403
   title: A bot check is required

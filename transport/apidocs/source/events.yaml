@@ -769,7 +769,7 @@ components:
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
-        guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as guests, without an account at a shop.'}
+        guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as [guests](/docs/api/guests), without an account at a shop.'}
         confirm_email: {type: boolean, default: false, description: 'Guests must confirm an e-mail address before they join the queue or hold seats.'}
         mail_to: {type: string, enum: [guests, everyone, nobody], default: guests, description: 'Which buyers [get mail](/docs/api/mail#who-gets-mail).'}
         strategy:

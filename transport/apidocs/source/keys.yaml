@@ -216,6 +216,7 @@ components:
           items: {type: string, enum: [ask, buy, check-in, govern, make, read, read-door, read-own, relay, run, see]}
           description: 'What the caller may do, at least for some venues. Each operation names the one that it needs in `x-right`.'
         holder_id: {type: string, description: The only holder that the caller may act for.}
+        booking_id: {type: string, description: 'The only booking that the token of an [order link](/docs/api/guests#open-a-mailed-link) reaches.'}
         venues: {type: array, items: {type: string}}
         events: {type: array, items: {type: string}}
         tier: {type: string}

@@ -225,6 +225,8 @@ paths:
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: ada, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}
       x-errors:
       - check_required
+      - guest_checkout_off
+      - confirmation_required
       - seats_unavailable
       - version_conflict
       - limit_exceeded
@@ -317,7 +319,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [check_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -386,7 +388,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
     delete:
       operationId: release
       tags: [Reservations]

@@ -95,7 +95,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 12}
-      x-errors: [check_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
     get:
       operationId: waitlist
       tags: [Waiting list]

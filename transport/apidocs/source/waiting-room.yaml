@@ -52,7 +52,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Place'}
-      x-errors: [check_required, unknown_event, no_waiting_room, not_on_sale, room_closed, room_full, invitation_required, invitation_invalid, invitation_used]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, no_waiting_room, not_on_sale, room_closed, room_full, invitation_required, invitation_invalid, invitation_used]
   /v1/queue/{ticket}:
     get:
       operationId: queue

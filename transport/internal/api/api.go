@@ -53,6 +53,8 @@ type Config struct {
 	Checkup func(context.Context) any
 	// TrustsCallers says that callers without a key have full access even when keys exist.
 	TrustsCallers bool
+	// OwnAuth says that the application authenticates callers.
+	OwnAuth bool
 
 	CacheBytes  int           // of rendered seat maps, charts and heat reports
 	VersionWait time.Duration // how long a request waits for its min_version

@@ -18,7 +18,7 @@ func (a *API) bookingRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly(),
-		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Backend.PayOut, bookingReply),
@@ -59,6 +59,7 @@ func readBook(c *Request) engine.BookRequest {
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
 	r.OrderDetails, r.Seller = readOrder(body), body.OptionalText("seller")
+	r.Language = guestLanguage(c, r.Language)
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")

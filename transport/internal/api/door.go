@@ -21,7 +21,7 @@ func (a *API) doorRoutes() []Route {
 		return nil
 	}
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.Backend.SignedTickets, dispatch.Items).Costly(),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.Backend.SignedTickets, dispatch.Items).Costly().ForOrderLinks(),
 		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Backend.TicketKeys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),

@@ -118,6 +118,7 @@ type callerShown struct {
 	SessionID string      `json:"session_id,omitempty"`
 	Name      string      `json:"name,omitempty"`
 	HolderID  string      `json:"holder_id,omitempty"`
+	BookingID string      `json:"booking_id,omitempty"`
 	Venues    []string    `json:"venues,omitempty"`
 	Events    []string    `json:"events,omitempty"`
 	Tier      string      `json:"tier,omitempty"`
@@ -142,7 +143,7 @@ func CallerShown(ctx context.Context) any {
 		return callerShown{Trusted: true, HolderID: c.Holder, Permissions: i.Permissions()}
 	}
 	shown := callerShown{
-		Role: i.Role, KeyID: i.KeyID, Name: i.Name, HolderID: i.Holder, Venues: i.Venues, Events: i.Events, Tier: i.Tier,
+		Role: i.Role, KeyID: i.KeyID, Name: i.Name, HolderID: i.Holder, BookingID: i.Booking, Venues: i.Venues, Events: i.Events, Tier: i.Tier,
 		ExpiresAt: utcOrZero(i.Expires), SessionID: i.SessionID(), Permissions: i.Permissions(),
 	}
 	if shown.SessionID != "" {

@@ -39,7 +39,7 @@ func readWait(c *Request) engine.WaitRequest {
 	r.Accessible = int(body.OptionalInteger("accessible", 0, engine.MaxParty))
 	r.Companion = int(body.OptionalInteger("companion", 0, engine.MaxParty))
 	r.Invitation = body.TextOrEmpty("invitation")
-	r.Email, r.Language = body.TextOrEmpty("email"), body.TextOrEmpty("language")
+	r.Email, r.Language = body.TextOrEmpty("email"), guestLanguage(c, body.TextOrEmpty("language"))
 	r.IdempotencyKey = c.IdempotencyKey()
 	if t := readOfferTickets(c); len(t.Types) > 0 || t.Voucher != "" {
 		r.Tickets = &t
@@ -95,14 +95,18 @@ func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func(
 
 // joinWaitlist puts the checks of the queue before a waiting list. An offer is a hold, so a bot check for holds applies too.
 func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
-	action := botcheck.Join
-	if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
-		action = botcheck.Hold
-	}
-	if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
+	if err := a.checkJoiner(ctx, a.anyBotCheck(ctx), r.HolderID, r.EventID); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
 	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Backend.JoinWaitlist(ctx, r) })
+}
+
+// anyBotCheck returns an action for which the caller must pass a bot check, if there is one.
+func (a *API) anyBotCheck(ctx context.Context) botcheck.Action {
+	if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
+		return botcheck.Hold
+	}
+	return botcheck.Join
 }
 
 func waitReply(w engine.WaitlistEntry) Response {

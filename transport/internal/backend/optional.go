@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
@@ -57,6 +58,13 @@ type Optional struct {
 	FailedMail     func(context.Context, mail.FailedQuery) (mail.FailedPage, error)
 	RetryMail      func(context.Context) (int, error)
 	SendOrderLinks func(context.Context, mail.OrderSearch) error
+
+	// Guests
+	GuestToken        func(context.Context, guest.Request) (guest.Token, error)
+	SendGuestCode     func(context.Context, guest.CodeRequest) (guest.Challenge, error)
+	OpenLink          func(ctx context.Context, link string) (guest.LinkToken, error)
+	RotateGuestSecret func(context.Context, guest.Rotation) (guest.Secret, error)
+	CheckSale         func(context.Context, guest.SaleQuery) (guest.SaleCheck, error)
 
 	// Holds
 	Holds        func(context.Context, engine.HoldQuery) (engine.HoldPage, error)

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
@@ -142,6 +143,31 @@ func (o *Optional) bind(from any) {
 		SendOrderLinks(context.Context, mail.OrderSearch) error
 	}); ok {
 		o.SendOrderLinks = has.SendOrderLinks
+	}
+	if has, ok := from.(interface {
+		GuestToken(context.Context, guest.Request) (guest.Token, error)
+	}); ok {
+		o.GuestToken = has.GuestToken
+	}
+	if has, ok := from.(interface {
+		SendGuestCode(context.Context, guest.CodeRequest) (guest.Challenge, error)
+	}); ok {
+		o.SendGuestCode = has.SendGuestCode
+	}
+	if has, ok := from.(interface {
+		OpenLink(ctx context.Context, link string) (guest.LinkToken, error)
+	}); ok {
+		o.OpenLink = has.OpenLink
+	}
+	if has, ok := from.(interface {
+		RotateGuestSecret(context.Context, guest.Rotation) (guest.Secret, error)
+	}); ok {
+		o.RotateGuestSecret = has.RotateGuestSecret
+	}
+	if has, ok := from.(interface {
+		CheckSale(context.Context, guest.SaleQuery) (guest.SaleCheck, error)
+	}); ok {
+		o.CheckSale = has.CheckSale
 	}
 	if has, ok := from.(interface {
 		Holds(context.Context, engine.HoldQuery) (engine.HoldPage, error)

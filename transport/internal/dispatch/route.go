@@ -19,6 +19,7 @@ type Route struct {
 	costly  bool
 	audited bool
 	always  bool                             // see EvenIfClosed
+	byLink  bool                             // see ForOrderLinks
 	etag    func(*Request) (string, error)   // see Tagged
 	handle  func(*Request) (Response, error) // nil if the engine lacks the operation
 }
@@ -153,6 +154,12 @@ func (t Route) Long() Route {
 // EvenIfClosed marks a public route that is served even while the server waits for its first key.
 func (t Route) EvenIfClosed() Route {
 	t.always = true
+	return t
+}
+
+// ForOrderLinks marks a route that the token of an order link may call for its own {booking_id}, though it lacks the permission.
+func (t Route) ForOrderLinks() Route {
+	t.byLink = true
 	return t
 }
 

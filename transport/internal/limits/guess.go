@@ -1,6 +1,9 @@
 package limits
 
 import (
+	"hash/maphash"
+	"strconv"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 )
@@ -27,4 +30,16 @@ func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err e
 			l.giveBack(s)
 		}
 	}, nil
+}
+
+// Code counts a confirmation code before it is checked, for every caller. Call refund if it was right. Only the client that has
+// asked for a code knows its challenge, so nobody else can use up its tries.
+func (l *Limiter) Code(c engine.Caller, challenge string) (refund func(), err error) {
+	if l == nil {
+		return func() {}, nil
+	}
+	hash := strconv.FormatUint(maphash.String(l.seed, challenge), 36) // rejected callers are logged
+	c.Identity = &access.Identity{Role: access.Buyer, Name: "challenge", Holder: hash}
+	s, err := l.take(c, ChallengeCodes, AddressCodes)
+	return func() { l.giveBack(s) }, err
 }

@@ -8,7 +8,7 @@ import (
 // Limit identifies a rate limit.
 type Limit int
 
-// The limits. Each name says for whom it counts (a holder, an IP address, a key or a mailbox), and what.
+// The limits. Each name says for whom it counts (a holder, an IP address, a key, a mailbox or a challenge), and what.
 const (
 	HolderCalls Limit = iota
 	AddressCalls
@@ -23,6 +23,8 @@ const (
 	AddressGuesses
 	RecipientMails
 	AddressMails
+	ChallengeCodes
+	AddressCodes
 	count // the number of limits
 )
 
@@ -50,6 +52,9 @@ var rules = [count]struct {
 	AddressGuesses: {"address-guesses", 20_000, "the holders at an address may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
 	RecipientMails: {"recipient-mails", 5, "a mailbox may be sent %d such messages an hour", time.Hour, time.Hour},
 	AddressMails:   {"address-mails", 100, "an address may ask for %d codes and links an hour", time.Hour, time.Hour},
+	// With the default, a challenge expires before it gains another try.
+	ChallengeCodes: {"challenge-codes", 5, "a challenge allows %d wrong codes: ask for a new code", time.Hour, time.Hour},
+	AddressCodes:   {"address-codes", 200, "an address may try %d wrong codes an hour", time.Hour, time.Hour},
 }
 
 // crowd multiplies an address limit for the callers whose addresses a proxy hides, because they all share one bucket.

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
@@ -167,6 +168,10 @@ var kinds = []struct {
 	{payment.ErrBadNotice, BadNotice},
 	{access.ErrUnauthenticated, Unauthenticated},
 	{engine.ErrForbidden, Forbidden},
+	{guest.ErrCheckoutOff, Kind{403, "guest_checkout_off", "The event has no guest checkout", false}},
+	{guest.ErrConfirmationRequired, Kind{403, "confirmation_required", "An e-mail address must be confirmed", false}},
+	{guest.ErrCodeInvalid, Kind{403, "code_invalid", "The code is wrong or has expired", false}},
+	{guest.ErrLinkInvalid, Kind{403, "link_invalid", "The link is not valid", false}},
 	{access.ErrUnknownKey, Kind{404, "unknown_key", "No such key", false}},
 	{access.ErrUnknownSession, Kind{404, "unknown_session", "No such session", false}},
 	{access.ErrUnknownStaff, Kind{404, "unknown_staff", "No such member of staff", false}},

@@ -17,6 +17,9 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	if e.Checkout != nil {
 		t.Line("checkout: %s", checkoutWords(e.Checkout))
 	}
+	if e.GuestCheckout {
+		t.Line("guests %s", guestWords(e))
+	}
 	printWarnings(t, e, prices)
 }
 

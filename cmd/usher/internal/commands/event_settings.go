@@ -30,6 +30,9 @@ type settingFlags struct {
 	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
 	Channel        []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
 	ChannelKey     []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
+	ConfirmEmail   *bool    `help:"Have guests confirm an e-mail address before they queue or hold seats. --confirm-email=false turns it off."`
+	MailTo         string   `enum:",guests,everyone,nobody" default:"" placeholder:"guests|everyone|nobody" help:"Which buyers get mail. A new event without it sends mail to guests."`
 	AskEmail       string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's e-mail address."`
 	AskName        string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's name."`
 	AskTicketNames string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for a name for each ticket."`
@@ -47,7 +50,12 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	addGiven(body, object{
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
-	addGiven(body, object{"hold_seconds": f.HoldSeconds})
+	addGiven(body, object{"hold_seconds": f.HoldSeconds, "mail_to": f.MailTo})
+	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail} {
+		if on != nil {
+			body[name] = *on
+		}
+	}
 	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
 		if n != 0 {
 			nestedObject(body, "limits")[name] = n
@@ -96,6 +104,17 @@ func checkoutWords(c *engine.Checkout) string {
 		}
 	}
 	return cli.Joined(asked...)
+}
+
+// guestWords says which guests can buy at an event; empty: none.
+func guestWords(e *engine.Event) string {
+	switch {
+	case !e.GuestCheckout:
+		return ""
+	case e.ConfirmEmail:
+		return "can buy with a confirmed e-mail address"
+	}
+	return "can buy"
 }
 
 var (

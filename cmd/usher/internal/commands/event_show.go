@@ -73,6 +73,8 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
 	t.Field("checkout", checkoutWords(e.Checkout))
+	t.Field("guests", guestWords(e))
+	t.Field("mail to", string(e.MailTo))
 	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
 	t.Field("chart", e.ChartID)
 	t.Field("seats", fmt.Sprintf("%d booked, %d held, %d blocked, %d free", e.Seats.Booked, e.Seats.Held, e.Seats.Blocked, e.Seats.Available))

@@ -8,10 +8,13 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
 )
 
 // KeyCmd groups the commands for the keys of callers. They call the operations listener of any node, or the API.
@@ -19,6 +22,8 @@ type KeyCmd struct {
 	Create keyCreateCmd `cmd:"" help:"Create an API key. Its secrets are shown only once."`
 	List   keyListCmd   `cmd:"" help:"List all keys, including expired and revoked ones."`
 	Revoke keyRevokeCmd `cmd:"" help:"Revoke a key permanently, along with all tokens that it signed."`
+
+	RotateGuestSecret guestRotateCmd `cmd:"" help:"Replace the secret that signs guests' tokens and the links in buyers' mail."`
 }
 
 type keyCreateCmd struct {
@@ -148,4 +153,21 @@ type keyRevokeCmd struct {
 func (c *keyRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Key)
 	return client.Remove(ctx, t, c, "/v1/keys/"+url.PathEscape(id), "Key "+id+" is revoked.")
+}
+
+type guestRotateCmd struct {
+	Overlap time.Duration `default:"8760h" placeholder:"D" help:"How long the previous secret is still accepted (8760h, a year), at most 17520h. Use 0 if it has leaked."`
+	client.WriteFlags
+}
+
+// Run replaces the secret.
+func (c *guestRotateCmd) Run(ctx context.Context, t *cli.Term) error {
+	body := map[string]int64{"overlap_seconds": int64(c.Overlap / time.Second)}
+	return client.Show(ctx, t, c, client.Post("/v1/guests/secret/rotate", body), func(t *cli.Term, s *guest.Secret) {
+		if s.OldSecretExpiresAt.IsZero() {
+			t.Line("The secret is replaced. Earlier tokens and links no longer work.")
+		} else {
+			t.Line("The secret is replaced. The previous one is accepted until %s.", engine.FormatTime(s.OldSecretExpiresAt.Truncate(time.Minute)))
+		}
+	})
 }

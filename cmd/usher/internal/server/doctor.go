@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -49,6 +50,8 @@ type nodeFacts struct {
 	Keys    []access.Key
 	Keyless int // calls without a key that were trusted although there are keys, since Started
 
+	Sales map[guest.Warning][]string // see saleWarnings
+
 	UnlistedProxy bool // nearly all forwarded reads seem to pass a proxy that is not trusted
 
 	Certificate *x509.Certificate // for HTTPS; nil: there is none
@@ -64,7 +67,7 @@ type nodeFacts struct {
 	Files uint64 // how many may be open; 0: unknown
 	Clock system.Clock
 
-	// Unknown has why something could not be read, by its name: keys, cluster, backup, backup_location, clock, root_certificates.
+	// Unknown has why something could not be read, by its name: keys, online_sales, cluster, backup, backup_location, clock, root_certificates.
 	Unknown map[string]error
 }
 
@@ -75,6 +78,7 @@ type check func(*nodeFacts) transport.Finding
 var checks = []check{
 	checkPanics, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
 	checkCertificate, checkBackup, checkBackupLocation, checkBackupEncryption, checkCluster, checkZones, checkProxies,
+	checkOnlineSales, checkGuestMail,
 	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkClock, checkFiles, checkWarnings,
 }
 

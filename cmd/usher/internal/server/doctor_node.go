@@ -37,6 +37,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	var err error
 	f.Keys, err = n.Engine.Access().Keys(ctx)
 	note("keys", err)
+	f.Sales, err = n.saleWarnings(ctx, f.Now)
+	note("online_sales", err)
 	if f.Backup = n.Engine.BackupStatus(); !f.Backup.Enabled {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
 		note("backup", err)

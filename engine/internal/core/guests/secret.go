@@ -4,29 +4,36 @@ package guests
 
 import (
 	"context"
-	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha256"
 	"errors"
-	"strings"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
-// HolderPrefix begins the holder id of every guest.
-const HolderPrefix = "usher-guest-"
+// localSecret returns this replica's secret, or nil.
+func localSecret(set *replicas.Set) (s *directory.GuestSecret, err error) {
+	err = set.Reader(0).ViewDirectory(func(d *directory.Directory) { s = d.GuestSecret() })
+	return s, err
+}
 
-// IsHolder reports whether a holder id is that of a guest.
-func IsHolder(id string) bool { return strings.HasPrefix(id, HolderPrefix) }
+// currentSecret returns the leader's secret, or nil.
+func currentSecret(ctx context.Context, set *replicas.Set) (*directory.GuestSecret, error) {
+	if err := set.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return nil, err
+	}
+	return localSecret(set)
+}
 
 // EnsureSecret returns the cluster's secret, and creates it if there is none.
-func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (s *directory.GuestSecret, err error) {
-	read := func(d *directory.Directory) { s = d.GuestSecret() }
-	if err := set.Reader(0).ViewDirectory(read); err != nil || s != nil {
+func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*directory.GuestSecret, error) {
+	if s, err := localSecret(set); err != nil || s != nil {
+		return s, err
+	}
+	if s, err := currentSecret(ctx, set); err != nil || s != nil {
 		return s, err
 	}
 	if err := set.AwaitVersion(ctx, shard.GuestVersion, "guests and mail"); err != nil {
@@ -38,22 +45,45 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (s *dir
 	if _, err := set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: first}); err != nil && !errors.Is(err, directory.ErrConflict) {
 		return nil, err
 	}
-	if err := set.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
-		return nil, err
-	}
-	err = set.Reader(0).ViewDirectory(read)
+	return currentSecret(ctx, set)
+}
+
+// Verify returns the secret if valid accepts it, and otherwise the error invalid. A lagging node catches up before it rejects.
+func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*directory.GuestSecret) bool) (s *directory.GuestSecret, err error) {
+	err = set.RetryAfterCatchUp(ctx, 0, func() (err error) {
+		if s, err = localSecret(set); err == nil && (s == nil || !valid(s)) {
+			return invalid
+		}
+		return err
+	})
 	return s, err
 }
 
-// mac returns the HMAC of some texts for one purpose. Only the last text may contain a zero byte.
-func mac(key *[32]byte, purpose string, texts ...string) []byte {
-	h := hmac.New(sha256.New, key[:])
-	h.Write([]byte(purpose + "\x00" + strings.Join(texts, "\x00")))
-	return h.Sum(nil)
+// anyKey reports whether valid accepts the signing key or, during an overlap, the previous one.
+func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) bool) bool {
+	return valid(&s.Signing) || now.UnixMilli() < s.OldUntil && valid(&s.Old)
 }
 
-// Link returns the token that opens a booking, or the offer for an entry of a waiting list. It depends on the address to which it
-// is sent, so it stops working when that is corrected or erased.
-func Link(key *[32]byte, id, email string) string {
-	return id + "." + publicid.Encoding.EncodeToString(mac(key, "link", id, strings.ToLower(email))[:20])
+// Rotate replaces the signing key, unless the same request has set it. A zero request is like no other.
+func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.Duration, request [16]byte) (*directory.GuestSecret, error) {
+	if request == [16]byte{} {
+		rand.Read(request[:]) // the commit itself may be retried
+	}
+	was, err := EnsureSecret(ctx, set, now)
+	for err == nil && was.Rotation != request {
+		next := directory.GuestSecret{Identity: was.Identity, Rotation: request, Created: now.UnixMilli(), Revision: was.Revision + 1}
+		if rand.Read(next.Signing[:]); overlap > 0 {
+			next.Old, next.OldUntil = was.Signing, next.Created+overlap.Milliseconds()
+		}
+		if _, err = set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: next, Replaces: was.Revision}); !errors.Is(err, directory.ErrConflict) {
+			return &next, err
+		}
+		if was, err = currentSecret(ctx, set); err != nil {
+			return nil, replicas.MaybeApplied(err)
+		}
+	}
+	if err == nil && max(was.OldUntil-was.Created, 0) != overlap.Milliseconds() {
+		return nil, inventory.ErrIdempotencyMismatch
+	}
+	return was, err
 }

@@ -62,9 +62,9 @@ func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 		return f.seats
 	case t.Pattern == api.DrawChunkPath:
 		return f.drawChunk
-	case t.Needs == access.See:
+	case t.Needs == access.See && t.Method == http.MethodGet:
 		return f.shared
-	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins")):
+	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins") || t.Pattern == api.GuestRotationPath):
 		return f.changePolicy
 	}
 	return f.call

@@ -1,0 +1,65 @@
+package access
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
+// verifies nothing.
+func IsGuestToken(token string) bool { return guests.IsToken(token) }
+
+// IsGuest reports whether the caller is a buyer without an account at a shop.
+func (i *Identity) IsGuest() bool { return i != nil && i.Role == Buyer && guests.IsHolder(i.Holder) }
+
+var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
+
+// applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token out of the guests' namespace.
+func (r *ring) applyIssuer(i *Identity, booking string) error {
+	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
+		if guests.IsHolder(i.Holder) {
+			return errGuestSubject
+		}
+		return nil
+	}
+	if len(i.Venues) > 0 {
+		i.Organizer = cmp.Or(r.shops[i.Venues[0]].organizer, i.Venues[0])
+	}
+	if i.Booking = booking; booking != "" {
+		i.Name = "link to " + booking // for its own rate limits and idempotency keys: sales at the counter may share a holder
+	}
+	return nil
+}
+
+// venueShops describes the unrevoked keys that sign tokens for a venue.
+type venueShops struct {
+	organizer string // of the newest one
+	until     int64  // when the last one expires, in unix ms
+}
+
+// shopsOf returns the shops by venue. Those for all venues are under "".
+func shopsOf(keys []*directory.Key) map[string]venueShops {
+	shops := map[string]venueShops{}
+	for _, k := range keys {
+		if k.Signing == "" || k.Revoked > 0 {
+			continue
+		}
+		organizer := organizerOf(k.Venues)
+		for venue := range strings.SplitSeq(organizer, ",") {
+			shops[venue] = venueShops{organizer, max(shops[venue].until, cmp.Or(k.Expires, math.MaxInt64))}
+		}
+	}
+	return shops
+}
+
+// LacksShop reports whether there are keys, but no valid one that can sign buyers' tokens for the venue.
+func (acc *Access) LacksShop(venueID string) (bool, error) {
+	a := serviceOf(acc)
+	r, err := a.currentKeys()
+	return len(r.keys) > 0 && max(r.shops[""].until, r.shops[venueID].until) <= a.now().UnixMilli(), err
+}

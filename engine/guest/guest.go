@@ -1,0 +1,104 @@
+// Package guest has the requests, results and errors of guest checkout, in which the cluster itself issues buyer tokens to visitors
+// who have no account at a shop. Start at engine.Engine.GuestToken.
+package guest
+
+import (
+	"errors"
+	"time"
+)
+
+var (
+	// ErrCheckoutOff means that the event does not sell to guests.
+	ErrCheckoutOff = errors.New("usher: the event has no guest checkout")
+	// ErrConfirmationRequired means that the event, or one that shares its waiting room, has ConfirmEmail.
+	ErrConfirmationRequired = errors.New("usher: guests must confirm an e-mail address first")
+	// ErrCodeInvalid is also returned for a code that was sent for another address, venue or challenge.
+	ErrCodeInvalid = errors.New("usher: the code is wrong or has expired")
+	// ErrLinkInvalid means that a link is incomplete, that its address has changed, that its offer has ended, or that its secret
+	// is no longer accepted.
+	ErrLinkInvalid = errors.New("usher: the link is incomplete or no longer valid")
+)
+
+// Request asks for a guest's token. With only an EventID, it makes a new, anonymous guest.
+type Request struct {
+	EventID string
+	// RefreshToken is that of an earlier Token for the same venue. It is ignored if there is a code.
+	RefreshToken string
+	// Email, Challenge and Code confirm an address. Give all three or none.
+	Email, Challenge, Code string
+}
+
+// Confirms reports whether the request tries to confirm an address.
+func (r *Request) Confirms() bool { return r.Email != "" || r.Challenge != "" || r.Code != "" }
+
+// Token is a guest's buyer token for the events of one venue.
+type Token struct {
+	Token        string    `json:"token"`
+	ExpiresAt    time.Time `json:"expires_at"`
+	HolderID     string    `json:"holder_id"`
+	RefreshToken string    `json:"refresh_token"`
+	Confirmed    bool      `json:"confirmed"`
+}
+
+// CodeRequest asks for a code that confirms an address.
+type CodeRequest struct {
+	EventID, Email string
+	Language       string // a BCP 47 tag; empty: that of the venue
+	// Permit is for rate limits, and may be nil. It is called only for a valid request, and its error prevents the message.
+	Permit func() error
+}
+
+// Challenge identifies a code that is being sent.
+type Challenge struct {
+	Challenge string    `json:"challenge"`
+	ExpiresAt time.Time `json:"expires_at"`
+}
+
+// LinkToken is the buyer token for a mailed link. It has a BookingID or an EntryID.
+type LinkToken struct {
+	Token     string    `json:"token"`
+	ExpiresAt time.Time `json:"expires_at"`
+	HolderID  string    `json:"holder_id"`
+	EventID   string    `json:"event_id"`
+	BookingID string    `json:"booking_id,omitempty"`
+	EntryID   string    `json:"entry_id,omitempty"`
+}
+
+// MaxOverlap is the longest Rotation.Overlap.
+const MaxOverlap = 730 * 24 * time.Hour
+
+// Rotation replaces the secret that signs tokens, codes and links.
+type Rotation struct {
+	Overlap        time.Duration // for how long the previous secret is still accepted
+	IdempotencyKey string
+}
+
+// Secret describes the cluster's secret, without revealing it.
+type Secret struct {
+	Revision           int       `json:"revision"`
+	CreatedAt          time.Time `json:"created_at"`
+	OldSecretExpiresAt time.Time `json:"old_secret_expires_at,omitzero"` // zero: there is no overlap
+}
+
+// SaleQuery asks whether anybody can buy an event's tickets online.
+type SaleQuery struct {
+	EventID string
+	// Trusting means that the server does not require Usher's keys, even if there are some.
+	Trusting bool
+}
+
+// SaleCheck says whether buyers have a way to authenticate. It ignores whether the event is on sale.
+type SaleCheck struct {
+	CanBuy  bool    `json:"can_buy"`
+	Warning Warning `json:"warning,omitempty"`
+}
+
+// Warning is a problem with how an event sells online.
+type Warning string
+
+// The warnings.
+const (
+	NoSignIn         Warning = "no_sign_in"         // there is neither guest checkout nor a key that signs tokens for the venue
+	CodesNeedMail    Warning = "codes_need_mail"    // guests must confirm an address, but the engine sends no mail
+	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail
+)

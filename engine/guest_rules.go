@@ -1,0 +1,128 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// A guest's token is for a whole venue, and may be older than an event's settings. This file decides where it may buy.
+
+func checkSellsToGuests(ref *catalog.Event, confirmed bool) error {
+	switch {
+	case !ref.Settings.GuestCheckout:
+		return fmt.Errorf("%w: %s", guest.ErrCheckoutOff, ref.ID)
+	case ref.Settings.ConfirmEmail && !confirmed:
+		return fmt.Errorf("%w: %s", guest.ErrConfirmationRequired, ref.ID)
+	}
+	return nil
+}
+
+// checkGuestCaller rejects a guest who may not buy at an event. Staff who act for a guest may.
+func checkGuestCaller(ctx context.Context, ref *catalog.Event) error {
+	if i := identityFrom(ctx); i.IsGuest() {
+		return checkSellsToGuests(ref, guests.IsConfirmed(i.Holder))
+	}
+	return nil
+}
+
+// guestNights checks that a guest may queue for an event and for the wanted nights, and returns JoinRequest.Nights.
+func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder string, wanted []string) (nights []string, _ error) {
+	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
+		sharing, err := e.sharingRoom(ctx, ref)
+		if err == nil {
+			nights, err = chooseGuestNights(ref, sharing, guests.IsConfirmed(holder), wanted)
+		}
+		return err
+	})
+	return nights, err
+}
+
+// chooseGuestNights is guestNights, given the events that share the waiting room. They share one line too, so if one of them requires
+// confirmed guests, the room does. A guest who wants any night waits only for those that its token can buy. In a room that spans
+// venues, a person's place from one venue is therefore no second chance at another.
+func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
+	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
+		return wanted, err
+	}
+	possible, all := []string{ref.ID}, true
+	for _, other := range sharing {
+		switch err := checkSellsToGuests(other, confirmed); {
+		case other.ID == ref.ID:
+		case errors.Is(err, guest.ErrConfirmationRequired), err != nil && slices.Contains(wanted, other.ID):
+			return nil, err
+		case err != nil || other.Settings.VenueID != ref.Settings.VenueID:
+			all = false
+		default:
+			possible = append(possible, other.ID)
+		}
+	}
+	if all || len(wanted) > 0 {
+		return wanted, nil
+	}
+	return possible, nil
+}
+
+// sharingRoom returns the published events in the waiting room of an event's series; none if it has no such room.
+func (e *instance) sharingRoom(ctx context.Context, ref *catalog.Event) (sharing []*catalog.Event, _ error) {
+	if w := ref.Settings.WaitingRoom; w == nil || w.Scope != eventspec.ScopeSeries {
+		return nil, nil
+	}
+	room, err := e.events.Room(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	var numbers []uint32
+	if err := room.View(func(r *waitroom.Room, now int64) { numbers = r.Info(now).Events }); err != nil {
+		return nil, err
+	}
+	for _, n := range numbers {
+		switch other, err := e.catalog.ByNumber(ctx, room.Group, n); {
+		case errors.Is(err, ErrUnknownEvent): // deleted
+		case err != nil:
+			return nil, err
+		case !other.Settings.Unpublished:
+			sharing = append(sharing, other)
+		}
+	}
+	return sharing, nil
+}
+
+// CheckSale reports whether buyers have a way to get a token for an event. Errors: ErrUnknownEvent, read errors.
+func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.SaleCheck, _ error) {
+	e := instanceOf(eng)
+	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
+	if err != nil {
+		return c, err
+	}
+	lacksShop, err := e.access.LacksShop(ref.Settings.VenueID)
+	if err != nil {
+		return c, err
+	}
+	sharing, err := e.sharingRoom(ctx, ref)
+	if err != nil {
+		return c, err
+	}
+	_, anonymousErr := chooseGuestNights(ref, sharing, false, nil)
+	switch c.CanBuy = q.Trusting || !lacksShop; {
+	case !ref.Settings.GuestCheckout:
+		if !c.CanBuy {
+			c.Warning = guest.NoSignIn
+		}
+	case e.cfg.Mail == nil && anonymousErr != nil:
+		c.Warning = guest.CodesNeedMail
+	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody:
+		c.CanBuy, c.Warning = true, guest.TicketsNotMailed
+	default:
+		c.CanBuy = true
+	}
+	return c, nil
+}

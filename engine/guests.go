@@ -1,0 +1,153 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+const guestTokenLife = time.Hour
+
+// GuestToken issues a buyer token for the event's venue, without writing to the log. A returning guest gets one whatever the event's
+// settings are, in order to read their orders: the settings are checked again when a guest buys. It does not limit wrong codes;
+// package transport does.
+//
+// Errors: ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid, access.ErrUnauthenticated for
+// an invalid refresh token, *InvalidError, read errors.
+func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Token, _ error) {
+	e := instanceOf(eng)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+	if err != nil {
+		return t, err
+	}
+	venue, now := ref.Settings.VenueID, e.cfg.Clock.Wall()
+	switch {
+	case r.Confirms():
+		t.HolderID, err = e.confirmedGuest(ctx, venue, &r)
+	case r.RefreshToken != "":
+		t.HolderID, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
+	default:
+		t.HolderID = guests.NewHolder()
+		_, err = e.guestNights(ctx, ref, t.HolderID, nil)
+	}
+	if err != nil {
+		return guest.Token{}, err
+	}
+	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
+	if err != nil {
+		return guest.Token{}, err
+	}
+	t.Confirmed, t.RefreshToken = guests.IsConfirmed(t.HolderID), guests.RefreshToken(secret, now, venue, t.HolderID)
+	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}})
+	return t, err
+}
+
+func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Request) (holder string, _ error) {
+	address, badAddress := guests.PlainAddress(r.Email)
+	code, badCode := guests.CleanCode(r.Code)
+	if err := cmp.Or(badAddress, input.Required("challenge", r.Challenge != ""), badCode); err != nil {
+		return "", err
+	}
+	mailbox := mail.Mailbox(address)
+	secret, err := guests.Verify(ctx, e.replicas, guest.ErrCodeInvalid, func(s *directory.GuestSecret) bool {
+		return guests.IsCode(s, e.cfg.Clock.Wall(), venue, mailbox, r.Challenge, code)
+	})
+	if err != nil {
+		return "", err
+	}
+	return guests.ConfirmedHolder(secret, venue, mailbox), nil
+}
+
+// errRefreshToken does not wrap ErrUnauthenticated, for which a lagging node would not catch up.
+var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
+
+func (e *instance) returningGuest(ctx context.Context, venue, refreshToken string) (holder string, _ error) {
+	_, err := guests.Verify(ctx, e.replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
+		holder, ok = guests.RefreshedHolder(s, e.cfg.Clock.Wall(), venue, refreshToken)
+		return ok
+	})
+	if err == errRefreshToken {
+		err = fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
+	}
+	return holder, err
+}
+
+// signBuyerToken completes claims that have only a scope, and signs them.
+func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life time.Duration, c guests.Claims) (token string, expires time.Time, err error) {
+	expires = e.cfg.Clock.Wall().Add(life).Truncate(time.Second).UTC()
+	if c.Subject, c.ExpiresAt = holder, jwt.NewNumericDate(expires); e.cfg.TokenAudience != "" {
+		c.Audience = []string{e.cfg.TokenAudience}
+	}
+	token, err = guests.Sign(s, c)
+	return token, expires, err
+}
+
+// SendGuestCode mails a code in the background, with which GuestToken confirms the address on any node. It stores nothing. Errors:
+// ErrUnknownEvent, guest.ErrCheckoutOff, mail.ErrOff, *InvalidError, ErrOverloaded, that of r.Permit, read errors.
+func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none guest.Challenge, _ error) {
+	e := instanceOf(eng)
+	address, badAddress := guests.PlainAddress(r.Email)
+	language, badLanguage := input.Language(r.Language)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), badAddress, badLanguage)
+	if err == nil {
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, true) })
+	}
+	if err == nil && e.cfg.Mail == nil {
+		err = mail.ErrOff
+	}
+	if err == nil && r.Permit != nil {
+		err = r.Permit()
+	}
+	if err != nil {
+		return none, err
+	}
+	now := e.cfg.Clock.Wall()
+	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
+	if err != nil {
+		return none, err
+	}
+	expires := now.Add(guests.CodeLife).Truncate(time.Second).UTC()
+	challenge, code := guests.NewCode(secret, ref.Settings.VenueID, mail.Mailbox(address), expires)
+	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.mail.Post(func(ctx context.Context) (*mail.Message, error) {
+		m, err := mailing.AboutEvent(ctx, ref, mail.GuestCode)
+		m.To, m.Language, m.Code, m.ExpiresAt = address, language, code, expires.In(m.Event.StartsAt.Location())
+		return m, err
+	})
+}
+
+// RotateGuestSecret replaces the secret that signs guests' tokens, codes and mailed links, and ends the overlap of the previous
+// rotation. Holder ids stay the same. Only the latest rotation's idempotency key is remembered. Errors: *InvalidError,
+// ErrIdempotencyMismatch, consensus errors.
+func (eng *Engine) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out guest.Secret, _ error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
+		return out, err
+	}
+	if r.Overlap < 0 || r.Overlap > guest.MaxOverlap {
+		return out, input.Invalid("overlap_seconds", "must be from 0 to %d", guest.MaxOverlap/time.Second)
+	}
+	request := idempotencyKey(ctx, "rotate guest secret", r.IdempotencyKey).OfSubject("")
+	s, err := guests.Rotate(ctx, e.replicas, e.cfg.Clock.Wall(), r.Overlap, request)
+	if err != nil {
+		return out, err
+	}
+	if out = (guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)}); s.OldUntil != 0 {
+		out.OldSecretExpiresAt = unixMilli(s.OldUntil)
+	}
+	return out, nil
+}

@@ -1,0 +1,53 @@
+package guests
+
+import (
+	"crypto/rand"
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+const (
+	// HolderPrefix begins the holder id of every guest.
+	HolderPrefix = "usher-guest-"
+
+	// The id says whether its guest is confirmed, so no token or record has to.
+	anonymousPrefix = HolderPrefix + "a"
+	confirmedPrefix = HolderPrefix + "c"
+
+	holderBytes = 14 // gives ids of 36 characters, which a claim stores without an allocation
+)
+
+// IsHolder reports whether a holder id is that of a guest.
+func IsHolder(id string) bool { return strings.HasPrefix(id, HolderPrefix) }
+
+// IsConfirmed reports whether a holder id is that of a guest who has confirmed an address.
+func IsConfirmed(id string) bool { return strings.HasPrefix(id, confirmedPrefix) }
+
+// NewHolder returns the id of a new, anonymous guest.
+func NewHolder() string {
+	var random [holderBytes]byte
+	rand.Read(random[:])
+	return anonymousPrefix + publicid.Encoding.EncodeToString(random[:])
+}
+
+// ConfirmedHolder returns the id of a mailbox's owner at a venue. Ids are stored, so what goes into them never changes.
+func ConfirmedHolder(s *directory.GuestSecret, venue, mailbox string) string {
+	return confirmedPrefix + publicid.Encoding.EncodeToString(mac(&s.Identity, "holder", venue, mailbox)[:holderBytes])
+}
+
+// plainAddress matches a dot-atom of RFC 5322 without the routing characters % and !, at a host name in ASCII.
+var plainAddress = regexp.MustCompile(`^[\w#$&'*+/=?^{|}~-]+(\.[\w#$&'*+/=?^{|}~-]+)*@([A-Za-z0-9][A-Za-z0-9-]*\.)+[A-Za-z][A-Za-z0-9-]+$`)
+
+// PlainAddress trims an address. It rejects quotes, comments, lists, encoded words and Unicode, with which one mailbox would have
+// any number of spellings.
+func PlainAddress(text string) (string, error) {
+	address := strings.TrimSpace(text)
+	if len(address) > 254 || !plainAddress.MatchString(address) || strings.Contains(address, "=?") {
+		return "", input.Invalid("email", "must be one plain address such as ann@example.org, without a name, quotes or accents; write an international domain as xn--…")
+	}
+	return address, nil
+}

@@ -1,0 +1,72 @@
+package guests
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// mac returns the HMAC of some texts for one purpose. Only the last text may contain a zero byte.
+func mac(key *[32]byte, purpose string, texts ...string) []byte {
+	h := hmac.New(sha256.New, key[:])
+	h.Write([]byte(purpose + "\x00" + strings.Join(texts, "\x00")))
+	return h.Sum(nil)
+}
+
+func signature(key *[32]byte, purpose string, texts ...string) string {
+	return publicid.Encoding.EncodeToString(mac(key, purpose, texts...)[:20])
+}
+
+// equal compares in constant time.
+func equal(a, b string) bool { return hmac.Equal([]byte(a), []byte(b)) }
+
+// seal signs a value without dots until a Unix time. The result is valid only in a scope, which it does not contain.
+func seal(key *[32]byte, purpose, value string, expires int64, scope ...string) string {
+	text := value + "." + strconv.FormatInt(expires, 10)
+	return text + "." + signature(key, purpose, strings.Join(scope, "\x00"), text)
+}
+
+// unseal returns the value in a result of seal, or "" if that is not valid. It accepts only the original spelling, since wrong
+// codes are counted by the text of their challenge.
+func unseal(key *[32]byte, now time.Time, purpose, sealed string, scope ...string) string {
+	value, rest, _ := strings.Cut(sealed, ".")
+	digits, _, _ := strings.Cut(rest, ".")
+	expires, err := strconv.ParseInt(digits, 10, 64)
+	if err != nil || now.Unix() >= expires || !equal(sealed, seal(key, purpose, value, expires, scope...)) {
+		return ""
+	}
+	return value
+}
+
+// refreshLife lets a guest who buys a year ahead come back on the day.
+const refreshLife = 400 * 24 * time.Hour
+
+// RefreshToken returns what a guest needs to get further tokens at a venue.
+func RefreshToken(s *directory.GuestSecret, now time.Time, venue, holder string) string {
+	return seal(&s.Signing, "refresh", holder, now.Add(refreshLife).Unix(), venue)
+}
+
+// RefreshedHolder returns the holder of a RefreshToken, if that is valid at the venue.
+func RefreshedHolder(s *directory.GuestSecret, now time.Time, venue, token string) (holder string, ok bool) {
+	ok = anyKey(s, now, func(key *[32]byte) bool {
+		holder = unseal(key, now, "refresh", token, venue)
+		return holder != ""
+	})
+	return holder, ok
+}
+
+// Link returns the token that opens a booking, or the offer for an entry of a waiting list. It depends on the address to which it
+// is sent, so it stops working when that is corrected or erased.
+func Link(key *[32]byte, id, email string) string {
+	return id + "." + signature(key, "link", id, strings.ToLower(email))
+}
+
+// IsLink reports whether link is a valid Link for the id and the address.
+func IsLink(s *directory.GuestSecret, now time.Time, link, id, email string) bool {
+	return email != "" && anyKey(s, now, func(key *[32]byte) bool { return equal(link, Link(key, id, email)) })
+}

@@ -1,0 +1,50 @@
+package guests
+
+import (
+	"encoding/base64"
+	"fmt"
+	"strings"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// KeyPrefix begins the kid of the cluster's own tokens, and the secret's revision ends it. Gateways of all releases take it for
+// the id of an API key, though none of those has a second underscore.
+const KeyPrefix = "key_guests_"
+
+// tokenPrefix begins each result of Sign. Its 33 bytes fill whole groups of base64, so what follows does not change it.
+var tokenPrefix = base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"HS256","kid":"` + KeyPrefix))
+
+// IsToken reports whether a bearer token looks like a result of Sign, valid or not.
+func IsToken(token string) bool { return strings.HasPrefix(token, tokenPrefix) }
+
+// Keys returns the secret, which may be nil, in the form of shops' keys, so that the same code verifies the tokens of both.
+func Keys(s *directory.GuestSecret) (keys []*directory.Key) {
+	if s != nil {
+		if keys = append(keys, keyOf(&s.Signing, s.Revision, 0)); s.OldUntil != 0 {
+			keys = append(keys, keyOf(&s.Old, s.Revision-1, s.OldUntil))
+		}
+	}
+	return keys
+}
+
+func keyOf(secret *[32]byte, revision uint32, expires int64) *directory.Key {
+	return &directory.Key{ID: fmt.Sprint(KeyPrefix, revision), Name: "guests", Signing: string(mac(secret, "token")), Expires: expires}
+}
+
+// Claims is the payload of a token.
+type Claims struct {
+	jwt.RegisteredClaims
+	Venues  []string `json:"venues"` // the first one decides whose shares the buyer uses
+	Events  []string `json:"events,omitempty"`
+	Booking string   `json:"usher_booking,omitempty"`
+}
+
+// Sign returns a buyer's token.
+func Sign(s *directory.GuestSecret, c Claims) (string, error) {
+	key, token := keyOf(&s.Signing, s.Revision, 0), jwt.NewWithClaims(jwt.SigningMethodHS256, c)
+	token.Header["kid"] = key.ID
+	return token.SignedString([]byte(key.Signing))
+}

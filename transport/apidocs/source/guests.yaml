@@ -1,0 +1,245 @@
+tags:
+- name: Guests
+  description: |
+    With an event's `guest_checkout`, visitors buy without an account at a shop: the cluster issues their
+    [buyer tokens](/docs/api/keys#buyer-tokens). Any node issues and checks tokens, codes and links, and none of that writes to the log.
+    The buyers' page and the components make these calls by themselves.
+
+    ## Where a guest can buy
+
+    A guest's token lasts an hour and is for one venue. It has the limits and the bot protection of any buyer token. Each claim, quote
+    and join of a queue or a waiting list is checked against the present settings of its events:
+
+    | the event has | anonymous guest | confirmed guest |
+    |---|---|---|
+    | no `guest_checkout` | `guest_checkout_off` | `guest_checkout_off` |
+    | `guest_checkout` | buys | buys |
+    | `guest_checkout` and `confirm_email` | `confirmation_required` | buys |
+
+    After a change of the settings, guests can still pay for what they hold or are offered, and read their orders.
+
+    If one event in a series' waiting room requires confirmed guests, the whole room does. A guest who names no `nights` waits for
+    those that the token can buy.
+
+    ## One person, one place
+
+    Anybody can become any number of anonymous guests. For a limit per holder or a fair draw, set `confirm_email`. A confirmed guest's
+    `holder_id` is a keyed hash of the mailbox and the venue, and so is the same on every device. Letter case, a `+tag` and the dots
+    in a name at Gmail make no difference. Somebody with several mailboxes still counts several times. Orders that were made
+    anonymously stay with the anonymous guest.
+
+    Guests' ids begin with `usher-guest-`. A shop's token with such a `sub` is rejected.
+
+    ## Can anybody buy?
+
+    Once there are keys, a buyer needs a token from a shop or from guest checkout. [`GET /v1/events/{event_id}/sale-check`](#check-that-buyers-can-buy)
+    tells an event's staff of any role whether there is a way to get one, and `usher doctor` checks all events on sale.
+
+    | `warning` | cause | `can_buy` |
+    |---|---|---|
+    | `no_sign_in` | Keys are required, the event has no `guest_checkout`, and no valid `shop` key covers its venue | false |
+    | `codes_need_mail` | Guests must confirm an address, but the node sends no mail | false, unless a shop can sell |
+    | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
+
+    Usher cannot tell whether a shop is really running with its key.
+
+paths:
+  /v1/guests:
+    post:
+      operationId: guestToken
+      tags: [Guests]
+      x-right: see
+      summary: Get a guest's token
+      description: |
+        | besides `event_id`, send | to get the token of |
+        |---|---|
+        | nothing | A new, anonymous guest, if such a guest may buy at the event |
+        | `refresh_token` | The same guest as before. This succeeds for any published event of the venue, whatever its settings, so that guests can always read their orders. Compare `confirmed` with the event's `confirm_email` |
+        | `email`, `challenge` and `code` | The confirmed guest with this address. A challenge allows [5 wrong codes](/docs/operations/rate-limits#rate-limits) |
+
+        An invalid `Authorization` header is ignored, and an invalid `refresh_token` gets `unauthenticated`. The bot check comes when
+        the guest joins or holds.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GuestRequest'}
+            example: {event_id: 'metalist:2030-05-01:19:30'}
+      responses:
+        '201':
+          description: The token
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GuestToken'}
+              example: {token: eyJhbGciOi…, expires_at: '2030-04-01T11:00:00Z', holder_id: usher-guest-a7k2m9x4q1c8v5b3n6t0r2wg, refresh_token: usher-guest-a7k2…, confirmed: false}
+      x-errors: [unauthenticated, guest_checkout_off, confirmation_required, code_invalid, unknown_event]
+  /v1/guests/codes:
+    post:
+      operationId: sendGuestCode
+      tags: [Guests]
+      x-right: see
+      summary: Send a confirmation code
+      description: |
+        Mails a code of 6 digits, which is valid with the response's `challenge` for 10 minutes. Requests are
+        [limited](/docs/operations/rate-limits#rate-limits) by recipient and by IP address. If the server has a bot check for joins or
+        holds, each recipient needs a solution.
+      parameters:
+      - {$ref: '#/components/parameters/CheckAnswer'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GuestCodeRequest'}
+            example: {event_id: 'metalist:2030-05-01:19:30', email: ada@example.org}
+      responses:
+        '202':
+          description: The code is being sent
+          headers:
+            Usher-Check: {$ref: '#/components/headers/Check'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GuestChallenge'}
+              example: {challenge: Q3ZK7M…, expires_at: '2030-04-01T10:10:00Z'}
+      x-errors: [guest_checkout_off, check_required, unknown_event, mail_off]
+  /v1/guests/links:
+    post:
+      operationId: openLink
+      tags: [Guests]
+      x-right: see
+      summary: Open a mailed link
+      description: |
+        Exchanges the link in a [message](/docs/api/mail) for a token that lasts 15 minutes. Call it again to renew the token.
+
+        | link | works | its token reaches |
+        |---|---|---|
+        | To an order, also one from the counter or a shop | Until the booking's `email` is corrected or erased | `GET /v1/bookings/{booking_id}` with its `/tickets` and `/resale`, and what is public. Everything else is `forbidden` |
+        | To an offer from the waiting list | While the offer is open, and for an hour after it was booked | All that the guest may do at that event |
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/MailedLink'}
+            example: {link: book_9x2m.4hq7…}
+      responses:
+        '201':
+          description: The token
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LinkToken'}
+              example: {token: eyJhbGciOi…, expires_at: '2030-04-01T10:15:00Z', holder_id: ada, event_id: 'metalist:2030-05-01:19:30', booking_id: book_9x2m}
+      x-errors: [link_invalid]
+  /v1/guests/secret/rotate:
+    post:
+      operationId: rotateGuestSecret
+      tags: [Guests]
+      x-right: govern
+      summary: Rotate the guests' secret
+      description: |
+        Replaces the secret that signs guests' tokens, refresh tokens, codes and mailed links. Holder ids and tickets stay the same.
+
+        Only one previous secret is kept, so a rotation ends the overlap of the one before. Send an `Idempotency-Key`, which is
+        remembered until the next rotation.
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GuestSecretRotation'}
+            example: {overlap_seconds: 0}
+      responses:
+        '200':
+          description: The secret is replaced
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GuestSecret'}
+              example: {revision: 2, created_at: '2030-04-01T10:00:00Z'}
+      x-errors: [idempotency_mismatch]
+  /v1/events/{event_id}/sale-check:
+    get:
+      operationId: checkSale
+      tags: [Guests]
+      x-right: read-door
+      summary: Check that buyers can buy
+      description: Says whether buyers [can get a token](#can-anybody-buy) for the event. It ignores whether the event is published and on sale.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The result
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SaleCheck'}
+              example: {can_buy: false, warning: no_sign_in}
+      x-errors: [unknown_event]
+
+components:
+  schemas:
+    GuestRequest:
+      type: object
+      additionalProperties: false
+      required: [event_id]
+      properties:
+        event_id: {type: string}
+        refresh_token: {type: string, description: 'From an earlier response for the same venue. Ignored if there is a `code`.'}
+        email: {type: string, description: 'The address to which the code was sent.'}
+        challenge: {type: string}
+        code: {type: string, description: 'In the digits of any script. Spaces and dashes are ignored.'}
+    GuestToken:
+      type: object
+      required: [token, expires_at, holder_id, refresh_token, confirmed]
+      properties:
+        token: {type: string}
+        expires_at: {type: string, format: date-time}
+        holder_id: {type: string}
+        refresh_token: {type: string, description: 'Valid for 400 days. Keep the newest one for each venue, as a secret.'}
+        confirmed: {type: boolean, description: 'The guest has confirmed an address.'}
+    GuestCodeRequest:
+      type: object
+      additionalProperties: false
+      required: [event_id, email]
+      properties:
+        event_id: {type: string}
+        email: {type: string, maxLength: 254, description: 'One plain address in ASCII, without a name, quotes or comments. Write an international domain as `xn--…`.'}
+        language: {type: string, maxLength: 35, description: 'By default, the first in `Accept-Language`. So it is for a guest''s bookings and waiting list entries.'}
+    GuestChallenge:
+      type: object
+      required: [challenge, expires_at]
+      properties:
+        challenge: {type: string}
+        expires_at: {type: string, format: date-time}
+    MailedLink:
+      type: object
+      additionalProperties: false
+      required: [link]
+      properties:
+        link: {type: string, description: 'What follows `#order=` or `#offer=` in the URL.'}
+    LinkToken:
+      type: object
+      required: [token, expires_at, holder_id, event_id]
+      properties:
+        token: {type: string}
+        expires_at: {type: string, format: date-time}
+        holder_id: {type: string}
+        event_id: {type: string, description: 'For a booking over several events, the first.'}
+        booking_id: {type: string, description: 'Only for an order.'}
+        entry_id: {type: string, description: 'Only for an offer.'}
+    GuestSecretRotation:
+      type: object
+      additionalProperties: false
+      properties:
+        overlap_seconds: {type: integer, minimum: 0, maximum: 63072000, default: 31536000, description: 'How long the previous secret is still accepted. The default is a year, for the links in buyers'' mail. Use 0 after a leak.'}
+    GuestSecret:
+      type: object
+      required: [revision, created_at]
+      properties:
+        revision: {type: integer}
+        created_at: {type: string, format: date-time}
+        old_secret_expires_at: {type: string, format: date-time, description: 'Absent if there is no overlap.'}
+    SaleCheck:
+      type: object
+      required: [can_buy]
+      properties:
+        can_buy: {type: boolean}
+        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed]}

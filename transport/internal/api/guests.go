@@ -1,0 +1,117 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"regexp"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// GuestRotationPath is the pattern at which the guests' secret is replaced.
+const GuestRotationPath = "/v1/guests/secret/rotate"
+
+func (a *API) guestRoutes() []Route {
+	b := a.Backend
+	return []Route{
+		dispatch.Define("POST", "/v1/guests", access.See, scope.None, readGuest, a.guestToken, tokenIssued).If(b.GuestToken != nil),
+		dispatch.Define("POST", "/v1/guests/codes", access.See, scope.None, readGuestCode, a.sendGuestCode, accepted).If(b.SendGuestCode != nil),
+		dispatch.Define("POST", "/v1/guests/links", access.See, scope.None, readMailedLink, b.OpenLink, tokenIssued),
+		dispatch.Define("POST", GuestRotationPath, access.Govern, scope.None, readGuestRotation, b.RotateGuestSecret, dispatch.OK),
+		dispatch.Define("GET", "/v1/events/{event_id}/sale-check", access.ReadDoor, scope.Event, a.readSaleQuery, b.CheckSale, dispatch.OK),
+	}
+}
+
+// tokenIssued has a credential, so it must not be cached, whatever an application's middleware has set.
+func tokenIssued[T any](v T) Response {
+	return Response{Status: http.StatusCreated, Header: http.Header{"Cache-Control": {"no-store"}}, Value: v}
+}
+
+func readGuest(c *Request) guest.Request {
+	body := c.Body()
+	return guest.Request{
+		EventID: body.Text("event_id"), RefreshToken: body.TextOrEmpty("refresh_token"),
+		Email: body.TextOrEmpty("email"), Challenge: body.TextOrEmpty("challenge"), Code: body.TextOrEmpty("code"),
+	}
+}
+
+func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, error) {
+	if !r.Confirms() {
+		return a.Backend.GuestToken(ctx, r)
+	}
+	refund, err := a.Limiter.Code(engine.CallerFrom(ctx), r.Challenge)
+	if err != nil {
+		return guest.Token{}, err
+	}
+	t, err := a.Backend.GuestToken(ctx, r)
+	// Any other error counts. Without a quorum, for example, only wrong codes fail, since only they make the node catch up.
+	if _, malformed := errors.AsType[*engine.InvalidError](err); err == nil || malformed {
+		refund()
+	}
+	return t, err
+}
+
+func readGuestCode(c *Request) guest.CodeRequest {
+	body := c.Body()
+	r := guest.CodeRequest{EventID: body.Text("event_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}
+	if r.Language == "" {
+		r.Language = browserLanguage(c)
+	}
+	return r
+}
+
+func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
+	r.Permit = func() error {
+		// The mailbox takes the place of the holder, so each recipient costs a solution.
+		if err := a.People.Check(ctx, a.anyBotCheck(ctx), mail.Mailbox(r.Email), r.EventID); err != nil {
+			return err
+		}
+		return a.Limiter.Mail(engine.CallerFrom(ctx), mail.GuestCode, r.Email)
+	}
+	return a.Backend.SendGuestCode(ctx, r)
+}
+
+func readMailedLink(c *Request) string { return c.Body().Text("link") }
+
+// defaultGuestOverlap is long, because buyers open a mailed link months after they have bought.
+const defaultGuestOverlap = 365 * 24 * time.Hour
+
+func readGuestRotation(c *Request) guest.Rotation {
+	body := c.Body()
+	r := guest.Rotation{Overlap: defaultGuestOverlap, IdempotencyKey: c.IdempotencyKey()}
+	if body.Has("overlap_seconds") {
+		r.Overlap = time.Duration(body.Integer("overlap_seconds", 0, int64(guest.MaxOverlap/time.Second))) * time.Second
+	}
+	return r
+}
+
+func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
+	c.Consistency()
+	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth}
+}
+
+// guestLanguage returns the language that a request names or, for a guest, else that of the browser.
+func guestLanguage(c *Request, named string) string {
+	if named == "" && c.Caller.Identity.IsGuest() {
+		return browserLanguage(c)
+	}
+	return named
+}
+
+var firstLanguage = regexp.MustCompile(`^([A-Za-z]{2,3}(?:-[A-Za-z0-9]{1,8}){0,3}) *(?:[,;]|$)`)
+
+// browserLanguage returns the first tag in Accept-Language, which browsers sort by preference; "" if it has none.
+func browserLanguage(c *Request) string {
+	if m := firstLanguage.FindStringSubmatch(request.First(c.Header.Values("Accept-Language"))); m != nil {
+		return m[1]
+	}
+	return ""
+}
