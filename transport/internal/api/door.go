@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/qrcode"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -108,7 +109,7 @@ func (a *API) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 	if err != nil {
 		return Response{}, err
 	}
-	code, err := response.NewQRCode(t.Signed)
+	code, err := qrcode.New(t.Signed)
 	if err != nil {
 		return Response{}, err
 	}

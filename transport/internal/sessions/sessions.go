@@ -23,8 +23,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/proxy"
+	"github.com/usherhq/usher/transport/internal/qrcode"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -147,7 +147,7 @@ func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
 		return link{}, err
 	}
 	address := r.origin + pagePath + "#" + made.Token // browsers send a fragment to no server, so it is in no log
-	code, err := response.NewQRCode(address)
+	code, err := qrcode.New(address)
 	if err != nil {
 		return link{}, err
 	}

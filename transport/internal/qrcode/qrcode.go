@@ -1,4 +1,5 @@
-package response
+// Package qrcode draws QR codes, as SVG and PNG.
+package qrcode
 
 import (
 	"bytes"
@@ -15,20 +16,20 @@ import (
 // quietZone is the white border that scanners need, in modules.
 const quietZone = 4
 
-// QRCode is a QR code that can be drawn in any size.
-type QRCode struct {
+// Code is a QR code that can be drawn in any size.
+type Code struct {
 	side int // modules, with the border
 	dark func(x, y int) bool
 }
 
-// NewQRCode returns the code of a text. 15 % of it may be dirty or torn.
-func NewQRCode(text string) (*QRCode, error) {
+// New returns the code of a text. 15 % of it may be dirty or torn.
+func New(text string) (*Code, error) {
 	code, err := qr.Encode(text, qr.M, qr.Unicode)
 	if err != nil {
 		return nil, err
 	}
 	side := code.Bounds().Dx()
-	return &QRCode{side + 2*quietZone, func(x, y int) bool {
+	return &Code{side + 2*quietZone, func(x, y int) bool {
 		x, y = x-quietZone, y-quietZone
 		if x < 0 || y < 0 || x >= side || y >= side {
 			return false
@@ -39,7 +40,7 @@ func NewQRCode(text string) (*QRCode, error) {
 }
 
 // SVG draws the code without a size of its own: it fills the space that a page gives it.
-func (c *QRCode) SVG() []byte {
+func (c *Code) SVG() []byte {
 	var path strings.Builder
 	for y := range c.side {
 		for x := 0; x < c.side; x++ {
@@ -60,7 +61,7 @@ func (c *QRCode) SVG() []byte {
 //
 // Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules
 // is packed once, and the rows of pixels that repeat it are zeros for the filter "up".
-func (c *QRCode) PNG(size int) []byte {
+func (c *Code) PNG(size int) []byte {
 	each := max(1, size/c.side)
 	side := c.side * each
 	row, same := make([]byte, 1+(side+7)/8), make([]byte, 1+(side+7)/8) // each begins with its filter type

@@ -1,4 +1,4 @@
-package response
+package qrcode
 
 import (
 	"bytes"
@@ -11,7 +11,7 @@ import (
 
 // Scanners find a code by the white margin around it, and by the black square in its corner.
 func TestPictureHasItsMarginAndFits(t *testing.T) {
-	code, err := NewQRCode("hello")
+	code, err := New("hello")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestPictureHasItsMarginAndFits(t *testing.T) {
 }
 
 func TestEveryPixelHasTheColorOfItsModule(t *testing.T) {
-	code, err := NewQRCode(strings.Repeat("ticket", 40))
+	code, err := New(strings.Repeat("ticket", 40))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestEveryPixelHasTheColorOfItsModule(t *testing.T) {
 // Anybody who has a ticket can ask for the largest picture.
 func TestWorkGrowsWithModulesNotPixels(t *testing.T) {
 	asked := 0
-	code := &QRCode{side: 73, dark: func(x, y int) bool { asked++; return (x+y)%2 == 0 }}
+	code := &Code{side: 73, dark: func(x, y int) bool { asked++; return (x+y)%2 == 0 }}
 	testutil.AllocatesAtMost(t, 1<<20, func() { code.PNG(4096) })
 	if asked != 73*73 {
 		t.Errorf("%d modules were looked up", asked)
