@@ -17,6 +17,7 @@
 //
 // Package charts reads seat maps from files, and package web has the page. Package client, a module of its own, calls a
 // server from another application. Package gateway makes a Server that has other servers in place of an engine.
+// Package mailer sends the mail of an engine.
 package transport
 
 // For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
@@ -47,6 +48,7 @@ package transport
 //	boxoffice/  the files that staff upload and download: spreadsheets, lists of codes, and exports
 //	sessions    signing in to the console
 //	ops         the operations listener
+//	qrcode      the QR codes of tickets and sign-in links
 //	apicheck    for tests: checks requests and responses against the API's description
 //	testutil    for tests: small helpers
 //

@@ -1,0 +1,98 @@
+package mailer
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net/textproto"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/transport/mailer/internal/letter"
+)
+
+// The reply codes for what is rejected before a server sees it.
+const (
+	codeBadAddress = 553
+	codeFailed     = 554
+)
+
+// step is a part of an SMTP session, as errors name it.
+type step string
+
+const (
+	stepGreeting  step = "greeting"
+	stepTLS       step = "TLS"
+	stepLogin     step = "login"
+	stepSender    step = "MAIL FROM"
+	stepRecipient step = "RCPT TO"
+	stepData      step = "DATA"
+)
+
+var (
+	// sessionCodes are about the connection (RFC 5321) or the login (RFC 4954), whichever command gets them.
+	sessionCodes = []int{421, 432, 454, 530, 534, 535, 538}
+
+	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data.
+	// Each pattern begins the reply or has a space, so an echoed recipient cannot match it and stop everybody's mail.
+	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252) |` +
+		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
+		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +
+		`verified sender|sending (limit|quota) exceeded`)
+
+	anyAddress = regexp.MustCompile(`\S*@\S*`)
+)
+
+// explain returns the error of a step as mail.Sender specifies it. to is empty before there is a recipient.
+func (c *connection) explain(ctx context.Context, at step, err error, to string) error {
+	reply, replied := errors.AsType[*textproto.Error](err)
+	_, garbled := errors.AsType[textproto.ProtocolError](err)
+	switch {
+	case replied && (at == stepRecipient || at == stepData) && isAboutMessage(reply):
+		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to)}
+	case replied:
+		err = fmt.Errorf("%d %s", reply.Code, c.redact(reply.Msg, to))
+	case ctx.Err() != nil:
+		err = ctx.Err() // err says only that the connection was closed
+	case garbled:
+		err = errors.New("the reply is not SMTP") // err quotes it
+	}
+	return fmt.Errorf("mail server: %s: %w", at, err)
+}
+
+func isAboutMessage(reply *textproto.Error) bool {
+	return reply.Code >= 400 && reply.Code <= 599 && !slices.Contains(sessionCodes, reply.Code) &&
+		!accountFault.MatchString(anyAddress.ReplaceAllString(reply.Msg, "@"))
+}
+
+func isRejection(err error) bool {
+	_, ok := errors.AsType[*mail.RejectedError](err)
+	return ok
+}
+
+// redact removes the password and all addresses from a reply, and the recipient's name and domain where they stand alone.
+func (c *connection) redact(reply, to string) string {
+	for _, secret := range c.secrets {
+		reply = strings.ReplaceAll(reply, secret, "[password]")
+	}
+	reply = anyAddress.ReplaceAllString(reply, "[address]")
+	if user, domain, ok := strings.Cut(to, "@"); ok {
+		part := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
+		for range 2 { // neighbors share a separator
+			reply = part.ReplaceAllString(reply, "${1}[address]${2}")
+		}
+	}
+	return letter.Line(reply)
+}
+
+// passwordForms returns what a server would show if it echoed the login.
+func passwordForms(user, password string) []string {
+	if password == "" {
+		return nil
+	}
+	encode := base64.StdEncoding.EncodeToString
+	return []string{encode([]byte("\x00" + user + "\x00" + password)), encode([]byte(password)), password}
+}

@@ -1,0 +1,186 @@
+package letter
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/mail"
+)
+
+// content is what the templates lay out, in this order. Each text is one line.
+type content struct {
+	Language, Dir, Align string
+	Subject              string
+
+	Logo    *Image
+	Sender  string
+	Title   string
+	Intro   []string
+	Code    string
+	Notices []string // what the reader must not miss
+	Button  *link
+	Events  []eventCard
+	Summary []fact
+	Notes   []string
+
+	Address []string
+	Contact *link
+	Legal   []link
+}
+
+type link struct{ Label, URL string }
+
+type fact struct{ Label, Value string }
+
+type eventCard struct {
+	Name, When, Where string
+	Status            string // if the reader has no tickets for it any more
+	Note              string
+	Link              *link
+	Tickets           []ticketCard
+}
+
+// writer fills in the content of one message.
+type writer struct {
+	content
+	locale
+	m    *mail.Message
+	site Site
+	now  time.Time
+
+	ticketsLeft int // that may still be shown
+	images      []*Image
+}
+
+func (w *writer) write() error {
+	w.Language, w.Dir, w.Align = w.t.Tag, "ltr", "left"
+	if w.rightToLeft() {
+		w.Dir, w.Align = "rtl", "right"
+	}
+	w.venue()
+	switch m := w.m; {
+	case isAboutOrder(m):
+		return w.order(&m.Orders[0])
+	case m.Kind == mail.OrderLinks && hasOrders(m):
+		w.orderLinks()
+	case m.Kind == mail.WaitlistOffer && m.Event != nil:
+		w.offer()
+	case m.Kind == mail.GuestCode && m.Event != nil:
+		w.code()
+	case m.Kind == mail.StaffSignIn:
+		w.signIn()
+	default:
+		return fmt.Errorf("the kind %q is unknown, or lacks its order or event", m.Kind)
+	}
+	return nil
+}
+
+func hasOrders(m *mail.Message) bool {
+	return len(m.Orders) > 0 && !slices.ContainsFunc(m.Orders, func(o mail.Order) bool { return len(o.Events) == 0 })
+}
+
+func (w *writer) venue() {
+	v := &w.m.Venue
+	w.Logo, w.Sender, w.Address = w.logo(), Line(v.Name), lines(v.Address)
+	if contact := Line(v.ContactEmail); contact != "" {
+		w.Contact = &link{contact, "mailto:" + url.PathEscape(contact)}
+	}
+	for _, l := range []link{{w.t.Terms, v.TermsURL}, {w.t.Privacy, v.PrivacyURL}} {
+		if u, err := url.Parse(l.URL); err == nil && (u.Scheme == "https" || u.Scheme == "http") {
+			w.Legal = append(w.Legal, link{l.Label, u.String()})
+		}
+	}
+}
+
+// begin sets the title, the subject and the first paragraphs. topic may be empty.
+func (w *writer) begin(title, topic, intro string) {
+	if w.Title, w.Subject = title, title; topic != "" {
+		w.Subject += w.t.Colon + topic
+	}
+	if name := Line(w.m.Name); name != "" {
+		w.Intro = append(w.Intro, w.fill(w.t.Hello, name))
+	}
+	w.Intro = append(w.Intro, intro)
+}
+
+func (w *writer) offer() {
+	m := w.m
+	w.begin(w.t.Offer, eventName(m.Event), w.t.OfferIntro)
+	w.Notices = []string{w.fill(w.t.OfferEnds, w.deadline())}
+	w.Events, w.Summary = []eventCard{w.event(m.Event)}, []fact{{w.t.Quantity, strconv.Itoa(m.Quantity)}}
+	if m.Link == "" { // only their shop can sign this buyer in
+		w.Intro = append(w.Intro, w.t.OfferInShop)
+		return
+	}
+	w.Button, w.Notes = &link{w.t.BookNow, w.site.eventURL(m.Event.EventID, "offer", m.Link)}, []string{w.t.KeepPrivate}
+}
+
+func (w *writer) orderLinks() {
+	w.begin(w.t.Links, w.Sender, w.t.LinksIntro)
+	for i := range w.m.Orders {
+		o := &w.m.Orders[i]
+		ev := mainEvent(o)
+		w.Events = append(w.Events, eventCard{
+			Name: eventName(ev) + others(len(o.Events)), When: w.when(ev), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o),
+		})
+	}
+	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
+}
+
+func (w *writer) code() {
+	w.Code = Line(w.m.Code)
+	w.begin(w.t.Code, w.Code, w.fill(w.t.CodeIntro, eventName(w.m.Event)))
+	w.Notes = []string{w.validity() + " " + w.t.CodePrivate, w.t.NotAsked}
+}
+
+func (w *writer) signIn() {
+	_, w.Sender, _ = strings.Cut(w.site.Console, "://")
+	w.begin(w.t.SignIn, w.Sender, w.t.SignInIntro)
+	w.Button = &link{w.t.SignInButton, w.site.Console + "/console/sign-in#" + url.QueryEscape(w.m.Link)}
+	w.Notes = []string{w.validity() + " " + w.t.SignInPrivate, w.t.NotAsked}
+}
+
+// validity gives a short time in minutes, because the reader's time zone is unknown.
+func (w *writer) validity() string {
+	if minutes := int(w.m.ExpiresAt.Sub(w.now).Round(time.Minute).Minutes()); minutes >= 2 && minutes <= 120 {
+		return w.fill(w.t.ValidFor, strconv.Itoa(minutes))
+	}
+	return w.fill(w.t.ValidUntil, w.deadline())
+}
+
+// deadline returns ExpiresAt in the event's time zone, or else in UTC.
+func (w *writer) deadline() string {
+	at := w.m.ExpiresAt.UTC()
+	if w.m.Event != nil {
+		at = at.In(w.m.Event.StartsAt.Location())
+	}
+	zone, _ := at.Zone()
+	if zone == "" || zone[0] == '+' || zone[0] == '-' {
+		zone = "UTC" + at.Format("-07:00")
+	}
+	return w.dateAndTime(at) + " (" + w.isolate(zone) + ")"
+}
+
+func (w *writer) event(ev *mail.Event) eventCard {
+	return eventCard{Name: eventName(ev), When: w.when(ev), Where: where(ev)}
+}
+
+func (w *writer) when(ev *mail.Event) string {
+	if ev.AllDay {
+		return w.date(ev.StartsAt)
+	}
+	return w.dateAndTime(ev.StartsAt)
+}
+
+func eventName(ev *mail.Event) string {
+	return Line(cmp.Or(ev.Name, ev.Venue.Name, ev.Venue.VenueID, ev.EventID))
+}
+
+func where(ev *mail.Event) string {
+	return Line(strings.Join(lines(ev.Venue.Name+"\n"+ev.Venue.Address), ", "))
+}

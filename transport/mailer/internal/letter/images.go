@@ -1,0 +1,61 @@
+package letter
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"html/template"
+	"image/jpeg"
+	"image/png"
+
+	"github.com/usherhq/usher/transport/internal/qrcode"
+)
+
+// Sizes on the screen, in CSS pixels.
+const (
+	qrSide                      = 240
+	maxLogoWidth, maxLogoHeight = 200, 56
+)
+
+// Image is an inline image.
+type Image struct {
+	ID, Name, Type string
+	Data           []byte
+	Width, Height  int // in CSS pixels; Outlook ignores max-width
+}
+
+// Source returns the image's URL within the message.
+func (i *Image) Source() template.URL { return template.URL("cid:" + i.ID) }
+
+// embed derives the id from the content. Mail programs cache images by id, and would show an old ticket's code for a new one.
+func (w *writer) embed(i *Image) *Image {
+	sum := sha256.Sum256(i.Data)
+	i.ID = fmt.Sprintf("%x@usher", sum[:12])
+	w.images = append(w.images, i)
+	return i
+}
+
+// qrCode returns an opaque image that includes the quiet zone, so that it scans in dark mode.
+func (w *writer) qrCode(text string, number int) (*Image, error) {
+	code, err := qrcode.New(text)
+	if err != nil {
+		return nil, err
+	}
+	return w.embed(&Image{Name: fmt.Sprintf("ticket-%d.png", number), Type: "image/png", Data: code.PNG(3 * qrSide), Width: qrSide, Height: qrSide}), nil
+}
+
+// logo returns nil if the venue has none that can be read.
+func (w *writer) logo() *Image {
+	i, decode := &Image{Name: "logo.png", Type: "image/png", Data: w.m.Logo.Data}, png.DecodeConfig
+	if w.m.Logo.Type == "image/jpeg" {
+		i.Name, i.Type, decode = "logo.jpg", "image/jpeg", jpeg.DecodeConfig
+	}
+	size, err := decode(bytes.NewReader(i.Data))
+	if err != nil {
+		return nil
+	}
+	width, height := float64(size.Width), float64(size.Height)
+	scale := min(1, maxLogoWidth/width, maxLogoHeight/height)
+	i.Width, i.Height = max(1, int(width*scale+0.5)), max(1, int(height*scale+0.5))
+	return w.embed(i)
+}

@@ -1,0 +1,88 @@
+package letter
+
+import (
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/venue"
+)
+
+func TestEveryLanguageOfThePageHasAllTexts(t *testing.T) {
+	files, _ := filepath.Glob("../../../web/static/texts/??.js")
+	if len(files) != len(languages) {
+		t.Fatalf("the page has %q", files)
+	}
+	verbs := regexp.MustCompile(`%.`)
+	for _, file := range files {
+		tag := filepath.Base(file)[:2]
+		own := localeOf(&mail.Message{Language: tag}).t
+		if own.Tag != tag || len(strings.Fields(own.Weekdays)) != 7 || len(strings.Fields(own.Months)) != 12 {
+			t.Errorf("%s is missing, or some of its days or months", tag)
+		}
+		for field, value := range reflect.ValueOf(*own).Fields() {
+			text, original := value.String(), reflect.ValueOf(english).FieldByIndex(field.Index).String()
+			if text == "" || !slices.Equal(verbs.FindAllString(text, -1), verbs.FindAllString(original, -1)) {
+				t.Errorf("%s in %s: %q", field.Name, tag, text)
+			}
+		}
+	}
+}
+
+func TestDatesAndMoney(t *testing.T) {
+	for _, c := range []struct{ buyer, venue, currency, date, money string }{
+		{"", "", "EUR", "Friday, 3 May 2030 at 19:30", "€12,345.67"},
+		{"ja", "ko", "KWD", "Friday, 3 May 2030 at 19:30", "KWD 1,234.567"},
+		{"en-US", "de", "USD", "Friday, May 3, 2030 at 7:30 PM", "$12,345.67"},
+		{"pl", "de", "EUR", "Freitag, 3. Mai 2030, 19:30 Uhr", "12.345,67 €"},
+		{"de-CH", "", "CHF", "Freitag, 3. Mai 2030, 19:30 Uhr", "12’345.67 CHF"},
+		{"", "ES", "JPY", "viernes, 3 de mayo de 2030, 19:30", "1.234.567 JPY"},
+		{"fr", "", "EUR", "vendredi 3 mai 2030 à 19:30", "12 345,67 €"},
+		{"ar-EG", "", "EUR", "الجمعة، 3 مايو 2030، الساعة 19:30", "12,345.67 €"},
+	} {
+		l := localeOf(&mail.Message{Language: c.buyer, Venue: venue.Profile{Language: c.venue}})
+		date, money := l.dateAndTime(time.Date(2030, 5, 3, 19, 30, 0, 0, time.UTC)), l.money(&payment.Money{Amount: 1234567, Currency: c.currency})
+		if Line(date) != c.date || Line(money) != c.money {
+			t.Errorf("%+v: %q, %q", c, date, money)
+		}
+	}
+}
+
+func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
+	euros := func(n int64) *payment.Money { return &payment.Money{Amount: 100 * n, Currency: "EUR"} }
+	for name, c := range map[string]struct {
+		kind    mail.Kind
+		refunds bool
+		order   mail.Order
+		want    []string
+	}{
+		"free":             {mail.EventCancelled, true, mail.Order{}, nil},
+		"not yet refunded": {mail.EventCancelled, true, mail.Order{Amount: euros(50)}, []string{english.RefundsFollow}},
+		"no refunds":       {mail.EventCancelled, false, mail.Order{Amount: euros(50)}, []string{english.AskForRefund}},
+		"paid in cash":     {mail.EventCancelled, true, mail.Order{Amount: euros(50), Owed: euros(50)}, []string{fmt.Sprintf(english.OwedNote, "€50.00")}},
+		"a fee is kept":    {mail.OrderCancelled, false, mail.Order{Amount: euros(50), Refunded: euros(48)}, []string{fmt.Sprintf(english.RefundNote, "€48.00")}},
+		"all is kept":      {mail.OrderCancelled, false, mail.Order{Amount: euros(50)}, []string{english.AskForRefund}},
+	} {
+		c.order.Events = []mail.Event{{Cancelled: c.kind == mail.EventCancelled, Refunds: c.refunds}}
+		m := &mail.Message{Kind: c.kind, Orders: []mail.Order{c.order}}
+		w := &writer{locale: localeOf(m), m: m}
+		if err := w.write(); err != nil || !slices.Equal(w.Notices, c.want) {
+			t.Errorf("%s: %q, %v", name, w.Notices, err)
+		}
+	}
+}
+
+func TestALargeOrderPointsToItsLink(t *testing.T) {
+	night := mail.Event{Tickets: make([]mail.Ticket, 15)}
+	l, err := Write(&mail.Message{Kind: mail.Tickets, Orders: []mail.Order{{Events: []mail.Event{night, night}}}}, Site{}, time.Now())
+	if err != nil || !strings.Contains(l.Text, fmt.Sprintf(english.MoreTickets, "20", "30")) || strings.Count(l.HTML, `class="ticket `) != 20 {
+		t.Error(l, err)
+	}
+}

@@ -1,0 +1,106 @@
+package letter
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/currency"
+	"golang.org/x/text/language"
+	"golang.org/x/text/message"
+	"golang.org/x/text/number"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// locale formats texts, dates and money for a reader.
+type locale struct {
+	t   *texts
+	tag language.Tag // the language of t, with the reader's region if that is known
+}
+
+// localeOf returns the reader's language if it has texts, or else the venue's, or else English.
+func localeOf(m *mail.Message) locale {
+	for _, given := range []string{m.Language, m.Venue.Language} {
+		base, _, region := language.Make(given).Raw()
+		for _, t := range languages {
+			if t.Tag == base.String() {
+				tag, _ := language.Compose(base, region) // both are valid
+				return locale{t, tag}
+			}
+		}
+	}
+	return locale{&english, language.English}
+}
+
+func (l locale) rightToLeft() bool { return l.t == &arabic }
+
+func (l locale) american() bool { return l.tag.String() == "en-US" }
+
+// isolate keeps a value in another script from being mixed up with the words around it.
+func (l locale) isolate(value string) string {
+	if l.rightToLeft() {
+		return "\u2068" + value + "\u2069"
+	}
+	return value
+}
+
+// fill replaces each %s of a text.
+func (l locale) fill(text string, values ...string) string {
+	isolated := make([]any, len(values))
+	for i, v := range values {
+		isolated[i] = l.isolate(v)
+	}
+	return fmt.Sprintf(text, isolated...)
+}
+
+// facts joins the values that are not empty.
+func (l locale) facts(values ...string) string {
+	values = nonEmpty(values...)
+	for i, v := range values {
+		values[i] = l.isolate(v)
+	}
+	return strings.Join(values, " · ")
+}
+
+func (l locale) date(at time.Time) string {
+	if l.american() {
+		return at.Format("Monday, January 2, 2006")
+	}
+	return fmt.Sprintf(l.t.Date, strings.Fields(l.t.Weekdays)[at.Weekday()], at.Day(), strings.Fields(l.t.Months)[at.Month()-1], at.Year())
+}
+
+func (l locale) dateAndTime(at time.Time) string {
+	layout := "15:04"
+	if l.american() {
+		layout = "3:04\u00a0PM"
+	}
+	return fmt.Sprintf(l.t.DateAndTime, l.date(at), at.Format(layout))
+}
+
+// money returns "" for nil. Package currency has the symbols, but does not know where a language puts them.
+func (l locale) money(m *payment.Money) string {
+	if m == nil {
+		return ""
+	}
+	p := message.NewPrinter(l.tag)
+	symbol, digits := Line(m.Currency), payment.Decimals(m.Currency)
+	if unit, err := currency.ParseISO(m.Currency); err == nil {
+		symbol = p.Sprint(currency.Symbol(unit))
+	}
+	if l.t == &arabic {
+		p = message.NewPrinter(language.English) // the same digits as in dates, seats and codes
+	}
+	value := p.Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
+	switch last, _ := utf8.DecodeLastRuneInString(symbol); {
+	case l.t != &english:
+		return value + "\u00a0" + symbol
+	case unicode.IsLetter(last):
+		return symbol + "\u00a0" + value
+	}
+	return symbol + value
+}

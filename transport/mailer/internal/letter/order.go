@@ -1,0 +1,164 @@
+package letter
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+type ticketCard struct {
+	Position, Place, Details, Name, ID string
+	QRCode                             *Image
+	QRLabel                            string
+}
+
+var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
+
+func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
+
+func (w *writer) order(o *mail.Order) error {
+	total := 0
+	for i := range o.Events {
+		total += len(o.Events[i].Tickets)
+	}
+	w.introduce(o, total)
+	w.account(o)
+	if total > w.ticketsLeft {
+		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(total)))
+	}
+	if total > 0 {
+		w.Button, w.Notes = w.orderLink(o), []string{w.t.KeepPrivate}
+	}
+	number := 0
+	for i := range o.Events {
+		ev := &o.Events[i]
+		card := w.event(ev)
+		if ev.Cancelled {
+			card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
+		} else if len(ev.Tickets) == 0 {
+			card.Status = w.t.TicketsAreVoid
+		}
+		for j := range min(len(ev.Tickets), w.ticketsLeft) {
+			number++
+			t, err := w.ticket(&ev.Tickets[j], number, total)
+			if err != nil {
+				return err
+			}
+			card.Tickets = append(card.Tickets, t)
+		}
+		w.Events, w.ticketsLeft = append(w.Events, card), w.ticketsLeft-len(card.Tickets)
+	}
+	return nil
+}
+
+func (w *writer) introduce(o *mail.Order, tickets int) {
+	topic := eventName(mainEvent(o)) + others(len(o.Events))
+	switch w.m.Kind {
+	case mail.OrderChanged:
+		w.begin(w.t.Changed, topic, w.t.ChangedIntro)
+	case mail.OrderCancelled:
+		w.begin(w.t.Cancelled, topic, w.t.CancelledIntro)
+	case mail.EventPostponed:
+		intro := w.t.MovedOneOf // the message does not say which
+		if len(o.Events) == 1 {
+			intro = w.fill(w.t.MovedIntro, w.when(&o.Events[0]))
+		}
+		w.begin(w.t.Moved, topic, intro)
+	case mail.EventCancelled:
+		if off := cancelledEvents(o); len(off) > 0 {
+			topic = eventName(&off[0]) + others(len(off))
+		}
+		if tickets > 0 {
+			w.begin(w.t.CalledOff, topic, w.t.CalledOffOneOf)
+		} else {
+			w.begin(w.t.CalledOff, topic, w.t.CalledOffIntro)
+		}
+	default:
+		w.begin(w.t.Tickets, topic, w.t.TicketsIntro)
+	}
+}
+
+// account says what was paid, and what comes back. It names only refunds that are recorded: an event's cancellation may be sent
+// before they are, and need not have any.
+func (w *writer) account(o *mail.Order) {
+	w.Summary = []fact{{w.t.Booking, reference(o)}}
+	if o.Amount != nil {
+		w.Summary = append(w.Summary, fact{w.t.Paid, w.money(o.Amount)})
+	}
+	if o.Refunded != nil {
+		w.Summary = append(w.Summary, fact{w.t.Refund, w.money(o.Refunded)})
+		if w.m.Kind != mail.Tickets && w.m.Kind != mail.EventPostponed {
+			w.Notices = append(w.Notices, w.fill(w.t.RefundNote, w.money(o.Refunded)))
+		}
+	}
+	if o.Owed != nil {
+		w.Summary = append(w.Summary, fact{w.t.Owed, w.money(o.Owed)})
+		w.Notices = append(w.Notices, w.fill(w.t.OwedNote, w.money(o.Owed)))
+	}
+	switch returned := amount(o.Refunded) + amount(o.Owed); {
+	case returned >= amount(o.Amount):
+	case w.m.Kind == mail.EventCancelled && !slices.ContainsFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refunds }):
+		w.Notices = append(w.Notices, w.t.RefundsFollow)
+	case w.m.Kind == mail.EventCancelled, w.m.Kind == mail.OrderCancelled && returned == 0:
+		w.Notices = append(w.Notices, w.t.AskForRefund)
+	}
+}
+
+func amount(m *payment.Money) int64 {
+	if m == nil {
+		return 0
+	}
+	return m.Amount
+}
+
+func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
+	card = ticketCard{
+		Position: w.fill(w.t.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
+		Details: w.facts(Line(t.Category), Line(t.Type), w.money(t.Price)), Name: Line(t.Name), ID: Line(t.TicketID), QRLabel: w.t.QRCode,
+	}
+	if t.QRCode != "" {
+		card.QRCode, err = w.qrCode(t.QRCode, number)
+	}
+	return card, err
+}
+
+func (w *writer) place(t *mail.Ticket) string {
+	if t.Area != "" {
+		return w.facts(w.t.Standing, Line(t.Area))
+	}
+	var parts []string
+	for _, f := range []fact{{w.t.Section, t.Section}, {w.t.Row, t.Row}, {w.t.Seat, t.Number}} {
+		if f.Value != "" {
+			parts = append(parts, f.Label+"\u00a0"+w.isolate(Line(f.Value)))
+		}
+	}
+	return strings.Join(parts, " · ")
+}
+
+func (w *writer) orderLink(o *mail.Order) *link {
+	return &link{w.t.ShowTickets, w.site.eventURL(mainEvent(o).EventID, "order", o.Link)}
+}
+
+func reference(o *mail.Order) string { return Line(cmp.Or(o.Code, o.BookingID)) }
+
+// mainEvent returns the first event for which an order has tickets, or else its first.
+func mainEvent(o *mail.Order) *mail.Event {
+	return &o.Events[max(0, slices.IndexFunc(o.Events, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]
+}
+
+func cancelledEvents(o *mail.Order) []mail.Event {
+	return slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return !ev.Cancelled })
+}
+
+// others follows the name of one of so many events.
+func others(events int) string {
+	if events < 2 {
+		return ""
+	}
+	return fmt.Sprintf(" (+%d)", events-1)
+}

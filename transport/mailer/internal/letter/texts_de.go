@@ -1,0 +1,71 @@
+package letter
+
+// A language model translated these texts, and no native speaker has read them.
+var german = texts{
+	Tag:         "de",
+	Weekdays:    "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",
+	Months:      "Januar Februar März April Mai Juni Juli August September Oktober November Dezember",
+	Date:        "%s, %d. %s %d",
+	DateAndTime: "%s, %s\u00a0Uhr",
+	Colon:       ": ",
+
+	Hello:       "Guten Tag, %s!",
+	Terms:       "AGB",
+	Privacy:     "Datenschutz",
+	KeepPrivate: "Geben Sie diese E-Mail nicht weiter: Wer sie hat, kann Ihre Tickets öffnen und nutzen.",
+	NotAsked:    "Wenn Sie diese E-Mail nicht erwartet haben, können Sie sie ignorieren.",
+	ValidFor:    "%s Minuten gültig.",
+	ValidUntil:  "Gültig bis %s.",
+
+	Tickets:        "Ihre Tickets",
+	TicketsIntro:   "Vielen Dank für Ihre Buchung. Zeigen Sie am Einlass den QR-Code jedes Tickets, auf dem Handy oder ausgedruckt.",
+	Changed:        "Ihre Buchung wurde geändert",
+	ChangedIntro:   "Dies sind Ihre aktuellen Tickets. Bitte verwenden Sie nur diese, denn frühere Kopien gelten möglicherweise nicht mehr.",
+	Cancelled:      "Ihre Buchung ist storniert",
+	CancelledIntro: "Die Tickets dieser Buchung gelten nicht mehr.",
+	Moved:          "Neuer Termin",
+	MovedIntro:     "Diese Veranstaltung wurde auf %s verlegt. Ihre Tickets bleiben gültig.",
+	MovedOneOf:     "Mindestens eine Veranstaltung Ihrer Buchung wurde verlegt. Bitte prüfen Sie die Termine unten. Ihre Tickets bleiben gültig.",
+	CalledOff:      "Veranstaltung abgesagt",
+	CalledOffIntro: "Diese Veranstaltung findet leider nicht statt. Ihre Tickets gelten nicht mehr.",
+	CalledOffOneOf: "Leider finden nicht alle Veranstaltungen Ihrer Buchung statt. Ihre Tickets für die übrigen bleiben gültig.",
+
+	EventIsOff:     "Abgesagt",
+	TicketsAreVoid: "Tickets storniert",
+	ShowTickets:    "Meine Tickets anzeigen",
+	MoreTickets:    "Diese E-Mail zeigt %s Ihrer %s Tickets. Alle finden Sie unter „Meine Tickets anzeigen“.",
+	Nth:            "Ticket %s von %s",
+	Section:        "Block",
+	Row:            "Reihe",
+	Seat:           "Platz",
+	Standing:       "Stehplatz",
+	QRCode:         "QR-Code",
+
+	Booking:       "Buchung",
+	Paid:          "Bezahlt",
+	Refund:        "Erstattung",
+	Owed:          "Noch auszuzahlen",
+	RefundNote:    "Insgesamt %s wurden erstattet oder sind auf dem Weg zu Ihnen. Die Gutschrift kann einige Tage dauern.",
+	OwedNote:      "Ihnen stehen noch %s zu. Dieser Betrag wird nicht automatisch erstattet: Bitte wenden Sie sich an den Ticketservice.",
+	RefundsFollow: "Online-Zahlungen werden automatisch erstattet. Wenn Sie an der Kasse oder auf anderem Weg bezahlt haben, wenden Sie sich für die Erstattung an die Verkaufsstelle.",
+	AskForRefund:  "Bei Fragen zu einer Erstattung wenden Sie sich bitte an den Ticketservice.",
+
+	Offer:       "Das Warten hat ein Ende",
+	OfferIntro:  "Sie sind auf der Warteliste an der Reihe, und wir haben Tickets für Sie reserviert. Sie müssen sie nicht kaufen.",
+	OfferEnds:   "Buchen Sie bis %s. Danach gehen sie an die Nächsten auf der Liste.",
+	OfferInShop: "Buchen Sie dort, wo Sie sich auf die Warteliste gesetzt haben.",
+	Quantity:    "Tickets",
+	BookNow:     "Jetzt buchen",
+
+	Links:      "Ihre Buchungen",
+	LinksIntro: "Hier sind Ihre Buchungen für kommende Veranstaltungen. Jeder Link öffnet die Tickets auf einem beliebigen Gerät.",
+
+	Code:        "Ihr Bestätigungscode",
+	CodeIntro:   "Geben Sie diesen Code ein, um Ihre E-Mail-Adresse für „%s“ zu bestätigen.",
+	CodePrivate: "Geben Sie diesen Code nicht weiter.",
+
+	SignIn:        "Bei der Konsole anmelden",
+	SignInIntro:   "Öffnen Sie diesen Link auf dem Gerät, mit dem Sie arbeiten möchten. Er funktioniert einmal.",
+	SignInButton:  "Anmelden",
+	SignInPrivate: "Wer diesen Link hat, kann sich in Ihrem Namen anmelden.",
+}

@@ -1,0 +1,71 @@
+package letter
+
+// A language model translated these texts, and no native speaker has read them.
+var spanish = texts{
+	Tag:         "es",
+	Weekdays:    "domingo lunes martes miércoles jueves viernes sábado",
+	Months:      "enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre diciembre",
+	Date:        "%s, %d de %s de %d",
+	DateAndTime: "%s, %s",
+	Colon:       ": ",
+
+	Hello:       "Hola, %s:",
+	Terms:       "Términos y condiciones",
+	Privacy:     "Política de privacidad",
+	KeepPrivate: "No comparta este correo: quien lo tenga puede abrir y usar sus entradas.",
+	NotAsked:    "Si no esperaba este correo, puede ignorarlo.",
+	ValidFor:    "Válido durante %s minutos.",
+	ValidUntil:  "Válido hasta el %s.",
+
+	Tickets:        "Sus entradas",
+	TicketsIntro:   "Gracias por su compra. Muestre en el acceso el código QR de cada entrada, en el móvil o en papel.",
+	Changed:        "Su compra ha cambiado",
+	ChangedIntro:   "Estas son sus entradas actuales. Úselas en lugar de las copias anteriores, que pueden haber dejado de ser válidas.",
+	Cancelled:      "Su compra está anulada",
+	CancelledIntro: "Las entradas de esta compra ya no son válidas.",
+	Moved:          "Evento reprogramado",
+	MovedIntro:     "Este evento se ha trasladado al %s. Sus entradas siguen siendo válidas.",
+	MovedOneOf:     "Al menos un evento de su compra se ha trasladado. Revise las fechas y horas a continuación. Sus entradas siguen siendo válidas.",
+	CalledOff:      "Evento cancelado",
+	CalledOffIntro: "Lo sentimos: este evento no se celebrará. Sus entradas ya no son válidas.",
+	CalledOffOneOf: "Lo sentimos: no se celebrarán todos los eventos de su compra. Sus entradas para los demás siguen siendo válidas.",
+
+	EventIsOff:     "Cancelado",
+	TicketsAreVoid: "Entradas anuladas",
+	ShowTickets:    "Ver mis entradas",
+	MoreTickets:    "Este correo muestra %s de sus %s entradas. Las encontrará todas en «Ver mis entradas».",
+	Nth:            "Entrada %s de %s",
+	Section:        "Sector",
+	Row:            "Fila",
+	Seat:           "Asiento",
+	Standing:       "De pie",
+	QRCode:         "Código QR",
+
+	Booking:       "Compra",
+	Paid:          "Pagado",
+	Refund:        "Reembolso",
+	Owed:          "Pendiente de devolver",
+	RefundNote:    "Un total de %s se ha reembolsado o está en camino. El banco puede tardar varios días en mostrarlo.",
+	OwedNote:      "Aún se le deben %s. Este importe no se reembolsa automáticamente: póngase en contacto con la taquilla.",
+	RefundsFollow: "Los pagos en línea se reembolsan automáticamente. Si pagó en taquilla o de otra forma, pida el reembolso al vendedor.",
+	AskForRefund:  "Para consultar sobre un reembolso, póngase en contacto con la taquilla.",
+
+	Offer:       "Se acabó la espera",
+	OfferIntro:  "Es su turno en la lista de espera y le hemos reservado entradas. No tiene obligación de comprarlas.",
+	OfferEnds:   "Compre antes del %s. Después pasarán a la siguiente persona.",
+	OfferInShop: "Para comprar, vuelva al sitio donde se apuntó a la lista de espera.",
+	Quantity:    "Entradas",
+	BookNow:     "Comprar ahora",
+
+	Links:      "Sus compras",
+	LinksIntro: "Estas son sus compras para los próximos eventos. Cada enlace abre las entradas en cualquier dispositivo.",
+
+	Code:        "Su código de confirmación",
+	CodeIntro:   "Introduzca este código para confirmar su correo electrónico para «%s».",
+	CodePrivate: "No comparta este código con nadie.",
+
+	SignIn:        "Inicie sesión en la consola",
+	SignInIntro:   "Abra este enlace en el dispositivo con el que quiera trabajar. Solo funciona una vez.",
+	SignInButton:  "Iniciar sesión",
+	SignInPrivate: "Quien tenga este enlace puede iniciar sesión en su nombre.",
+}

@@ -1,0 +1,71 @@
+package letter
+
+// A language model translated these texts, and no native speaker has read them.
+var french = texts{
+	Tag:         "fr",
+	Weekdays:    "dimanche lundi mardi mercredi jeudi vendredi samedi",
+	Months:      "janvier février mars avril mai juin juillet août septembre octobre novembre décembre",
+	Date:        "%s %d %s %d",
+	DateAndTime: "%s à %s",
+	Colon:       "\u00a0: ",
+
+	Hello:       "Bonjour %s,",
+	Terms:       "Conditions générales de vente",
+	Privacy:     "Politique de confidentialité",
+	KeepPrivate: "Ne partagez pas cet e-mail\u00a0: il permet d’ouvrir et d’utiliser vos billets.",
+	NotAsked:    "Si vous n’attendiez pas cet e-mail, vous pouvez l’ignorer.",
+	ValidFor:    "Valable %s minutes.",
+	ValidUntil:  "Valable jusqu’au %s.",
+
+	Tickets:        "Vos billets",
+	TicketsIntro:   "Merci pour votre commande. Présentez le code QR de chaque billet à l’entrée, sur votre téléphone ou sur papier.",
+	Changed:        "Votre commande a été modifiée",
+	ChangedIntro:   "Voici vos billets à jour. Utilisez-les à la place des anciennes copies, qui ne sont peut-être plus valables.",
+	Cancelled:      "Votre commande est annulée",
+	CancelledIntro: "Les billets de cette commande ne sont plus valables.",
+	Moved:          "Événement déplacé",
+	MovedIntro:     "Cet événement a été déplacé au %s. Vos billets restent valables.",
+	MovedOneOf:     "Au moins un événement de votre commande a été déplacé. Vérifiez les dates et horaires ci-dessous. Vos billets restent valables.",
+	CalledOff:      "Événement annulé",
+	CalledOffIntro: "Nous sommes désolés\u00a0: cet événement n’aura pas lieu. Vos billets ne sont plus valables.",
+	CalledOffOneOf: "Nous sommes désolés\u00a0: une partie des événements de votre commande n’aura pas lieu. Vos billets pour les autres restent valables.",
+
+	EventIsOff:     "Annulé",
+	TicketsAreVoid: "Billets annulés",
+	ShowTickets:    "Afficher mes billets",
+	MoreTickets:    "Cet e-mail contient %s de vos %s billets. Retrouvez-les tous avec «\u00a0Afficher mes billets\u00a0».",
+	Nth:            "Billet %s sur %s",
+	Section:        "Bloc",
+	Row:            "Rang",
+	Seat:           "Place",
+	Standing:       "Place debout",
+	QRCode:         "Code QR",
+
+	Booking:       "Commande",
+	Paid:          "Payé",
+	Refund:        "Remboursement",
+	Owed:          "Reste à vous rembourser",
+	RefundNote:    "Un total de %s a été remboursé ou est en cours de remboursement. Votre banque peut mettre plusieurs jours à l’afficher.",
+	OwedNote:      "Il reste %s à vous rembourser. Ce remboursement n’est pas automatique\u00a0: veuillez contacter la billetterie.",
+	RefundsFollow: "Les paiements en ligne sont remboursés automatiquement. Si vous avez payé au guichet ou autrement, demandez votre remboursement au vendeur.",
+	AskForRefund:  "Pour toute question sur un remboursement, veuillez contacter la billetterie.",
+
+	Offer:       "L’attente est finie",
+	OfferIntro:  "C’est votre tour sur la liste d’attente\u00a0: des billets vous sont réservés, sans obligation d’achat.",
+	OfferEnds:   "Commandez avant le %s. Ils seront ensuite proposés à la personne suivante.",
+	OfferInShop: "Pour commander, retournez là où vous avez rejoint la liste d’attente.",
+	Quantity:    "Billets",
+	BookNow:     "Commander",
+
+	Links:      "Vos commandes",
+	LinksIntro: "Voici vos commandes pour les événements à venir. Chaque lien ouvre les billets sur n’importe quel appareil.",
+
+	Code:        "Votre code de confirmation",
+	CodeIntro:   "Saisissez ce code afin de confirmer votre adresse e-mail pour «\u00a0%s\u00a0».",
+	CodePrivate: "Ne communiquez ce code à personne.",
+
+	SignIn:        "Connexion à la console",
+	SignInIntro:   "Ouvrez ce lien sur l’appareil avec lequel vous voulez travailler. Il ne fonctionne qu’une fois.",
+	SignInButton:  "Se connecter",
+	SignInPrivate: "Toute personne qui a ce lien peut se connecter à votre place.",
+}

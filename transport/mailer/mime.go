@@ -1,0 +1,57 @@
+package mailer
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	netmail "net/mail"
+	"net/url"
+	"strings"
+	"time"
+
+	gomail "github.com/wneessen/go-mail"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/transport/mailer/internal/letter"
+)
+
+// encode returns a message as it is sent.
+func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, error) {
+	l, err := letter.Write(msg, m.site, now)
+	if err != nil {
+		return nil, err
+	}
+	out := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	out.FromMailAddress(named(cmp.Or(msg.Venue.Name, m.from.Name), m.from.Address))
+	out.ToMailAddress(named(msg.Name, to))
+	// A header with an address in UTF-8 would need SMTPUTF8 at every buyer's provider. The footer has the address too.
+	if contact, ok := parseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
+		out.ReplyToMailAddress(named(msg.Venue.Name, contact))
+	}
+	out.Subject(headerText(l.Subject))
+	out.SetDateWithValue(now)
+	out.SetMessageIDWithValue(url.QueryEscape(cmp.Or(msg.ID, rand.Text())) + "@" + domainOf(m.from.Address))
+	out.SetGenHeader("Auto-Submitted", "auto-generated")
+	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
+	out.SetGenHeader(gomail.HeaderContentLang, l.Language)
+	out.SetBodyString(gomail.TypeTextPlain, l.Text)
+	out.AddAlternativeString(gomail.TypeTextHTML, l.HTML)
+	for _, image := range l.Images {
+		out.EmbedReadSeeker(image.Name, bytes.NewReader(image.Data),
+			gomail.WithFileContentType(gomail.ContentType(image.Type)), gomail.WithFileContentID("<"+image.ID+">"))
+	}
+	if calendar := letter.Calendar(msg, m.site, m.from.Address, now); calendar != "" {
+		out.AttachReadSeeker("event.ics", strings.NewReader(calendar), gomail.WithFileContentType("text/calendar; charset=UTF-8; method=PUBLISH"))
+	}
+	var encoded bytes.Buffer
+	_, err = out.WriteTo(&encoded)
+	return encoded.Bytes(), err
+}
+
+// named drops backslashes, which an encoded name must not have (RFC 2047, section 5).
+func named(name, address string) *netmail.Address {
+	return &netmail.Address{Name: headerText(strings.ReplaceAll(letter.Line(name), `\`, "")), Address: address}
+}
+
+// headerText breaks up what mail programs would decode as an encoded word, which can hide any character.
+func headerText(line string) string { return strings.ReplaceAll(line, "=?", "= ?") }

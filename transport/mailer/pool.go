@@ -1,0 +1,135 @@
+package mailer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+// idleTimeout is short enough that no firewall has forgotten a connection, which would make the next message hang.
+const idleTimeout = 30 * time.Second
+
+// pool delivers over a limited number of connections, and reuses them: providers limit both connections and logins.
+type pool struct {
+	server      *server
+	busy        chan struct{} // has an element for each connection in use
+	idleTimeout time.Duration
+
+	mu     sync.Mutex
+	idle   []*idleConnection // the most recently used is last
+	closed bool
+}
+
+type idleConnection struct {
+	*connection
+	expiry *time.Timer
+}
+
+func newPool(s *server, size int) *pool {
+	return &pool{server: s, busy: make(chan struct{}, size), idleTimeout: idleTimeout}
+}
+
+func (p *pool) deliver(ctx context.Context, to string, message []byte) (err error) {
+	if err := p.acquire(ctx); err != nil {
+		return err
+	}
+	defer p.release()
+	for c := p.take(); ; c = nil {
+		reused := c != nil
+		if !reused {
+			if c, err = p.server.connect(ctx); err != nil {
+				return err
+			}
+		}
+		at, err := c.send(ctx, p.server.from, to, message)
+		if err == nil || isRejection(err) {
+			p.put(c)
+			return err
+		}
+		// Servers close connections that are idle, or have carried many messages. Retry once, unless that could send it twice.
+		if !reused || at == stepData || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// check opens a new connection, since an old one says nothing about the present password.
+func (p *pool) check(ctx context.Context) error {
+	if err := p.acquire(ctx); err != nil {
+		return err
+	}
+	defer p.release()
+	if old := p.take(); old != nil {
+		old.quit() // to stay within the limit
+	}
+	c, err := p.server.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.quit()
+	return c.checkSender(ctx, p.server.from)
+}
+
+func (p *pool) acquire(ctx context.Context) error {
+	select {
+	case p.busy <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("all connections to the mail server are busy: %w", ctx.Err())
+	}
+}
+
+func (p *pool) release() { <-p.busy }
+
+// take returns an idle connection, which may be dead, or nil.
+func (p *pool) take() *connection {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.idle) == 0 {
+		return nil
+	}
+	last := p.idle[len(p.idle)-1]
+	p.idle = p.idle[:len(p.idle)-1]
+	last.expiry.Stop()
+	return last.connection
+}
+
+func (p *pool) put(c *connection) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.closed {
+		c.abort()
+		return
+	}
+	idle := &idleConnection{connection: c}
+	idle.expiry = time.AfterFunc(p.idleTimeout, func() {
+		if p.remove(idle) {
+			c.quit()
+		}
+	})
+	p.idle = append(p.idle, idle)
+}
+
+// remove returns false if the connection has been taken meanwhile.
+func (p *pool) remove(c *idleConnection) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	i := slices.Index(p.idle, c)
+	if i >= 0 {
+		p.idle = slices.Delete(p.idle, i, i+1)
+	}
+	return i >= 0
+}
+
+func (p *pool) close() {
+	p.mu.Lock()
+	p.closed = true
+	p.mu.Unlock()
+	var quitting sync.WaitGroup
+	for c := p.take(); c != nil; c = p.take() {
+		quitting.Go(c.quit)
+	}
+	quitting.Wait()
+}
