@@ -33,6 +33,7 @@ type serveCmd struct {
 	server.ClusterFlags `group:"Cluster"`
 	server.BackupFlags  `group:"Continuous backup"`
 	server.PaymentFlags `group:"Payments"`
+	server.MailFlags    `group:"Mail"`
 	server.PeopleFlags  `group:"Bot protection"`
 	server.SignInFlags  `group:"Signing in to the console"`
 
@@ -44,6 +45,7 @@ type nodeConfig struct {
 	engine       engine.Config
 	server       transport.Config
 	certificates https.Certificates // nil for plain HTTP
+	mail         *server.Mail       // nil without --mail
 	secrets      *server.Secrets
 	stopTraces   func()
 }
@@ -79,6 +81,9 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain); err != nil {
 		return n, err
 	}
+	if n.mail, err = c.Mailing(n.secrets, c.ACMEDomain, n.server.SignIn.URL); err != nil {
+		return n, err
+	}
 	n.server.ReadURL = server.OriginOf(c.ReadURL)
 	n.server.TrustCallers, n.server.ClosedWithoutKeys = c.TrustCallers, c.public
 	n.engine.TracerProvider, n.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)
@@ -99,12 +104,19 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	site.Config, site.HTTPS = n.server, n.certificates
+	if n.mail != nil {
+		if err := n.mail.Open(ctx, site); err != nil {
+			return err
+		}
+		defer n.mail.Sender.Close()
+		n.engine.Mail = n.mail.Sender
+	}
 	s := &server.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := n.engine.Cluster
 	if cluster != nil {
 		cluster.API = s.URL()
 	}
-	s.Config.Checkup = c.checkup(s, &n.engine)
+	s.Config.Checkup = c.checkup(s, &n.engine, n.mail)
 	if err := s.Open(ctx, n.engine); err != nil {
 		return server.InFlags(err)
 	}

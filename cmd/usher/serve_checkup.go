@@ -14,8 +14,8 @@ import (
 )
 
 // checkup returns the function that runs the checks of usher doctor on the node s.
-func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
-	n := server.Doctor{Started: time.Now(), DoctorSettings: server.DoctorSettings{
+func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail) func(context.Context) transport.Checkup {
+	n := server.Doctor{Started: time.Now(), Mail: mail, DoctorSettings: server.DoctorSettings{
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
 		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.Config.TrustedProxies),
 		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,

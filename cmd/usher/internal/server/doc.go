@@ -6,7 +6,7 @@
 //
 //   - flags_*.go turn flags into the configurations of the engine and the HTTP server. [InFlags] turns an error about one of their
 //     fields into one about its flag. A gateway shares [SiteFlags] and [LogFlags] with a node.
-//   - secrets.go reads the secrets of payments and webhooks.
+//   - secrets.go reads the secrets of payments, webhooks and mail.
 //   - doctor*.go check whether a node is ready for production.
 //   - telemetry.go exports traces.
 package server

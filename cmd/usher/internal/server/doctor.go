@@ -64,6 +64,8 @@ type nodeFacts struct {
 	Backup           engine.BackupStatus
 	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
+	Mail *mailFacts // nil: the node sends none
+
 	Files uint64 // how many may be open; 0: unknown
 	Clock system.Clock
 
@@ -78,7 +80,7 @@ type check func(*nodeFacts) transport.Finding
 var checks = []check{
 	checkPanics, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
 	checkCertificate, checkBackup, checkBackupLocation, checkBackupEncryption, checkCluster, checkZones, checkProxies,
-	checkOnlineSales, checkGuestMail,
+	checkOnlineSales, checkGuestMail, checkMail, checkMailLinks,
 	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkClock, checkFiles, checkWarnings,
 }
 

@@ -21,6 +21,7 @@ type Doctor struct {
 	Engine      *engine.Engine
 	Metrics     prometheus.Gatherer
 	Started     time.Time
+	Mail        *Mail                    // nil: the node sends none
 	Certificate func() *x509.Certificate // returns nil if there is none yet; nil: the node serves HTTP
 }
 
@@ -59,6 +60,9 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	f.Keyless, f.UnlistedProxy = n.metric("usher_keyless_calls_total"), n.metric("usher_unlisted_proxy") > 0
 	if limit, err := system.FileLimit(); err == nil {
 		f.Files = limit
+	}
+	if n.Mail != nil {
+		f.Mail = n.Mail.facts(ctx)
 	}
 	return f
 }

@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/identity"
@@ -62,16 +60,10 @@ func (f *SignInFlags) provider(secrets *Secrets) (identity.Provider, error) {
 		c.Groups = append(c.Groups, group)
 	}
 	if f.OIDCSecretFile != "" {
-		var secret atomic.Pointer[string]
-		lines, err := secrets.read("--oidc-secret-file", f.OIDCSecretFile, 1, func(lines []string, _ *engine.Engine) error {
-			secret.Store(&lines[0])
-			return nil
-		})
-		if err != nil {
+		var err error
+		if c.ClientSecret, err = secrets.current("--oidc-secret-file", f.OIDCSecretFile); err != nil {
 			return nil, err
 		}
-		secret.Store(&lines[0])
-		c.ClientSecret = func() string { return *secret.Load() }
 	}
 	provider, err := oidc.New(c)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
@@ -38,6 +39,20 @@ func (s *Secrets) read(flag, path string, maxSecrets int, use func(lines []strin
 	f.inUse, f.last = lines, strings.Join(lines, "\n")
 	s.files = append(s.files, f)
 	return lines, nil
+}
+
+// current reads a file with one secret, and returns a function that gives the secret in use.
+func (s *Secrets) current(flag, path string) (func() string, error) {
+	var secret atomic.Pointer[string]
+	lines, err := s.read(flag, path, 1, func(lines []string, _ *engine.Engine) error {
+		secret.Store(&lines[0])
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	secret.Store(&lines[0])
+	return func() string { return *secret.Load() }, nil
 }
 
 // warnIfOpen logs a warning if everybody can read a file. That is not an error, because containers get their secrets that way.

@@ -1,0 +1,89 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/https"
+	"github.com/usherhq/usher/transport/mailer"
+)
+
+// MailFlags say how mail is sent.
+type MailFlags struct {
+	Mail             string `placeholder:"URL" help:"Send tickets, notices, codes and sign-in links through smtps://USER@HOST (TLS, port 465) or smtp://USER@HOST (STARTTLS, port 587), or write them as files to file://DIR. Give every node the same mail flags. Default: no mail."`
+	MailFrom         string `placeholder:"ADDRESS" help:"The sender's address, which also gets bounces. Required with --mail."`
+	MailPasswordFile string `placeholder:"FILE" help:"File with the password of the user in --mail. It is reloaded without a restart."`
+	MailCA           string `name:"mail-ca" placeholder:"FILE" help:"The CA of the mail server's certificate, if this machine does not trust it."`
+	MailConnections  int    `placeholder:"N" help:"How many connections this node may open to the mail server (4)."`
+	PublicURL        string `name:"public-url" placeholder:"URL" help:"Where buyers reach the page, e.g. https://tickets.example.com. Links in mail lead there. Default: the first --acme-domain, else --console-url, else the node's own address."`
+}
+
+// Mail is how a node sends mail.
+type Mail struct {
+	Sender *mailer.Mailer // set by Open
+	config mailer.Config
+}
+
+// mailFlags has the flag for each field of mailer.Config.
+var mailFlags = map[string]string{
+	"URL": "--mail", "From": "--mail-from", "Password": "--mail-password-file", "Connections": "--mail-connections",
+	"PublicURL": "--public-url", "ConsoleURL": "--console-url",
+}
+
+// Mailing checks the flags, and returns nil if mail is off. domains are those of --acme-domain, and consoleURL is where one-time
+// links lead, if flags say so.
+func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL string) (*Mail, error) {
+	switch {
+	case f.Mail == "" && f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0:
+		return nil, nil
+	case f.Mail == "":
+		return nil, errors.New("--mail-from, --mail-password-file, --mail-ca and --mail-connections need --mail")
+	case f.MailFrom == "":
+		return nil, errors.New("--mail needs --mail-from")
+	}
+	c := mailer.Config{URL: f.Mail, From: f.MailFrom, Connections: f.MailConnections, PublicURL: strings.TrimSpace(f.PublicURL), ConsoleURL: consoleURL}
+	if c.PublicURL == "" && len(domains) > 0 {
+		c.PublicURL = "https://" + domains[0]
+	}
+	c.PublicURL = cmp.Or(c.PublicURL, consoleURL)
+	if f.MailCA != "" {
+		trusting, err := https.Trusting("--mail-ca", f.MailCA)
+		if err != nil {
+			return nil, err
+		}
+		c.RootCAs = trusting.RootCAs
+	}
+	if f.MailPasswordFile != "" {
+		var err error
+		if c.Password, err = secrets.current("--mail-password-file", f.MailPasswordFile); err != nil {
+			return nil, err
+		}
+	}
+	m := &Mail{config: c}
+	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost") // the node's own address is known only once it listens
+	_, err := mailer.New(c)
+	if invalid, ok := errors.AsType[*mailer.ConfigError](err); ok {
+		return nil, fmt.Errorf("%s: %s", mailFlags[invalid.Field], invalid.Reason)
+	}
+	return m, err
+}
+
+// Open makes the sender, and the directory of file://. It does not connect: a mail server that is down must not stop sales. On an
+// error, it closes the site's listeners.
+func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
+	m.config.PublicURL = cmp.Or(m.config.PublicURL, s.URL())
+	if m.Sender, err = mailer.New(m.config); err == nil && m.Sender.Dir() != "" {
+		err = m.Sender.Check(ctx)
+	}
+	if err != nil {
+		s.closeListeners()
+		return errors.Join(fmt.Errorf("--mail: %w", err), s.monitor.close())
+	}
+	if m.Sender.Dir() == "" && isLocalURL(m.config.PublicURL) {
+		s.Log.Warn("usher: links in mail work only on this machine: set --public-url", "public_url", m.config.PublicURL)
+	}
+	return nil
+}
