@@ -206,7 +206,7 @@ func TestADoorsKey(t *testing.T) {
 	w := newRightsWorld(t)
 	made := must(w.e.Access().Create(w.Context(), access.NewKey{Name: "scanner", Role: access.Door}))
 	key := "Authorization: Bearer " + made.Secret
-	atDoor := []string{"GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/door-list", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
+	atDoor := []string{"GET /v1/events/{event_id}/sale-check", "GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/door-list", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
 		if row.call == "GET /v1/live" || strings.Contains(row.call, "/v1/sign-in") { // open to everybody
@@ -214,7 +214,7 @@ func TestADoorsKey(t *testing.T) {
 		}
 		w.nextHolder()
 		got := w.overHTTP(key, method, row.ask(w)).status
-		may := strings.HasPrefix(row.want, "200 ") || slices.Contains(atDoor, row.call) // "200 " is for a caller without a key
+		may := strings.HasPrefix(row.want, "20") || slices.Contains(atDoor, row.call) // the first status is for a caller without a key
 		if may != (got < 300) || !may && got != 403 {
 			t.Errorf("%s %s: %d", row.call, row.about, got)
 		}

@@ -76,6 +76,12 @@ var rights = []right{
 	{call: "POST /v1/batch", ask: func(*rightsWorld) asked { return asked{path: "/v1/batch", body: `{"calls":[]}`} }, want: askers, only: "http"},
 	{call: "GET /v1/caller", ask: path("/v1/caller"), want: askers},
 
+	{call: "POST /v1/guests", ask: guestCall("/v1/guests", ""), want: strings.ReplaceAll(everybody, "200", "201"), idle: true},
+	{call: "POST /v1/guests/codes", ask: guestCall("/v1/guests/codes", `,"email":"{holder}@example.org"`), want: strings.ReplaceAll(everybody, "200", "202"), idle: true},
+	{call: "POST /v1/guests/links", ask: (*rightsWorld).mailedLink, want: strings.ReplaceAll(everybody, "200", "201"), idle: true},
+	{call: "POST /v1/guests/secret/rotate", ask: func(*rightsWorld) asked { return asked{path: "/v1/guests/secret/rotate", body: `{}`} }, want: fmt.Sprintf(admins, 200)},
+	{call: "GET /v1/events/{event_id}/sale-check", ask: event("/sale-check"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+
 	{call: "GET /v1/charts/{chart_id}", ask: path("/v1/charts/hall"), want: everybody},
 	{call: "GET /v1/events", ask: path("/v1/events"), want: everybody},
 	{call: "GET /v1/events/{event_id}", ask: event(""), want: everybody},

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -91,17 +92,19 @@ func newRightsWorld(t *testing.T) *rightsWorld { return newRightsWorldOf(t, 2000
 // newRightsWorldOf is for tests that make so many requests that they need more seats.
 func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
-	h := newServer(t, noEvent, withClock, withCounter, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
+	mailbox := new(enginetest.Mailbox)
+	h := newServer(t, noEvent, withClock, withCounter, func(s *setup) { s.engine.Mail = mailbox }, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
 		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
+		c.Limits.Callers.RecipientMails, c.Limits.Callers.AddressMails = -1, -1
 	}))
-	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, secret: secret, seats: seats, made: 100}
+	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, mailbox: mailbox, secret: secret, seats: seats, made: 100}
 	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time
 	w.port = h.apiPort()
 
 	h.putChart("hall", hallChart(seats))
 	h.putChart("small", hallChart(2))
 	room, price := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}, engine.Money{Amount: 5000, Currency: "EUR"}
-	w.event = w.create(engine.EventSpec{VenueID: "hall", PriceSettings: engine.PriceSettings{
+	w.event = w.create(engine.EventSpec{VenueID: "hall", GuestCheckout: true, PriceSettings: engine.PriceSettings{
 		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
 	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})
@@ -140,6 +143,7 @@ type rightsWorld struct {
 	e       *engine.Engine
 	clock   *enginetest.Clock
 	secret  signed.Secret // of provider webhooks about external payments
+	mailbox *enginetest.Mailbox
 	callers []caller
 
 	event, arena string // on sale, each at its venue
@@ -234,6 +238,8 @@ func (w *rightsWorld) state() string {
 		note(w.e.SeatVersion(ctx, id))
 		note(w.e.Checkins(ctx, id))
 	}
+	issued, err := w.e.GuestToken(ctx, guest.Request{EventID: w.event})
+	note(strings.Split(issued.Token, ".")[0], err) // the header names the secret's revision
 	note(w.e.Quotas().Usage(ctx, "other"))
 	room, err := w.e.Room(ctx, w.queued)
 	room.ServerTime = time.Time{}

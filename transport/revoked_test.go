@@ -39,7 +39,8 @@ func (w *rightsWorld) changesNothing(stale engine.Caller) {
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
 		onlyReads := method == "GET" || strings.HasSuffix(row.call, "/quotes") || strings.HasSuffix(row.call, "/preview")
-		if onlyReads || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/webhooks/{method}", row.call) || strings.Contains(row.call, "/v1/sign-in") {
+		isPublic := strings.HasPrefix(row.want, "20")
+		if onlyReads || isPublic || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/webhooks/{method}", row.call) || strings.Contains(row.call, "/v1/sign-in") {
 			continue
 		}
 		for way, send := range map[string]func(string, string, asked) reply{"http": w.overHTTP, "batch": w.inBatch, "socket": w.overSocket} {

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/guest"
 )
 
 // shop signs tokens with any payload. Its first token has been verified, so its header is known.
@@ -196,5 +197,24 @@ func TestOnlyNotBeforeHasLeeway(t *testing.T) {
 		if _, err := access.VerifyLibrary(s.Access, t.Context(), token); (err == nil) != valid || (access.VerifyFast(s.Access, token) != nil) != valid {
 			t.Errorf("%s: a path does not say %t; the library: %v", more, valid, err)
 		}
+	}
+}
+
+func TestGuestTokensTakeTheFastPath(t *testing.T) {
+	e := enginetest.Open(t)
+	hall, err := e.Event(t.Context(), enginetest.Hall(t, e))
+	if err == nil {
+		hall, err = e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: hall.ChartID, GuestCheckout: true})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	ann, err := e.GuestToken(t.Context(), guest.Request{EventID: hall.EventID})
+	if err != nil || !access.IsOurs(ann.Token) || !access.IsGuestToken(ann.Token) {
+		t.Fatalf("got %+v, %v", ann, err)
+	}
+	want, err := access.VerifyLibrary(e.Access(), t.Context(), ann.Token)
+	if got := access.VerifyFast(e.Access(), ann.Token); !got.IsGuest() || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v; the library says %+v, %v", got, want, err)
 	}
 }

@@ -19,7 +19,7 @@ tags:
     After a change of the settings, guests can still pay for what they hold or are offered, and read their orders.
 
     If one event in a series' waiting room requires confirmed guests, the whole room does. A guest who names no `nights` waits for
-    those that the token can buy.
+    those that the token can buy. In a room that spans venues, a guest queues and buys separately for each venue.
 
     ## One person, one place
 

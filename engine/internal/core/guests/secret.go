@@ -75,8 +75,10 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 		if rand.Read(next.Signing[:]); overlap > 0 {
 			next.Old, next.OldUntil = was.Signing, next.Created+overlap.Milliseconds()
 		}
-		if _, err = set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: next, Replaces: was.Revision}); !errors.Is(err, directory.ErrConflict) {
-			return &next, err
+		if _, err = set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: next, Replaces: was.Revision}); err == nil {
+			return &next, replicas.Applied(set.AwaitWrites(ctx, 0)) // so that this node no longer signs with the old key
+		} else if !errors.Is(err, directory.ErrConflict) {
+			return nil, err
 		}
 		if was, err = currentSecret(ctx, set); err != nil {
 			return nil, replicas.MaybeApplied(err)
