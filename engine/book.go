@@ -68,6 +68,19 @@ func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	return a.awaitOutcome(ctx, res.Number)
 }
 
+// CancelPayment gives up a hold's payment that waits for the buyer, so that the hold can be paid in another way. It returns before
+// the provider has responded: HoldByID then shows a failed payment, or a booking if the buyer has already paid. Without such a
+// payment it does nothing. If the payment stays pending, as after a failover, call it again. Errors: ErrUnknownHold, and
+// consensus errors.
+func (eng *Engine) CancelPayment(ctx context.Context, holdID string) error {
+	e := instanceOf(eng)
+	ref, hold, err := e.find(ctx, catalog.HoldID(holdID))
+	if err != nil {
+		return err
+	}
+	return e.payments.Cancel(ctx, ref, hold)
+}
+
 // attempt is one call of Book. It does not use commit, because its result comes from the payment provider, and not from
 // its command.
 type attempt struct {

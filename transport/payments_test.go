@@ -49,6 +49,21 @@ func TestLatePayment(t *testing.T) {
 	})
 }
 
+func TestCancelledPaymentKeepsTheHold(t *testing.T) {
+	h := newServer(t)
+	hold := h.hold("s0")
+	path := "/v1/reservations/" + hold
+	h.payWith(hold, `{"method":"sandbox","outcome":"pending","delay_ms":60000}`).is(202)
+	h.pay(hold).fails(409, "payment_in_progress")
+	c := h.dial(live.ProtocolJSON)
+	c.follow(1, "hold_id", hold).field("status", "paying")
+	h.delete(path + "/payment").is(204)
+	c.skipTo("hold.status", "held").field("hold.payment.status", "failed")
+	h.pay(hold).is(201)
+	h.delete(path + "/payment").is(204)
+	h.get(path).is(200).field("status", "booked").field("payment.status", "succeeded")
+}
+
 func TestOnlyThePayerGetsTheNextStep(t *testing.T) {
 	h := newServer(t, withFaults)
 	hold := h.hold("s1")
@@ -137,7 +152,7 @@ func fakeStripe(t *testing.T) payment.Provider {
 	t.Cleanup(fake.Close)
 	server := httptest.NewServer(fake)
 	t.Cleanup(server.Close)
-	return must(stripe.New(stripe.Config{APIKey: "sk_test_x", BaseURL: server.URL, HTTPClient: server.Client()}))
+	return must(stripe.New(stripe.Config{APIKey: "sk_test_x", Methods: []string{"ideal"}, BaseURL: server.URL, HTTPClient: server.Client()}))
 }
 
 // TestWrongAmountIsNamed checks a shop that confirms another sum than the hold's. The error names both sums as people

@@ -49,7 +49,7 @@ func TestFlagsOfServersHaveGroups(t *testing.T) {
 var publicText = strings.Fields(`
 	listen api-listen read-url admin-listen monitor-listen upstream token-audience allowed-origin
 	acme-domain acme-email trusted-proxy limit trace-sample node-id raft-listen raft-advertise join zone backup-to backup-public-key
-	payments stripe-publishable-key stripe-url hook-venue webhook-network check-people check-url check-name check-site-key check-action check-hostname
+	payments stripe-publishable-key stripe-method stripe-url hook-venue webhook-network check-people check-url check-name check-site-key check-action check-hostname
 	mail mail-from public-url console-url oidc-issuer oidc-client-id oidc-group oidc-groups-claim oidc-name-claim oidc-scope oidc-name`)
 
 // sample returns a value that a flag takes, with the flag's name in it if it takes any text.

@@ -30,7 +30,8 @@ type gatewayCmd struct {
 	server.SiteFlags
 	ACMECache            string `group:"HTTPS and proxies" name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
 	server.LogFlags      `group:"Logs and traces"`
-	StripePublishableKey string `group:"Payments" placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
+	StripePublishableKey string   `group:"Payments" placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
+	StripeMethod         []string `group:"Payments" placeholder:"NAME" help:"Stripe's payment methods that Usher's own page offers besides cards, as on the nodes."`
 }
 
 // Help is shown above the flags.
@@ -55,7 +56,7 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 	if g.gateway, err = c.link(log); err != nil {
 		return g, err
 	}
-	if g.gateway.Server, err = c.Server(c.StripePublishableKey); err != nil {
+	if g.gateway.Server, err = c.Server(c.StripePublishableKey, c.StripeMethod); err != nil {
 		return g, err
 	}
 	if g.certificates, err = c.certificates(log); err != nil {

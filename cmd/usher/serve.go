@@ -69,7 +69,7 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if n.engine.Backup, err = c.Backup(ctx, c.Data); err != nil {
 		return n, err
 	}
-	if n.server, err = c.Server(c.StripePublishableKey); err != nil {
+	if n.server, err = c.Server(c.StripePublishableKey, c.StripeMethod); err != nil {
 		return n, err
 	}
 	if n.certificates, err = c.Certificates(c.Data, log); err != nil {

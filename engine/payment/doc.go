@@ -23,7 +23,7 @@
 //	Pending     the buyer or a bank must act       passes Next to the buyer's page, and polls
 //	Authorized  reserved                           books the seats, then captures
 //	Captured    charged, minus Refunded            books the seats
-//	Declined    declined, for Reason               releases the seats, except for ReasonTryAgain
+//	Declined    declined, for Reason               releases the seats, except for ReasonTryAgain and a Redirect
 //	Voided      permanently cancelled              stops waiting for the payment
 //	Refunded    fully refunded                     nothing more
 //

@@ -65,6 +65,9 @@ type Payment struct {
 	Stuck string
 	// Disputed means that the payment has, or has had, a dispute. A Notice about a dispute needs to set only this and ID.
 	Disputed bool
+	// Redirect means that the buyer pays on another site, which may take minutes. Checkout then lets a Pending payment outlast
+	// its hold for a while, and keeps the hold after a decline, since that may only be the buyer's way back.
+	Redirect bool
 }
 
 // Provider is a payment provider. Its methods must be safe for concurrent use. They block until the provider responds,

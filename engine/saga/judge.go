@@ -31,7 +31,8 @@ type Verdict struct {
 // JudgeAnswer processes the result of a step that Next returned. If there is nothing to settle, Next says how to
 // continue, possibly after a delay.
 func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
-	m.Buyer, m.Other = nil, nil
+	m.Buyer, m.Other, m.voidNext = nil, nil, false
+	m.Redirected = a.Err == nil && a.Payment.Redirect && len(a.Payment.Next) > 0 && now.Log < c.Until+redirectWait
 	if a.Err == nil && !canStore(&a.Payment) {
 		m.Later(now)
 		return Verdict{Alarm: "the provider's response is invalid"}
@@ -96,6 +97,8 @@ type judge struct {
 // afterCall handles the successful result of any call but Lookup.
 func (h *judge) afterCall(ask Ask) Verdict {
 	switch {
+	case ask == Void && h.m.Cancelled && h.p.Status == payment.Declined:
+		return h.report(shard.ReportVoided)
 	case ask == Authorize, h.c.State == shard.CheckoutPaying:
 		return h.afterLookup()
 	}
@@ -162,12 +165,19 @@ func (h *judge) whilePaying() Verdict {
 	}
 	switch h.p.Status {
 	case payment.Declined:
+		if h.p.Redirect { // the other site may let the buyer try again, and would take the money at once
+			h.m.Words = h.p.Reason
+			return h.cancel()
+		}
 		v := h.report(shard.ReportDeclined)
 		if h.p.Reason == payment.ReasonTryAgain {
 			KeepHold(&v.Settle)
 		}
 		return v
 	case payment.Pending:
+		if h.m.Cancelled && len(h.p.Next) > 0 {
+			return h.cancel()
+		}
 		h.m.PaymentID = h.p.ID
 		h.m.Buyer, h.m.Doubt, h.m.Tries = h.p.Next, true, 0
 		h.m.poll(h.now)
@@ -218,6 +228,9 @@ func (h *judge) afterLapse() Verdict {
 	}
 	switch h.p.Status {
 	case payment.Pending:
+		if h.awaitsRedirect() {
+			return h.pollLate()
+		}
 		h.m.Doubt = false
 		return h.tryAgain("")
 	case payment.Declined:

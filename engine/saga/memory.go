@@ -68,6 +68,12 @@ type Memory struct {
 	PaymentID string
 	// Spoken is set if a verdict had something to settle that the record does not reflect yet.
 	Spoken bool
+	// Cancelled is set if the buyer has given the payment up. It is then voided if it still waits for the buyer.
+	Cancelled bool
+	// Redirected is set if the last response was that the buyer is on another site, and may still pay.
+	Redirected bool
+
+	voidNext, voidTried bool // see judge.cancel
 
 	step  recordStep
 	asked int64 // log time of the last call
@@ -97,7 +103,7 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 	}
 	first := m.step == recordStep{}
 	disputed := !first && m.step.disputes != here.disputes
-	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID}
+	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID, Cancelled: m.Cancelled}
 	switch {
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended

@@ -82,7 +82,7 @@ func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 	switch {
 	case m.Other != nil && m.Other.Status == payment.Captured: // Other is a payment of the wrong amount
 		return Refund
-	case m.Other != nil:
+	case m.Other != nil, m.voidNext:
 		return Void
 	case c.State == shard.CheckoutUnwinding && !c.Taken && m.Refused == "":
 		return Void // it is safe to retry, and its result gives the payment's state

@@ -67,12 +67,19 @@ var publishableKey = regexp.MustCompile(`^pk_\w+$`)
 
 // HandlerWithStripe is like [Handler], but buyers pay by card through Stripe. The key is public, so anything other than
 // a publishable key is an error.
-func HandlerWithStripe(key string) (http.Handler, error) {
+func HandlerWithStripe(key string) (http.Handler, error) { return HandlerWithStripeMethods(key, nil) }
+
+// HandlerWithStripeMethods is like [HandlerWithStripe], but also offers the methods of the provider's stripe.Config.Methods.
+func HandlerWithStripeMethods(key string, methods []string) (http.Handler, error) {
 	if !publishableKey.MatchString(key) {
 		return nil, errors.New(`the key is not a Stripe publishable key, which begins with "pk_"`)
 	}
+	attributes := `payment="stripe" stripe-key="` + key + `"`
+	if len(methods) > 0 {
+		attributes += ` stripe-methods="` + template.HTMLEscapeString(strings.Join(methods, ",")) + `"`
+	}
 	all := maps.Clone(pageFiles())
-	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(`payment="stripe" stripe-key="`+key+`"`), 1)
+	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(attributes), 1)
 	all["/index.html"] = content.NewFile("index.html", index)
 	all["/"] = all["/index.html"]
 	return page{files: all, policy: stripePolicy, opener: content.AllowPopups}, nil // wallets such as Google Pay open a window

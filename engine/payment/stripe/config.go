@@ -28,6 +28,9 @@ type Config struct {
 	// value on all of them. 0 means 80, or 20 with a test key. Stripe's default limits are 100, and
 	// 25 in a sandbox.
 	Rate int
+	// Methods are the payment methods that buyers may use besides cards: bancontact, eps, ideal, klarna, p24, paypal and twint. Each
+	// must be activated in the account. Payments that have begun do not depend on this list.
+	Methods []string
 }
 
 // Format writes "stripe.Config{[redacted]}" for every verb.

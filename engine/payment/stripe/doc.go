@@ -1,4 +1,5 @@
-// Package stripe is the payment provider for Stripe. It uses PaymentIntents with manual capture.
+// Package stripe is the payment provider for Stripe. It uses PaymentIntents with manual capture, if the
+// payment method supports that.
 //
 // Authorize creates an intent, with the charge's key as Stripe's idempotency key, and confirms it
 // in a second request. Creating an intent moves no money. For at least a day Stripe responds to the
@@ -15,6 +16,10 @@
 //	            POST /v1/refunds                       Idempotency-Key: <call>
 //	Lookup      (without an id: retry the creation)
 //	            GET  /v1/payment_intents/<id>
+//
+// Every intent is created for a card. For another method, the confirmation replaces the intent's type
+// and capture method. They follow from the buyer's options, which are in the log, and never from
+// Config.Methods, so every node sends the same parameters under a key.
 //
 // An intent's status becomes a payment's status:
 //

@@ -56,8 +56,14 @@ var _ payment.NoticeLister = (*Provider)(nil)
 func (p *Provider) RecentNotices(ctx context.Context, since time.Time) (all []payment.Notice, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "created[gte]", strconv.FormatInt(since.Unix(), 10),
-		"types[0]", string(stripego.EventTypePaymentIntentAmountCapturableUpdated), "types[1]", string(stripego.EventTypePaymentIntentPaymentFailed)) {
+	filter := []string{
+		"created[gte]", strconv.FormatInt(since.Unix(), 10),
+		"types[0]", string(stripego.EventTypePaymentIntentAmountCapturableUpdated), "types[1]", string(stripego.EventTypePaymentIntentPaymentFailed),
+	}
+	if len(p.cfg.Methods) > 0 { // with automatic capture, there is no event for the authorization
+		filter = append(filter, "types[2]", string(stripego.EventTypePaymentIntentSucceeded))
+	}
+	for e, err := range list(ctx, p.api(), "/v1/events", eventID, filter...) {
 		if err != nil {
 			return nil, asError("list events", err)
 		}

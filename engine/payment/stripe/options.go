@@ -17,10 +17,12 @@ const (
 
 // options is Stripe's payment object:
 // {"method":"stripe","payment_method":"pm_…","return_url"?:"https://…"}, or the same with
-// "confirmation_token":"ctoken_…" in place of the payment method.
+// "confirmation_token":"ctoken_…" in place of the payment method. Other methods than cards need
+// "payment_method_type" and "return_url".
 type options struct {
 	paymentMethod     string
 	confirmationToken string // of Stripe's Payment Element
+	redirect          string // a key of redirectMethods; empty: a card
 	returnURL         string // where the bank sends the buyer afterwards; empty: the page handles that with Stripe.js
 }
 
@@ -46,6 +48,12 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 				return o, badOption(name, `must be the id of a confirmation token, "ctoken_…"`)
 			}
 			o.confirmationToken = text
+		case "payment_method_type":
+			if _, known := redirectMethods[text]; known {
+				o.redirect = text
+			} else if text != card {
+				return o, badOption(name, `must be "card", or an enabled method such as "ideal"`)
+			}
 		case "return_url":
 			if !ok || !isAddress(text) {
 				return o, badOption(name, fmt.Sprintf("must be an https or http address of at most %d characters", maxReturnURL))
@@ -60,6 +68,9 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 	}
 	if o.paymentMethod != "" && o.confirmationToken != "" {
 		return o, badOption("confirmation_token", "cannot be given together with payment_method")
+	}
+	if o.redirect != "" && o.returnURL == "" {
+		return o, badOption("return_url", "is needed for "+o.redirect)
 	}
 	return o, nil
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	stripego "github.com/stripe/stripe-go/v84"
@@ -28,6 +29,10 @@ func New(cfg Config) (*Provider, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
+	var err error
+	if cfg.Methods, err = ParseMethods(cfg.Methods); err != nil {
+		return nil, fmt.Errorf("stripe: Methods: %w", err)
+	}
 	if cfg.Timeout == 0 {
 		cfg.Timeout = defaultTimeout
 	}
@@ -46,10 +51,13 @@ func (Provider) Format(w fmt.State, _ rune) {
 	_, _ = io.WriteString(w, "stripe.Provider{[redacted]}")
 }
 
-// Check refuses options that the provider does not know. The error wraps payment.ErrBadOptions and
-// names the field.
+// Check refuses options that the provider does not know, and methods that are not enabled. The error wraps
+// payment.ErrBadOptions and names the field.
 func (p *Provider) Check(raw json.RawMessage) error {
-	_, err := parseOptions(raw)
+	o, err := parseOptions(raw)
+	if err == nil && o.redirect != "" && !slices.Contains(p.cfg.Methods, o.redirect) {
+		return badOption("payment_method_type", "must be an enabled method: "+strings.Join(append([]string{card}, p.cfg.Methods...), ", "))
+	}
 	return err
 }
 
@@ -61,6 +69,9 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	}
 	if c.Amount.Amount == 0 {
 		return freePayment(freeID(c.Key), payment.Captured), ctx.Err()
+	}
+	if err := o.checkCurrency(c.Amount.Currency); err != nil {
+		return refused(err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
@@ -79,7 +90,11 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	case err == nil, isDecline, errors.Is(classifyAny(err), errState):
 		return p.retrieve(ctx, made.ID) // the present state; the response may be old
 	}
-	return refused(asError("confirm", err))
+	out, err := refused(asError("confirm", err))
+	if o.redirect != "" && out.Reason == unusableCard {
+		out.Reason = o.redirect + " cannot be used for this payment"
+	}
+	return out, err
 }
 
 // Lookup finds an intent by its id or, without one, by retrying its creation.
@@ -123,7 +138,7 @@ func (p *Provider) find(ctx context.Context, id, key string, m payment.Money) (s
 
 // asPayment converts an intent to a payment. ErrUnknownPayment: the intent was never confirmed.
 func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
-	out := payment.Payment{ID: pi.ID, Amount: fromStripe(pi.Amount, pi.Currency), Charge: pi.Metadata[metaCharge]}
+	out := payment.Payment{ID: pi.ID, Amount: fromStripe(pi.Amount, pi.Currency), Charge: pi.Metadata[metaCharge], Redirect: isRedirect(pi)}
 	switch pi.Status {
 	case stripego.PaymentIntentStatusRequiresPaymentMethod, stripego.PaymentIntentStatusRequiresConfirmation:
 		if pi.LastPaymentError == nil {

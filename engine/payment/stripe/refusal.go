@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+const unusableCard = "this card cannot be used: enter it again, or use another card"
+
 // refusal is an error with an explanation for buyers.
 type refusal struct {
 	error
@@ -44,7 +46,7 @@ func buyerText(e *stripego.Error) string {
 	case e.Param == "currency":
 		return "this currency is not accepted"
 	case strings.HasPrefix(e.Param, "payment_method"), e.Param == "confirmation_token":
-		return "this card cannot be used: enter it again, or use another card"
+		return unusableCard
 	}
 	return ""
 }

@@ -69,7 +69,7 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 			Amount:             &amount,
 			Currency:           stripego.String(strings.ToLower(m.Currency)),
 			CaptureMethod:      stripego.String(string(stripego.PaymentIntentCaptureMethodManual)),
-			PaymentMethodTypes: []*string{stripego.String("card")},
+			PaymentMethodTypes: []*string{stripego.String(card)},
 			Metadata:           map[string]string{metaCharge: key, metaHold: hold},
 		})
 	})
@@ -86,6 +86,9 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 			c.ConfirmationToken = &o.confirmationToken
 		} else {
 			c.PaymentMethod = &o.paymentMethod
+		}
+		if o.redirect != "" {
+			c.PaymentMethodTypes, c.CaptureMethod = []*string{&o.redirect}, stripego.String(redirectMethods[o.redirect].capture)
 		}
 		if o.returnURL != "" {
 			c.ReturnURL = &o.returnURL

@@ -80,6 +80,21 @@ tags:
      "payment": {"method": "stripe", "confirmation_token": "ctoken_1Qx7Tk2e"}}
     ```
 
+    ### Other methods with Stripe
+
+    For a [method that the operator has enabled](/docs/operations/payments#more-ways-to-pay), add its `payment_method_type` and a
+    `return_url`. The response is 202, as for a card that requires authentication. The booking does not depend on the buyer's return.
+
+    ```http
+    POST /v1/bookings
+    Idempotency-Key: order-4c
+
+    {"hold_id": "hold_7f3k",
+     "payment": {"method": "stripe", "payment_method_type": "ideal",
+                 "confirmation_token": "ctoken_ideal",
+                 "return_url": "https://shop.example/tickets"}}
+    ```
+
     ## Track a payment
 
     After a 202, the payment continues in the background whether or not you poll. To get the result,
@@ -99,7 +114,8 @@ tags:
     | `expired`, `released` | `returning`, then `returned` | there is no booking. The refund is in progress, then complete |
 
     While a hold is being paid for, it cannot be extended or paid for by another method. A retry with the same `Idempotency-Key`
-    joins the payment, even while it is `late`. You can release the hold, in which case the payment is refunded.
+    joins the payment, even while it is `late`. You can release the hold, in which case the payment is refunded, or
+    [cancel the payment](/docs/api/reservations#cancel-a-pending-payment) and keep the hold.
 
     This payment takes five seconds, as if the buyer had to confirm it:
 
@@ -1175,7 +1191,8 @@ components:
         reference: {type: string, minLength: 1, maxLength: 64, description: 'Required for `external`, optional for `cash` and `card`: the shop''s own payment id, in printable ASCII.'}
         amount: {$ref: '#/components/schemas/Money', description: 'For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.'}
         payment_method: {type: string, maxLength: 255, description: 'For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.'}
-        confirmation_token: {type: string, maxLength: 255, description: 'For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive.'}
+        confirmation_token: {type: string, maxLength: 255, description: 'For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. For a card, create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive.'}
+        payment_method_type: {type: string, description: 'For `stripe`: `card`, which is the default, or [another enabled method](/docs/operations/payments#more-ways-to-pay), which needs a `return_url`. Create the Elements with only this type, and with the method''s capture as `captureMethod`.'}
         return_url: {type: string, format: uri, maxLength: 1024, description: 'For `stripe`: the URL that the bank redirects the buyer back to.'}
     HoldPayment:
       type: object

@@ -413,6 +413,23 @@ paths:
       responses:
         '204': {description: The seats are free again.}
       x-errors: [unknown_hold, already_booked, stale_fencing_token, idempotency_mismatch]
+  /v1/reservations/{hold_id}/payment:
+    delete:
+      operationId: cancelPayment
+      tags: [Reservations]
+      x-right: buy
+      summary: Cancel a pending payment
+      description: |
+        Gives up a payment that waits for the buyer, such as one who has left the bank's page, and keeps the hold. Without such a
+        payment, nothing happens. Then [track the payment](/docs/api/bookings#track-a-payment): it becomes `failed`, and the hold can be paid
+        again, or `returned` if the hold has expired. If the buyer has already paid, it succeeds all the same.
+
+        If the payment is still pending after a few seconds, repeat the request, since a failover loses it.
+      parameters:
+      - {$ref: '#/components/parameters/HoldID'}
+      responses:
+        '204': {description: 'The payment is being cancelled, or there is none to cancel.'}
+      x-errors: [unknown_hold]
   /v1/reservations/{hold_id}/extend:
     post:
       operationId: extend

@@ -25,6 +25,7 @@ func (a *API) reservationRoutes() []Route {
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply),
 		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil),
 		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent),
+		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Backend.CancelPayment), dispatch.NoContent).If(a.Backend.CancelPayment != nil),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
 	}
@@ -220,6 +221,8 @@ func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, 
 	}
 	return h, err
 }
+
+func readHoldOnly(c *Request) string { return c.Path("hold_id") }
 
 func readRelease(c *Request) engine.ReleaseRequest {
 	r := engine.ReleaseRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}

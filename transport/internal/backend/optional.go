@@ -67,10 +67,11 @@ type Optional struct {
 	CheckSale         func(context.Context, guest.SaleQuery) (guest.SaleCheck, error)
 
 	// Holds
-	Holds        func(context.Context, engine.HoldQuery) (engine.HoldPage, error)
-	Quote        func(context.Context, engine.QuoteRequest) (engine.Quote, error)
-	ChangeHold   func(context.Context, engine.HoldChange) (engine.Hold, error)
-	WatchHolders func(eventID string) *engine.HolderWatcher
+	Holds         func(context.Context, engine.HoldQuery) (engine.HoldPage, error)
+	Quote         func(context.Context, engine.QuoteRequest) (engine.Quote, error)
+	ChangeHold    func(context.Context, engine.HoldChange) (engine.Hold, error)
+	CancelPayment func(ctx context.Context, holdID string) error
+	WatchHolders  func(eventID string) *engine.HolderWatcher
 
 	// Waiting rooms
 	Progress           func(ctx context.Context, eventID string) (*progress.Document, error)

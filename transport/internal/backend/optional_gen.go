@@ -185,6 +185,11 @@ func (o *Optional) bind(from any) {
 		o.ChangeHold = has.ChangeHold
 	}
 	if has, ok := from.(interface {
+		CancelPayment(ctx context.Context, holdID string) error
+	}); ok {
+		o.CancelPayment = has.CancelPayment
+	}
+	if has, ok := from.(interface {
 		WatchHolders(eventID string) *engine.HolderWatcher
 	}); ok {
 		o.WatchHolders = has.WatchHolders

@@ -31,6 +31,7 @@ type PaymentFlags struct {
 	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after it expires while its payment is in progress (30s), at most 1h; 0: not at all."`
 	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all secret files."`
 	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
+	StripeMethod              []string      `placeholder:"NAME" help:"Stripe's payment methods to accept besides cards, separated by commas: bancontact, eps, ideal, klarna, p24, paypal, twint. Activate them at Stripe first."`
 	StripeWebhookSecretFile   string        `placeholder:"FILE" help:"File with Stripe's signing secret for the endpoint /v1/webhooks/stripe, whsec_…. Two lines while the secret is being rotated."`
 	StripeRate                int           `placeholder:"N" help:"How many requests a second all nodes together send to Stripe, at most 10000. Give the same number on every node. Default: 80, or 20 with a test key."`
 	StripeURL                 string        `name:"stripe-url" hidden:"" placeholder:"URL" help:"Address of Stripe's API; for tests."`
@@ -80,6 +81,7 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 		{"--stripe-key-file", f.StripeKeyFile, methodStripe},
 		{"--stripe-webhook-secret-file", f.StripeWebhookSecretFile, methodStripe},
 		{"--stripe-publishable-key", f.StripePublishableKey, methodStripe},
+		{"--stripe-method", strings.Join(f.StripeMethod, ""), methodStripe},
 		{"--stripe-rate", rate, methodStripe},
 		{"--stripe-url", f.StripeURL, methodStripe},
 		{"--external-webhook-secret-file", f.ExternalWebhookSecretFile, methodExternal},
@@ -156,6 +158,9 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 		return nil, fmt.Errorf("--stripe-rate %d is not between 1 and %d", f.StripeRate, maxStripeRate)
 	}
 	cfg := stripe.Config{APIKey: keys[0], BaseURL: f.StripeURL, Rate: f.StripeRate}
+	if cfg.Methods, err = stripeMethods(f.StripeMethod); err != nil {
+		return nil, err
+	}
 	if f.StripeWebhookSecretFile != "" {
 		const flag = "--stripe-webhook-secret-file"
 		cfg.WebhookSecrets, err = secrets.read(flag, f.StripeWebhookSecretFile, 2, func(lines []string, _ *engine.Engine) error {
@@ -169,6 +174,14 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 		return nil, fmt.Errorf("--payments stripe: %w", err)
 	}
 	return p, nil
+}
+
+func stripeMethods(names []string) ([]string, error) {
+	types, err := stripe.ParseMethods(names)
+	if err != nil {
+		return nil, fmt.Errorf("--stripe-method: %w", err)
+	}
+	return types, nil
 }
 
 // inFile adds flag and file to a provider's error about a secret.

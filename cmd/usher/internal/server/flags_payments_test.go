@@ -33,6 +33,16 @@ var (
 	nextSecret = "whsec_" + strings.Repeat("bmV4", 8)
 )
 
+func TestSlowStripeMethodIsRefused(t *testing.T) {
+	f := PaymentFlags{Payments: []string{"stripe"}, StripeKeyFile: secretFile(t, 0o600, "sk_test_1234567890"), StripeMethod: []string{"ideal", "sepa_debit"}}
+	_, atGateway := page("pk_test_1", f.StripeMethod)
+	for _, err := range []error{f.Fill(&engine.Config{}, NewSecrets(slog.New(slog.DiscardHandler))), atGateway} {
+		if err == nil || !strings.Contains(err.Error(), "--stripe-method: sepa_debit") {
+			t.Error(err)
+		}
+	}
+}
+
 func TestPaymentFlags(t *testing.T) {
 	var said bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&said, nil))

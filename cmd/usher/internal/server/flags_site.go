@@ -25,8 +25,8 @@ type SiteFlags struct {
 	TraceFlags    `group:"Logs and traces"`
 }
 
-// Server returns the server's page, origins, proxies and limits. stripeKey is the value of --stripe-publishable-key.
-func (f *SiteFlags) Server(stripeKey string) (cfg transport.Config, err error) {
+// Server returns the server's page, origins, proxies and limits. Its arguments are --stripe-publishable-key and --stripe-method.
+func (f *SiteFlags) Server(stripeKey string, methods []string) (cfg transport.Config, err error) {
 	cfg.NoCalls = f.NoCalls
 	if f.SlowRequest < 0 {
 		return cfg, fmt.Errorf("--slow-request %v is negative: give 0 to log no slow requests", f.SlowRequest)
@@ -35,7 +35,7 @@ func (f *SiteFlags) Server(stripeKey string) (cfg transport.Config, err error) {
 	for _, given := range f.AllowedOrigin {
 		cfg.AllowedOrigins = append(cfg.AllowedOrigins, OriginOf(given))
 	}
-	if cfg.Page, err = page(stripeKey); err != nil {
+	if cfg.Page, err = page(stripeKey, methods); err != nil {
 		return cfg, err
 	}
 	if cfg.TrustedProxies, err = f.Proxies(); err != nil {
@@ -50,12 +50,16 @@ func (f *SiteFlags) Server(stripeKey string) (cfg transport.Config, err error) {
 	return cfg, err
 }
 
-// page returns the page for buyers, which takes cards if Stripe's publishable key is given.
-func page(stripeKey string) (http.Handler, error) {
+// page returns the page for buyers, which pays through Stripe if Stripe's publishable key is given.
+func page(stripeKey string, methods []string) (http.Handler, error) {
+	methods, err := stripeMethods(methods)
+	if err != nil {
+		return nil, err
+	}
 	if stripeKey == "" {
 		return web.Handler(), nil
 	}
-	page, err := web.HandlerWithStripe(strings.TrimSpace(stripeKey))
+	page, err := web.HandlerWithStripeMethods(strings.TrimSpace(stripeKey), methods)
 	if err != nil {
 		return nil, fmt.Errorf("--stripe-publishable-key: %w", err)
 	}

@@ -14,6 +14,7 @@ type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
 	PaymentID string `json:"payment_id,omitempty"` // with Look: the payment that the webhook names
+	Cancel    bool   `json:"cancel,omitempty"`     // the buyer gives the payment up. A node before cluster version 17 ignores it
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
 	Event   uint32 `json:"event,omitempty"`
@@ -83,7 +84,8 @@ func (w *worker) respond(q leaderRequest) leaderResponse {
 	if d == nil {
 		return leaderResponse{}
 	}
-	if q.Look {
+	if q.Look || q.Cancel && !d.cancelled { // only once, so that a buyer cannot use up the provider's rate limit
+		d.cancelled = d.cancelled || q.Cancel
 		w.noteUpdate(d, q.PaymentID)
 	}
 	return leaderResponse{Driven: true, Buyer: d.buyer}

@@ -56,6 +56,7 @@ type driver struct {
 	changed   bool                // the checkout has changed since it was read
 	uncertain bool                // this process lost leadership and regained it
 	update    *update             // the provider has reported one since the checkout was read
+	cancelled bool                // the buyer has given the payment up
 	polls     bool                // the driver waits for the turn of a low-priority poll, and cancel ends that wait
 	asked     shard.CheckoutState // the checkout's state when the current call or wait began
 	cancel    context.CancelFunc  // ends the call in progress; nil: there is none
@@ -63,6 +64,7 @@ type driver struct {
 	problem   string              // the last alarm
 
 	refundInFlight bool // the refund was made, and has not arrived
+	redirected     bool // the buyer is paying on another site
 }
 
 // run works until there is a response to record, or nothing more to do for now. The driver keeps its slot in the providerQueue
@@ -121,6 +123,7 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	if d.uncertain {
 		d.uncertain, d.mem.Doubt = false, true
 	}
+	d.mem.Cancelled = d.mem.Cancelled || d.cancelled
 	if d.update != nil {
 		d.mem.PaymentID = cmp.Or(d.mem.PaymentID, d.update.paymentID)
 		d.mem.Wake()
@@ -350,7 +353,7 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a declined card is no fault
+		if !d.mem.Cancelled && !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a cancelled or declined payment is no fault
 			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
@@ -383,7 +386,7 @@ func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.buyer, d.refundInFlight = d.mem.Buyer, d.mem.OnItsWay
+	d.buyer, d.refundInFlight, d.redirected = d.mem.Buyer, d.mem.OnItsWay, d.mem.Redirected
 	if len(d.buyer) > 0 && len(w.waiting[d.number]) > 0 {
 		w.toInform = append(w.toInform, d.number)
 		w.sleep.Wake()

@@ -178,12 +178,12 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 // finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
 	l, oldest := &w.last, int64(0)
-	refundInFlight := w.refundsInFlight()
+	atBank := w.atBank()
 	for after := uint32(0); ; after = l.open[scanAtOnce-1].Number {
 		l.open = l.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
-				if since := s.OwedSince(&info); !refundInFlight[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
+				if since := s.OwedSince(&info); !atBank[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
 					oldest = since
 				}
 				if l.open = append(l.open, info); len(l.open) == scanAtOnce {
@@ -202,14 +202,14 @@ func (w *worker) scan(g *raftfsm.Group) {
 	w.oldest = oldest
 }
 
-// refundsInFlight returns the checkouts whose refunds were made but have not arrived. A bank may take days, and meanwhile the
+// atBank returns the checkouts whose refunds were made but have not arrived, or whose buyers are on another site. Meanwhile the
 // provider owes no response.
-func (w *worker) refundsInFlight() map[uint32]bool {
+func (w *worker) atBank() map[uint32]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := make(map[uint32]bool)
 	for n, d := range w.drivers {
-		if d.refundInFlight {
+		if d.refundInFlight || d.redirected {
 			all[n] = true
 		}
 	}

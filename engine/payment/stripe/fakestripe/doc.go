@@ -3,7 +3,7 @@
 // keeps no state.)
 //
 // As at Stripe, a repeated idempotency key gets the same response, errors included, and a key with
-// other parameters is refused. Intents have manual capture, and can be canceled or refunded in
+// other parameters is refused. Intents can be canceled, or refunded in
 // parts. Unlike Stripe, a Server handles one request at a time, so a key is never in use (request a
 // Busy fault for that), and it forgets keys only in ForgetKeys.
 //
@@ -14,6 +14,7 @@
 //	pm_card_usherCaptureFails            authorized; its capture is refused and the intent canceled
 //	pm_card_pendingRefund                its refunds are pending until Server.SetRefund
 //	pm_card_createDispute                disputed once it is captured; see Server.SetDispute
+//	pm_ideal, pm_bancontact, pm_klarna   requires_action until Server.Authenticate; refunds are pending
 //	pm_missing…                          no such payment method
 //	any other "pm_…"                     authorized
 //

@@ -20,17 +20,19 @@ const (
 
 // intent is a PaymentIntent with its charge. Server.mu guards the fields.
 type intent struct {
-	id, status, currency string
-	method               string // the payment method that it was confirmed with
-	amount               int64
-	created              int64 // unix seconds
-	metadata             map[string]string
-	lastError            *apiError
-	sdk                  bool   // the buyer's page handles the bank's authentication
-	charge               string // the id of its charge, if there is one
-	captures             int    // how often the money was taken; more than once is a bug in this package
-	refunds              []*refund
-	dispute              *dispute // nil: none
+	id, status, currency      string
+	method                    string // the payment method that it was confirmed with
+	methodType, captureMethod string
+	returnURL                 string
+	amount                    int64
+	created                   int64 // unix seconds
+	metadata                  map[string]string
+	lastError                 *apiError
+	sdk                       bool   // the buyer's page handles the bank's authentication
+	charge                    string // the id of its charge, if there is one
+	captures                  int    // how often the money was taken; more than once is a bug in this package
+	refunds                   []*refund
+	dispute                   *dispute // nil: none
 }
 
 func (s *Server) nextID(prefix string) string {
@@ -96,6 +98,7 @@ func (s *Server) create(form url.Values) response {
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Param: "capture_method", Message: "only manual is done here"})
 	}
 	pi := &intent{id: s.nextID("pi"), status: requiresMethod, amount: amount, currency: form.Get("currency"), metadata: metadataOf(form), created: time.Now().Unix()}
+	pi.methodType, pi.captureMethod = "card", "manual"
 	s.intents[pi.id] = pi
 	s.order = append(s.order, pi)
 	return done(pi.id, pi.object(chargeID))
@@ -112,6 +115,9 @@ func (s *Server) confirm(pi *intent, form url.Values) response {
 	case !strings.HasPrefix(method, "pm_") || strings.HasPrefix(method, "pm_missing"):
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Code: "resource_missing", Param: "payment_method", Message: "No such PaymentMethod: " + method})
 	}
+	if e := pi.setMethodType(method, form); e != nil {
+		return failed(http.StatusBadRequest, *e)
+	}
 	pi.method, pi.lastError, pi.sdk = method, nil, form.Get("use_stripe_sdk") == "true"
 	if why, ok := strings.CutPrefix(method, "pm_card_chargeDeclined"); ok {
 		e := apiError{Type: cardError, Code: "card_declined", DeclineCode: declineCode(why), Message: "Your card was declined."}
@@ -119,7 +125,7 @@ func (s *Server) confirm(pi *intent, form url.Values) response {
 		e.PaymentIntent = pi.object(chargeID)
 		return failed(http.StatusPaymentRequired, e)
 	}
-	if method == "pm_card_authenticationRequired" {
+	if method == "pm_card_authenticationRequired" || pi.isRedirect() {
 		pi.status = requiresAction
 		s.sendEvent("payment_intent.requires_action", pi)
 	} else {
@@ -145,6 +151,10 @@ func declineCode(why string) string {
 
 func (s *Server) authorize(pi *intent) {
 	pi.status, pi.charge = requiresCapture, s.nextID("ch")
+	if pi.captureMethod != "manual" {
+		s.capture(pi)
+		return
+	}
 	s.sendEvent("payment_intent.amount_capturable_updated", pi)
 }
 

@@ -4,8 +4,8 @@ package fakestripe
 func (pi *intent) object(e expansion) map[string]any {
 	o := map[string]any{
 		"id": pi.id, "object": "payment_intent", "status": pi.status, "amount": pi.amount, "currency": pi.currency,
-		"metadata": pi.metadata, "capture_method": "manual", "client_secret": pi.id + "_secret_fake", "created": pi.created,
-		"livemode": false, "latest_charge": nil, "amount_received": 0, "amount_capturable": 0,
+		"metadata": pi.metadata, "capture_method": pi.captureMethod, "client_secret": pi.id + "_secret_fake", "created": pi.created,
+		"livemode": false, "latest_charge": nil, "amount_received": 0, "amount_capturable": 0, "payment_method_types": []string{pi.methodType},
 	}
 	if pi.charge != "" {
 		o["latest_charge"] = pi.charge

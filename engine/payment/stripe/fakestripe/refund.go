@@ -70,7 +70,7 @@ func (s *Server) refund(pi *intent, form url.Values) response {
 
 func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string) *refund {
 	r := &refund{id: s.nextID("re"), amount: amount, status: refundSucceeded, metadata: metadata, created: time.Now().Unix()}
-	if pi.method == "pm_card_pendingRefund" {
+	if pi.method == "pm_card_pendingRefund" || pi.isRedirect() {
 		r.status, r.why = refundPending, "processing"
 	}
 	pi.refunds = append(pi.refunds, r)

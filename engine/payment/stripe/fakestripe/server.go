@@ -260,9 +260,12 @@ func (s *Server) Authenticate(intentID string, ok bool) error {
 	if pi == nil || pi.status != requiresAction {
 		return errNotPending
 	}
-	if ok {
+	switch {
+	case ok:
 		s.authorize(pi)
-	} else {
+	case pi.isRedirect():
+		s.decline(pi, apiError{Type: invalid, Code: "payment_intent_payment_attempt_failed", Message: "The customer did not complete the payment."})
+	default:
 		s.decline(pi, apiError{Type: cardError, Code: "payment_intent_authentication_failure", Message: "The buyer was not authenticated."})
 	}
 	return nil

@@ -59,6 +59,8 @@ type Payment struct {
 	Declined bool   // the last confirmation was declined
 	Captures int    // how often it was captured
 	Refunded int64
+	// ReturnURL is where the bank sends the buyer back to.
+	ReturnURL string
 }
 
 // Payments returns all payments, oldest first.
@@ -70,7 +72,7 @@ func (s *Server) Payments() []Payment {
 		out[i] = Payment{
 			ID: pi.id, Charge: pi.metadata["usher_charge"], Hold: pi.metadata["hold_id"], Status: pi.status,
 			Amount: pi.amount, Currency: pi.currency, Declined: pi.lastError != nil,
-			Captures: pi.captures, Refunded: pi.refunded(),
+			Captures: pi.captures, Refunded: pi.refunded(), ReturnURL: pi.returnURL,
 		}
 	}
 	return out

@@ -164,12 +164,23 @@ func TestAuthorize(t *testing.T) {
 	for _, options := range []string{
 		`{"method":"stripe","payment_method":"pm_card_visa"}`,
 		`{"method":"stripe","confirmation_token":"ctoken_1"}`,
+		`{"method":"stripe","confirmation_token":"ctoken_1","payment_method_type":"klarna","return_url":"https://shop.example/back"}`,
 		`{"method":"stripe","payment_method":"pm_card_visa","return_url":"https://shop.example/back"}`,
 	} {
 		p, err := m.provider(t).Authorize(t.Context(), charge(options))
 		wants(t, p, err, payment.Authorized)
 		m.check(t, create, confirm)
 	}
+}
+
+func TestAuthorizeWithAutomaticCapture(t *testing.T) {
+	m := newMock(t, "requires_action")
+	c := charge(`{"method":"stripe","confirmation_token":"ctoken_1","payment_method_type":"ideal","return_url":"https://shop.example/back"}`)
+	c.Amount.Currency = "EUR"
+	if p, err := m.provider(t).Authorize(t.Context(), c); err != nil || p.Status != payment.Pending {
+		t.Errorf("got %+v, %v", p, err)
+	}
+	m.check(t, create, confirm)
 }
 
 func TestLookup(t *testing.T) {

@@ -1,0 +1,36 @@
+package checkout
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Cancel asks the driver of a hold's undecided payment to void it. A void from here could hit an authorization that the driver
+// has just booked. The request is not in the log, so a new leader does not know of it.
+func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) error {
+	if err := s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
+		return err
+	}
+	var c shard.CheckoutInfo
+	var found bool
+	switch err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+		_, found = st.Event(ref.No).HoldInfo(hold)
+		c, _ = st.CheckoutOf(ref.No, hold)
+	}); {
+	case err != nil:
+		return err
+	case !found:
+		return inventory.ErrUnknownHold
+	case c.State != shard.CheckoutPaying && c.State != shard.CheckoutLapsed:
+		return nil
+	}
+	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Cancel: true}); err != nil || !reply.Driven {
+		return replicas.MaybeApplied(outcome.ErrNoQuorum) // a leader is taking over, or the payment has just ended: a retry tells
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package fakestripe
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// redirects are the methods with which a buyer pays on another site, by type.
+var redirects = map[string]struct {
+	canAuthorize bool
+	currencies   []string
+	most         int64 // minor units. Klarna's real limit depends on the country
+}{
+	"ideal":      {false, []string{"eur"}, 99_999_999},
+	"bancontact": {false, []string{"eur"}, 99_999_999},
+	"klarna":     {true, []string{"eur", "gbp", "usd"}, 1_000_000},
+}
+
+func (pi *intent) isRedirect() bool { return pi.methodType != "card" }
+
+// setMethodType applies the type, capture method and return URL of a confirmation, unless they do not suit its payment method.
+func (pi *intent) setMethodType(method string, form url.Values) *apiError {
+	allowed, capture := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType), cmp.Or(form.Get("capture_method"), pi.captureMethod)
+	used := strings.TrimPrefix(method, "pm_")
+	rules, isRedirect := redirects[used]
+	if !isRedirect {
+		used = "card"
+	}
+	switch {
+	case used != allowed:
+		return &apiError{Type: invalid, Code: "payment_intent_incompatible_payment_method", Param: "payment_method", Message: "The PaymentMethod is not allowed for this PaymentIntent."}
+	case !isRedirect:
+	case capture == "manual" && !rules.canAuthorize:
+		return &apiError{Type: invalid, Param: "capture_method", Message: "Manual capture is not supported by " + used}
+	case !slices.Contains(rules.currencies, pi.currency):
+		return &apiError{Type: invalid, Param: "currency", Message: "The currency is not supported by " + used}
+	case pi.amount > rules.most:
+		return &apiError{Type: invalid, Code: "amount_too_large", Param: "amount", Message: "The amount is too large for " + used}
+	case form.Get("return_url") == "":
+		return &apiError{Type: invalid, Param: "return_url", Message: "A return_url is required."}
+	}
+	pi.methodType, pi.captureMethod, pi.returnURL = used, capture, form.Get("return_url")
+	return nil
+}
