@@ -80,6 +80,7 @@ import (
 //
 //	claims     takes claims to their group's log, alone, in batches or over several groups
 //	queue      the waiting rooms
+//	guests     the credentials of buyers without an account
 //	watch      live changes of seats and holdings
 //	txn        reads and commits: freshness, idempotency keys, version gates, retries
 //	replicas   opens the replicas, finds the one to read from, and takes commands to the leader
@@ -97,6 +98,8 @@ import (
 //	bookings   search, history, and changes with their refunds
 //	tickets    signs, finds and lists tickets
 //	webhooks   the feed of bookings, and its delivery to shops
+//	mailing    which mail is due
+//	venues     the profiles of venues
 //	erasures   finds and removes personal data
 //
 // The packages beside internal are public: docs/reference/go-library.md lists them.

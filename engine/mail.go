@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
@@ -108,31 +108,16 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	if e.cfg.Mail == nil {
 		return mail.ErrOff
 	}
-	found, err := e.comingBookings(replicas.OneRead(WithCaller(ctx, Caller{})), q) // buyers keep their tickets for an unpublished event
+	query, err := (&BookingQuery{Email: q.Email, Status: BookingBooked, Scope: &access.Identity{Venues: []string{q.VenueID}}, Limit: input.MaxPage}).check()
 	if err != nil {
 		return err
 	}
-	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found) })
-}
-
-// comingBookings searches the next input.MaxPage events of a venue, in the order of their dates. It reads only indexes, so its time
-// does not tell whether it has found anything.
-func (e *instance) comingBookings(ctx context.Context, q mail.OrderSearch) (found []records.Ref, _ error) {
-	from := e.cfg.Clock.Wall().UTC().AddDate(0, 0, -2).Format(time.DateOnly) // last night, in any time zone
-	coming, err := e.Events(ctx, EventFilter{VenueID: q.VenueID, From: from, Status: EventOpen, Limit: input.MaxPage})
-	for i := 0; i < len(coming.Items) && err == nil && len(found) < mailing.MaxOrderLinks; i++ {
-		var query records.BookingQuery
-		var page records.Page[records.Ref]
-		if query, err = (&BookingQuery{EventID: coming.Items[i].EventID, Email: q.Email, Status: BookingBooked}).check(); err == nil {
-			page, err = records.Bookings(ctx, e.catalog, query, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
-		}
-		for _, r := range page.Items {
-			if !slices.Contains(found, r) { // a booking may be of several events
-				found = append(found, r)
-			}
-		}
+	// The bookings themselves are read in the background, so that the time of the call does not tell whether there are any.
+	found, err := records.Bookings(replicas.OneRead(ctx), e.catalog, query, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
+	if err != nil {
+		return err
 	}
-	return found, err
+	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found.Items) })
 }
 
 // newMailing returns the service that sends the engine's mail.

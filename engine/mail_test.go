@@ -148,8 +148,12 @@ func TestMailAboutResale(t *testing.T) {
 	r.want("ada tickets 2")
 	must(r.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
 	r.want("ada order_changed 1")
+	must(r.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(t)
+	r.want("ada order_changed 0")
 	r.sell("bob", "A-1")
-	r.want("bob tickets 1")
+	r.want("ada order_changed 0", "bob tickets 1")
+	r.sell("eve", "A-2")
+	r.want("ada order_cancelled 0", "eve tickets 1")
 }
 
 func TestMailIsOffForShops(t *testing.T) {
@@ -177,11 +181,13 @@ func TestMailIsOffForShops(t *testing.T) {
 func TestMailAboutSeveralNights(t *testing.T) {
 	r := newMailroom(t)
 	nights := []string{r.event, r.night("20:00"), r.night("21:00")}
-	r.pay("ada", engine.HoldRequest{HolderID: guests.HolderPrefix + "a", Items: items(nights, "A-1")})
+	b := r.pay("ada", engine.HoldRequest{HolderID: guests.HolderPrefix + "a", Items: items(nights, "A-1")})
 	r.want("ada tickets 3")
 	for i, id := range nights {
 		r.change(id, func(s *engine.EventSpec) { s.ShowTime = fmt.Sprint(10+i, ":00") })
 		r.want("ada event_postponed 3")
+		must(r.e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[i].TicketID}}))(t)
+		r.want("ada order_changed 3")
 	}
 	must(r.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: nights[2], Reason: "ill", KeepBookings: true}))(t)
 	r.want("ada event_cancelled 2")
@@ -337,4 +343,34 @@ func TestOrderLinksAreMailed(t *testing.T) {
 	}
 	r.want("ada order_links 3")
 	wantInvalid(t, "no address", r.e.SendOrderLinks(t.Context(), mail.OrderSearch{VenueID: "hall", Email: "ada"}), "email")
+}
+
+func TestMailIsTurnedOnForAPostponement(t *testing.T) {
+	r := newMailroom(t)
+	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
+	must(r.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
+	r.want()
+	r.change(r.event, func(s *engine.EventSpec) { s.MailTo, s.ShowTime = engine.MailToEveryone, "20:00" })
+	r.want("old event_postponed 1")
+}
+
+func TestMailedOffersOvertakeABacklog(t *testing.T) {
+	r, ctx := newMailroom(t), t.Context()
+	all := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
+	must(r.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", Quantity: 1, Category: "standing", Email: "ada@example.org"}))(t)
+	r.box.Fail(mailServerDown)
+	r.sell("first", "A-2")
+	r.want()
+	for range 300 {
+		cancelSeats(t, r.e, r.sell("bob", "A-1"))
+	}
+	noError(t, r.e.Release(ctx, engine.ReleaseRequest{HoldID: all.HoldID}))
+	r.want()
+	r.box.Fail(nil)
+	r.clock.Advance(6 * time.Minute)
+	enginetest.Drain(t, r.e)
+	sent := r.box.Take()
+	if at := slices.IndexFunc(sent, func(m *mail.Message) bool { return m.Kind == mail.WaitlistOffer }); len(sent) != 302 || at < 0 || at > 110 {
+		t.Errorf("the offer is message %d of %d", at, len(sent))
+	}
 }

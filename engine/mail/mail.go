@@ -79,6 +79,7 @@ type Order struct {
 	Code      string // short, for people to read out
 	Link      string // the token that opens the order
 	Events    []Event
+	ForResale int // tickets that were returned for resale, and are not sold yet. Events lacks them
 	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
 	Sequence int
 

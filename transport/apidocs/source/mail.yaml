@@ -22,7 +22,7 @@ tags:
     | `kind` | when |
     |---|---|
     | `tickets` | A booking is made, its `email` is [corrected](/docs/api/bookings#update-order-details), or staff send it again |
-    | `order_changed` | Its tickets, their seats or the names on them have changed |
+    | `order_changed` | Its tickets, their seats or the names on them have changed, also by resale |
     | `order_cancelled` | It has no tickets left |
     | `event_postponed` | An event has another date or time |
     | `event_cancelled` | An event is cancelled |
@@ -35,7 +35,7 @@ tags:
     ## Delivery
 
     Mail follows [the feed](/docs/reference/feed), like a webhook. Each group's leader sends up to four messages at a time, in about
-    the order of their changes. A booking that is queued for a resend or for news of its event appears there as `booking.changed`.
+    the order of their changes. Offers overtake a backlog. A booking that is queued for a resend or for news of its event appears there as `booking.changed`.
 
     | what happens | result |
     |---|---|
@@ -189,7 +189,7 @@ components:
       required: [event_id, status, at]
       properties:
         event_id: {type: string}
-        booking_id: {type: string, description: 'Absent for an offer from the waiting list.'}
+        booking_id: {type: string, description: 'Absent for an offer from the waiting list, and for news of an event that could not be read.'}
         status: {type: string, enum: [deferred, rejected]}
         reply_code: {type: integer, description: 'The SMTP reply code. Absent if there was no reply.'}
         at: {type: string, format: date-time, description: 'The last attempt.'}

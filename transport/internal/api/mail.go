@@ -48,6 +48,7 @@ func readResend(c *Request) mail.Resend {
 }
 
 func readOrderSearch(c *Request) mail.OrderSearch {
+	c.SubjectFound = true // anybody may ask about any venue, whatever the scope of their token
 	body := c.Body()
 	c.IdempotencyKey() // checked, but not used: nothing is stored
 	return mail.OrderSearch{VenueID: c.Path("venue_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}

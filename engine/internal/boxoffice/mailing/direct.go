@@ -6,13 +6,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
@@ -101,10 +102,10 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	}
 }
 
-// MaxOrderLinks is how many orders one message lists.
-const MaxOrderLinks = 50
+// maxOrderLinks is how many orders one message lists.
+const maxOrderLinks = 50
 
-// OrderLinks returns the message that lists an address's bookings for some events, or nil if it has none with valid tickets.
+// OrderLinks returns the message that lists those of an address's bookings that have tickets for a coming event, or nil.
 func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
 	ctx = replicas.OneRead(ctx)
@@ -114,7 +115,7 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 			return nil, err
 		}
 		// The search may ignore more than letter case, and links must go only to the address of their order.
-		if b == nil || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) || len(m.Orders) == MaxOrderLinks {
+		if b == nil || b.over || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}
 		if b.order.Link, err = s.link(ctx, b.order.BookingID, q.Email); err != nil {
@@ -125,6 +126,8 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 	if len(m.Orders) == 0 {
 		return nil, nil
 	}
+	slices.SortStableFunc(m.Orders, func(a, b mail.Order) int { return a.Events[0].StartsAt.Compare(b.Events[0].StartsAt) })
+	m.Orders = m.Orders[:min(len(m.Orders), maxOrderLinks)]
 	m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, q.VenueID)
 	return m, err
 }

@@ -42,6 +42,7 @@ type booking struct {
 	order   mail.Order
 	content boxoffice.MailContent // of a message that is written now
 	over    bool                  // all its events have ended
+	first   mail.Kind             // of its first message, if it has valid tickets then
 }
 
 // isFollowed reports whether the buyer of booking n gets mail. One who has had some is kept informed, unless nobody is.
@@ -57,11 +58,14 @@ func isFollowed(v txn.View, n uint32) bool {
 
 // read returns nil if the buyer gets no mail. Only for the others does it wait until the replicas are as fresh as ctx asks.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
-	b, followed := &booking{Ref: ref}, false
+	b, followed, forResale := &booking{Ref: ref}, false, 0
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
 		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
 			followed, b.stored, b.log = isFollowed(v, ref.Number), v.Office.Order(v.No, ref.Number), v.Office.MailLog(v.No, ref.Number)
 			b.over = settings.HasEnded(v.Settings.StartsAt, v.Offsale, s.Wall())
+			if followed {
+				b.first, forResale = firstKind(v, ref.Number), countForResale(v, ref.Number)
+			}
 			return nil
 		}); err != nil || !followed {
 			return nil, err
@@ -72,19 +76,46 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	} else if err != nil {
 		return nil, err
 	}
+	b.order.ForResale = forResale
 	b.order.Sequence, b.content = int(b.log.Accepted), contentOf(&b.order, b.stored.Email, b.log.Resends)
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	return b, nil
 }
 
+// firstKind returns the kind of the first message about booking n. Nothing says what the buyer of an imported booking was told,
+// so it looks for signs of a change since the import.
+func firstKind(v txn.View, n uint32) mail.Kind {
+	switch b := v.Inventory().Booking(n); {
+	case !v.Office.Order(v.No, n).Imported:
+		return mail.Tickets
+	case b.Kind == inventory.ChangeTrimmed || b.Kind == inventory.ChangeMoved:
+		return mail.OrderChanged
+	case v.Settings.EventID() != v.ID && v.Seats().NewestNews(v.No).At >= b.BookedAt: // the id has the first date
+		return mail.EventPostponed
+	}
+	return baseline
+}
+
+func countForResale(v txn.View, n uint32) (open int) {
+	for _, r := range v.Office.Resales(v.No, n) {
+		if r.Status == boxoffice.ResaleOpen && !v.Office.IsCancelled(v.No) {
+			open++
+		}
+	}
+	return open
+}
+
 // contentOf hashes what a buyer needs to know. The hashes are stored, so what goes into them never changes. Tickets and Dates are 0
-// for an order without valid tickets.
+// for an order that has no valid tickets and none for resale.
 func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailContent {
 	c := boxoffice.MailContent{Address: addressHash(o.BookingID, email), Resends: resends}
 	var tickets, dates []string
+	if o.ForResale > 0 {
+		tickets = append(tickets, fmt.Sprint(o.ForResale))
+	}
 	for _, ev := range o.Events {
-		if len(ev.Tickets) > 0 {
-			dates = append(dates, ev.EventID, ev.StartsAt.Format("2006-01-02 15:04"))
+		if len(ev.Tickets) > 0 || o.ForResale > 0 {
+			dates = append(dates, ev.EventID, fmt.Sprint(ev.StartsAt.Unix()))
 		}
 		for _, t := range ev.Tickets {
 			tickets = append(tickets, t.TicketID, t.Section, t.Row, t.Number, t.Name)
@@ -122,12 +153,12 @@ func (b *booking) kind() mail.Kind {
 	told, before := b.log.Told()
 	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })
 	switch {
-	case !before && b.stored.Imported && now.Resends == 0:
-		return baseline
 	case now.Tickets == 0 && cancelled:
 		return mail.EventCancelled
 	case now.Tickets == 0:
 		return mail.OrderCancelled
+	case !before && now.Resends == 0:
+		return b.first
 	case now.Address != told.Address:
 		return mail.Tickets
 	case now.Tickets != told.Tickets && now.Dates != told.Dates && cancelled:

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -71,7 +72,7 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 
 // queueAffected puts those bookings into the feed again for which the change seq of their event has made a message due. It is safe
 // to repeat.
-func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) error {
+func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) (failed error) {
 	for n, more := uint32(1), true; more; {
 		var candidates []uint32
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -89,15 +90,18 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		}); err != nil {
 			return err
 		}
-		if err := s.queueIfDue(ctx, ref, candidates); err != nil {
+		if err := s.queueIfDue(ctx, ref, candidates); errors.Is(err, outcome.ErrHalted) {
+			failed = err
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	return failed
 }
 
-// queueIfDue queues the whole bookings that contain some bookings of an event.
-func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []uint32) error {
+// queueIfDue queues the whole bookings that contain some bookings of an event. If some have a part in a halted group, it
+// queues the others before it fails.
+func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []uint32) (halted error) {
 	var due []records.Ref
 	for _, n := range numbers {
 		whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: n})
@@ -105,7 +109,9 @@ func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []
 		if err == nil {
 			b, err = s.read(ctx, whole, false)
 		}
-		if err != nil && !errors.Is(err, inventory.ErrUnknownBooking) {
+		if errors.Is(err, outcome.ErrHalted) {
+			halted = err
+		} else if err != nil && !errors.Is(err, inventory.ErrUnknownBooking) {
 			return err
 		}
 		if b != nil && b.isDue() && !b.wasRejected() {
@@ -125,5 +131,5 @@ func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []
 		}
 		due = slices.DeleteFunc(due, func(b records.Ref) bool { return b.Event.ID == first.ID })
 	}
-	return nil
+	return halted
 }

@@ -13,11 +13,11 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -31,7 +31,8 @@ import (
 
 const (
 	sendTimeout = time.Minute
-	noteTimeout = 2 * time.Second // for one attempt to log that a message was sent
+	noteTimeout = 2 * time.Second    // for one attempt to log that a message was sent
+	giveUpAfter = 7 * 24 * time.Hour // for a deferred message about an event that has ended
 )
 
 // Service sends the mail of an engine.
@@ -51,9 +52,18 @@ type Service struct {
 
 // Message is webhooks.Config.Mail.
 func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
-	relevant := f.Kind != inventory.NewsEventDeleted
+	relevant, laterPart := false, false
 	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
-		relevant = relevant && o.Seats().NewestPlace(&f.FeedEntry) == f.Seq && (f.Kind.IsNews() || o.Order(f.Event, f.Booking).Email != "")
+		switch seats := o.Seats(); {
+		case f.Kind == inventory.NewsEventDeleted || seats.NewestPlace(&f.FeedEntry) != f.Seq:
+		case f.Kind.IsNews():
+			relevant = true
+		case seats.BookingIsShown(f.Event, f.Booking):
+			relevant = o.Order(f.Event, f.Booking).Email != ""
+		default: // a part of a multi-event booking changes alone only if its tickets are reissued or checked in
+			laterPart = seats.Event(f.Event).Booking(f.Booking).Bundle != 0
+			relevant = laterPart && (f.Kind == inventory.ChangeDetails || f.Kind == inventory.ChangeCheckedIn)
+		}
 	}); err != nil || !relevant {
 		return nil, err
 	}
@@ -69,6 +79,8 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 		return s.offer(ctx, ref, f)
 	case f.Kind.IsNews():
 		return nil, s.queueAffected(ctx, ref, f.Seq)
+	case laterPart:
+		return nil, s.queueIfDue(ctx, ref, []uint32{f.Booking})
 	}
 	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: f.Booking}, f)
 }
@@ -84,7 +96,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		return nil, err
 	}
 	b, err := s.read(ctx, ref, true)
-	if b == nil || !b.isDue() {
+	if b == nil || !b.isDue() || b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(f.At)) > giveUpAfter {
 		return nil, err
 	}
 	kind := b.kind()

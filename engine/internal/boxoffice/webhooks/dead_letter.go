@@ -117,13 +117,24 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	return true
 }
 
+// retryCount changes when a dead letter is queued for a retry. Each state counts for itself.
+type retryCount struct {
+	of *shard.State
+	n  uint64
+}
+
 // resendLoop sends the messages that operators want sent again, in parallel with new ones, until ctx
 // ends. It tries each of them once in turn, so that one that still fails does not block the others.
 func (d *delivery) resendLoop(ctx context.Context) {
 	var pending []*outgoing
+	var retries retryCount
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.changed()
-		pending = d.changesToResend(pending)
+		was := retries
+		_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { retries = retryCount{s, s.RetryCount()} })
+		if len(pending) > 0 || retries != was { // reading all dead letters at each sale would slow sales down
+			pending = d.changesToResend(pending)
+		}
 		for _, out := range pending {
 			d.resend(ctx, out)
 		}

@@ -37,6 +37,10 @@ type delivery struct {
 	storedAt time.Duration
 	buf      []inventory.FeedEntry
 	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
+
+	// Only for mail:
+	mailing    []sync.Mutex // by booking number, so that the retry of a dead letter cannot race with the booking's next message
+	offersSeen uint64       // Seq up to which the feed was searched for offers
 }
 
 func (o *Outbox) newDelivery(to *receiver, group int) *delivery {

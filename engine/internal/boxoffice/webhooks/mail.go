@@ -2,12 +2,15 @@ package webhooks
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // The mail server is a receiver like a shop's, but its messages go to different people, so their order does not matter. Several
@@ -25,6 +28,8 @@ const (
 	rejectedMailKept = 7 * 24 * time.Hour
 	// mailHopelessAfter is the age at which a deferred message may be dropped from a full list.
 	mailHopelessAfter = 24 * time.Hour
+	// maxUnreadable is how often writing a message may fail, a second apart, before later ones no longer wait for it.
+	maxUnreadable = 10
 )
 
 // RetriesMail reports whether a message that failed with this SMTP reply code, or 0 for no reply, is retried automatically.
@@ -42,6 +47,7 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 		return
 	}
 	d := o.newDelivery(o.mail, group)
+	d.mailing = make([]sync.Mutex, pageSize)
 	term.Go(func() { d.run(term.Context()) })
 	var due int64
 	var newest *deadLetterRecord
@@ -94,40 +100,63 @@ func (d *delivery) dropHopelessMail(ctx context.Context) bool {
 	return false
 }
 
+// setUnreadableMailAside dead-letters a mail that cannot be written, as when a part of its booking is in a halted group. It reports
+// whether it did.
+func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool {
+	if out.unreadable++; !out.d.to.isMail() || out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted) {
+		return false
+	}
+	entry := Entry{out.feed, *out.change}
+	return out.d.deadLetter(ctx, &Message{ID: entry.ID(), Type: entry.Type()}, out, &sendResult{err: err})
+}
+
+// laterOffers returns the offers to waiting parties that have entered the feed since the last call, behind buf. They last only
+// minutes, so they must not wait for a backlog.
+func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
+	d.offersSeen = max(d.offersSeen, d.buf[len(d.buf)-1].Seq)
+	_, _ = d.outbox.firstChange(d.group, &d.view, d.offersSeen, func(f *inventory.FeedEntry) bool { // a halted replica has none
+		if d.offersSeen = f.Seq; f.Kind == inventory.NewsOffered {
+			offers = append(offers, *f)
+		}
+		return false
+	})
+	return offers
+}
+
 // sendMailAhead sends the mail for the bookings in buf several at a time, while the server is up. A message that fails is left to
 // deliver, which tries it again at its turn.
 func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 	if !d.to.isMail() || len(d.buf) < 2 {
 		return
 	}
-	done := make([]bool, len(d.buf))
+	changes := d.laterOffers()
+	for _, f := range d.buf {
+		if !f.Kind.IsNews() && !d.probed[f.Seq] {
+			changes = append(changes, f)
+		}
+	}
+	done := make([]bool, len(changes))
 	var taken atomic.Int64
 	var senders sync.WaitGroup
 	for range mailAtOnce {
 		senders.Go(func() {
-			for i := int(taken.Add(1)) - 1; i < len(d.buf) && ctx.Err() == nil; i = int(taken.Add(1)) - 1 {
-				if d.buf[i].Kind.IsNews() || d.probed[d.buf[i].Seq] {
-					continue
-				}
+			for i := int(taken.Add(1)) - 1; i < len(changes) && ctx.Err() == nil; i = int(taken.Add(1)) - 1 {
 				pass, up := d.to.gate.EnterIfUp()
 				if !up {
 					return
 				}
-				item, err := d.message(ctx, feed, &d.buf[i])
-				if item == nil {
-					pass.Drop()
-				}
+				item, res, err := d.attempt(ctx, pass, feed, &changes[i])
 				if err != nil {
 					return
 				}
-				done[i] = item == nil || d.send(ctx, pass, item).accepted
+				done[i] = item == nil || res.accepted
 			}
 		})
 	}
 	senders.Wait()
 	for i := range done {
 		if done[i] {
-			d.probed[d.buf[i].Seq] = true
+			d.probed[changes[i].Seq] = true
 		}
 	}
 }

@@ -20,13 +20,8 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	if !ok {
 		return
 	}
-	item, err := d.message(ctx, feed, change)
-	if err != nil || item == nil {
-		pass.Drop()
-		d.probed[change.Seq] = false // count it as tried, or chooseProbe would never start a new round
-		return
-	}
-	d.probed[change.Seq] = d.send(ctx, pass, item).accepted
+	_, res, _ := d.attempt(ctx, pass, feed, change)
+	d.probed[change.Seq] = res.accepted // one without a message counts as tried, or chooseProbe would never start a new round
 }
 
 // chooseProbe returns a change after blocking, or nil if none is left to send. The search starts at random, because the next

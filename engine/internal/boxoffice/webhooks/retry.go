@@ -35,6 +35,7 @@ type outgoing struct {
 
 	result         result
 	failed         int           // number of failed attempts
+	unreadable     int           // how often its message could not be written
 	began          time.Duration // time of the first failed try
 	acceptedBefore uint64        // how many messages the receiver had accepted when the last try began
 	failsAlone     bool          // it failed, the receiver accepted another message, and it failed again
@@ -58,21 +59,14 @@ func (out *outgoing) try(ctx context.Context) {
 	acceptedBefore := d.to.accepted.Load()
 	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports that. After a long outage, the
 	// receiver therefore gets each booking only once, in its present state.
-	item, err := d.message(ctx, out.feed, out.change)
+	item, got, err := d.attempt(ctx, pass, out.feed, out.change)
 	switch {
+	case err != nil && out.setUnreadableMailAside(ctx, err):
+		out.result = resultDeadLettered
 	case err != nil:
-		pass.Drop()
 		d.to.log.Debug("usher: could not read a booking for a webhook; retrying", "group", d.group, "seq", out.change.Seq, "err", err)
 		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min)
-		return
-	case item == nil:
-		pass.Drop()
-		out.result = resultAccepted
-		return
-	}
-	got := d.send(ctx, pass, item)
-	switch {
-	case got.accepted:
+	case item == nil, got.accepted:
 		out.result = resultAccepted
 	case !got.gone && ctx.Err() == nil:
 		out.fail(ctx, item, acceptedBefore, &got)
@@ -143,12 +137,21 @@ type sendResult struct {
 	err      error
 }
 
-// message returns the message for a change, or nil if the receiver needs none.
-func (d *delivery) message(ctx context.Context, feed Feed, change *inventory.FeedEntry) (*Message, error) {
-	if d.to.isMail() {
-		return d.outbox.Mail(ctx, &Entry{feed, *change})
+// attempt writes the message for a change, and sends it once. item is nil if the receiver needs none, or with the error of a read.
+func (d *delivery) attempt(ctx context.Context, pass Pass, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
+	if entry := (&Entry{feed, *change}); d.to.isMail() {
+		one := &d.mailing[change.Booking%uint32(len(d.mailing))]
+		one.Lock()
+		defer one.Unlock()
+		item, err = d.outbox.Mail(ctx, entry)
+	} else {
+		item, err = d.outbox.Message(ctx, entry, d.to.whole)
 	}
-	return d.outbox.Message(ctx, &Entry{feed, *change}, d.to.whole)
+	if err != nil || item == nil {
+		pass.Drop()
+		return nil, res, err
+	}
+	return item, d.send(ctx, pass, item), nil
 }
 
 // send sends a message once, and tells the receiver's gate whether the receiver is up.
