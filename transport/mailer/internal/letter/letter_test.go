@@ -55,6 +55,19 @@ func TestDatesAndMoney(t *testing.T) {
 	}
 }
 
+func TestPlaces(t *testing.T) {
+	w := &writer{locale: localeOf(&mail.Message{})}
+	for want, ticket := range map[string]mail.Ticket{
+		"Section B2 · Row 3 · Seat 4": {Section: "B2", Row: "3", Number: "4"},
+		"Stalls · Seat 4":             {Section: "Stalls", Number: "4"},
+		"Standing · Pit":              {Area: "Pit"},
+	} {
+		if got := Line(w.place(&ticket)); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
 	euros := func(n int64) *payment.Money { return &payment.Money{Amount: 100 * n, Currency: "EUR"} }
 	for name, c := range map[string]struct {

@@ -3,6 +3,7 @@ package letter
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -127,13 +128,18 @@ func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err
 	return card, err
 }
 
+// hasWord matches a section's name that needs no label, such as "Stalls" or "Sector 5".
+var hasWord = regexp.MustCompile(`\pL{4}`)
+
 func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" {
 		return w.facts(w.t.Standing, Line(t.Area))
 	}
 	var parts []string
 	for _, f := range []fact{{w.t.Section, t.Section}, {w.t.Row, t.Row}, {w.t.Seat, t.Number}} {
-		if f.Value != "" {
+		if f.Label == w.t.Section && hasWord.MatchString(f.Value) {
+			parts = append(parts, w.isolate(Line(f.Value)))
+		} else if f.Value != "" {
 			parts = append(parts, f.Label+"\u00a0"+w.isolate(Line(f.Value)))
 		}
 	}
