@@ -48,4 +48,15 @@ func TestDemoTryLines(t *testing.T) {
 			t.Errorf("%s is not in the answers:\n%s", want, answers)
 		}
 	}
+
+	// The tickets arrive on the mail page, where the simulated buyers leave nothing.
+	inbox, page := regexp.MustCompile(`http://\S+/mail`).FindString(out.String()), []byte(nil)
+	for until := time.Now().Add(time.Minute); !strings.Contains(string(page), "me@example.org"); time.Sleep(20 * time.Millisecond) {
+		if page, err = exec.Command("curl", "-s", inbox).Output(); err != nil || time.Now().After(until) {
+			t.Fatalf("%v: %s", err, page)
+		}
+	}
+	if strings.Count(string(page), "<li>") != 1 {
+		t.Errorf("want one message: %s", page)
+	}
 }

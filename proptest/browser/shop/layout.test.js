@@ -56,7 +56,7 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
 test('the demo’s links are in one row on a phone', async (t) => {
   const ada = await openDemo(t, 390, 750);
   const tops = await ada.page.locator('.banner a').evaluateAll((/** @type {HTMLElement[]} */ links) => links.map((link) => link.offsetTop));
-  assert.deepEqual(tops, Array(6).fill(tops[0]));
+  assert.deepEqual(tops, Array(7).fill(tops[0]));
   await ada.inspect('demo-banner');
 });
 

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// banner is the strip at the top of the demo's page. It says what is simulated, and links to the shows, the console and the docs.
+// banner is the strip at the top of the demo's page. It says what is simulated, and links to the shows, the mail, the console and the docs.
 type banner struct {
 	onSale atomic.Pointer[onSale] // nil until the shows are on sale
 }
@@ -25,7 +25,7 @@ var bannerMarkup = template.Must(template.New("").Parse(`<aside class="banner" l
     <p><strong>Demo</strong> {{.Note}}</p>
     <nav aria-label="Demo">
       {{- range .Tabs}}<a href="{{.URL}}"{{if .Current}} aria-current="page"{{end}}>{{.Name}}</a>{{end -}}
-      <a href="/console/">Console</a><a href="/docs">Docs</a></nav>
+      <a href="/mail">Mail</a><a href="/console/">Console</a><a href="/docs">Docs</a></nav>
   </aside>`))
 
 type tab struct {

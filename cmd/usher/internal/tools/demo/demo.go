@@ -1,6 +1,6 @@
 // Package demo is usher demo: a stadium and a theatre on sale in this process, a crowd of simulated buyers, and messages about both.
 // Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit, and soldout.go the sold-out night.
-// chart_*.go draw the venues.
+// chart_*.go draw the venues, and inbox.go shows the mail.
 package demo
 
 import (
@@ -97,10 +97,11 @@ func (c *Cmd) open(dir string, out *cli.Output, t *cli.Term, page http.Handler) 
 		return nil, err
 	}
 	log := slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError}))
-	s := &server.Node{Site: &server.Site{Log: log, Listener: ln, Operators: ops, Config: transport.Config{Page: page}}}
+	sent := &inbox{publicURL: server.URLOf(ln)}
+	s := &server.Node{Site: &server.Site{Log: log, Listener: ln, Operators: ops, Config: transport.Config{Page: pages{page.(buyersPage), sent}}}}
 	// The engine gets no logger: the reason why it halts is returned as its error, and Raft's
 	// messages about elections do not help those who watch a demo.
-	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}})
+	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3, Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}})
 }
 
 // demo is a running demonstration.

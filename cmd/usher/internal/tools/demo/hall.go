@@ -1,18 +1,21 @@
 package demo
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/venue"
 )
 
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
-	what      string // its description in messages, such as "A stadium"
-	venue     string // id of the venue and of the chart
+	what      string        // its description in messages, such as "A stadium"
+	venue     string        // id of the venue and of the chart
+	profile   venue.Profile // without its id
 	zone      string
 	chart     *chart.Chart
 	prices    map[string]engine.Money
@@ -41,6 +44,7 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 	}
 	h := &demoHall{
 		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{}, fee: 250,
+		profile: venue.Profile{Name: "Your hall"},
 		programme: []showSpec{
 			{name: "First night", tab: "First night", days: 7, time: "19:30", share: 0.8},
 			{name: "Second night", tab: "Second night", days: 8, time: "19:30", share: 0.2},
@@ -51,6 +55,17 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 		h.prices[category.Name] = euros(int64(max(10, 80-10*i)))
 	}
 	return []*demoHall{h}, nil
+}
+
+// storeProfile keeps the profile of an earlier run, which a visitor may have edited.
+func (h *demoHall) storeProfile(ctx context.Context, e *engine.Engine) error {
+	if stored, err := e.VenueProfile(ctx, h.venue); err != nil || stored.Name != "" {
+		return err
+	}
+	profile := h.profile
+	profile.VenueID = h.venue
+	_, err := e.SetVenueProfile(ctx, profile)
+	return err
 }
 
 func euros(n int64) engine.Money { return engine.Money{Amount: 100 * n, Currency: "EUR"} }
@@ -90,7 +105,8 @@ func sampleStadium() (*demoHall, error) {
 	c, err := stadiumChart()
 	return &demoHall{
 		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
-		prices: map[string]engine.Money{categoryClub: euros(118), categoryLongSide: euros(63), categoryCorner: euros(42), categoryEnd: euros(26)},
+		profile: venue.Profile{Name: "Metalist Stadium", Address: "Kharkiv", ContactEmail: "tickets@metalist.example"},
+		prices:  map[string]engine.Money{categoryClub: euros(118), categoryLongSide: euros(63), categoryCorner: euros(42), categoryEnd: euros(26)},
 		programme: []showSpec{
 			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.99},
 			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
@@ -101,6 +117,7 @@ func sampleStadium() (*demoHall, error) {
 func sampleTheatre() *demoHall {
 	return &demoHall{
 		what: "a theatre", venue: "riverside", zone: "Europe/Dublin", chart: theatreChart(), fee: 200, students: true, voucher: "WELCOME",
+		profile:  venue.Profile{Name: "Riverside Theatre", Address: "12 Mill Quay\nDublin 2", ContactEmail: "boxoffice@riverside.example"},
 		prices:   map[string]engine.Money{categoryBox: euros(76), categoryFrontStalls: euros(56), categoryRearStalls: euros(40), categoryBalcony: euros(24)},
 		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
 		programme: []showSpec{

@@ -39,6 +39,8 @@ ticket types, an idempotency key, a per-holder limit and the orphan rule; some a
 {{- end}}
   Queue    {{.URL}}?event={{.Gated}}
              Stand in line yourself{{if .Buyers}}, with simulated people{{end}}.{{if .Opens}} The lobby is open until {{.Opens}}. Then places are drawn, and people are admitted.{{end}}
+  Mail     {{.URL}}mail
+             Buy with any e-mail address, and your tickets arrive here. No real mail is sent.
   Console  {{.URL}}console/
              The back office: watch the on-sale, block seats, sell at the counter, scan tickets.
   Docs     {{.URL}}docs
@@ -56,7 +58,7 @@ Try these commands in another terminal:
   curl -s {{.URL}}v1/reservations -H 'Content-Type: application/json' -d '{"event_id":"{{.Event}}","seat_ids":["{{.B}}"],"holder_id":"somebody-else"}'
 
   # Buy them. If you run this again, the response says that they are already booked.
-  curl -s {{.URL}}v1/bookings -H 'Content-Type: application/json' -d '{"hold_id":"'$HOLD'","payment":{"method":"sandbox"}}'
+  curl -s {{.URL}}v1/bookings -H 'Content-Type: application/json' -d '{"hold_id":"'$HOLD'","email":"me@example.org","payment":{"method":"sandbox"}}'
 
   # Hold two other seats, and pay with a card that is declined: the seats go back on sale.
   # With "outcome":"pending" the response is 202, and says where to poll for the result.

@@ -66,9 +66,12 @@ func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*sho
 	return slices.Concat(shows...), err
 }
 
-// openShows stores the hall's chart, and puts those events on sale that are not on sale yet.
+// openShows stores the hall's chart and profile, and puts those events on sale that are not on sale yet.
 func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, error) {
 	if _, _, err := e.PutChart(ctx, h.venue, h.chart); err != nil {
+		return nil, err
+	}
+	if err := h.storeProfile(ctx, e); err != nil {
 		return nil, err
 	}
 	var shows []*show
@@ -103,7 +106,7 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec)
 		spec := engine.EventSpec{
 			VenueID: h.venue, EventDate: first.AddDate(0, 0, i).Format(time.DateOnly), ShowTime: b.time,
 			Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
-			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout,
+			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout, MailTo: engine.MailToEveryone,
 		}
 		if h.checkout != nil {
 			spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
