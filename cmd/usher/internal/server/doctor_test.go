@@ -47,6 +47,7 @@ func fit() *nodeFacts {
 			Cluster: engine.ClusterID{1}, Voters: 3, Nodes: []engine.ClusterNode{voter("a", "x"), voter("b", "y"), voter("c", "z")},
 			Groups: []engine.ClusterGroup{{Voters: []string{"a", "b", "c"}}},
 		},
+		Mail:  &mailFacts{PublicURL: "https://tickets.example"},
 		Files: 1 << 20, Clock: system.Clock{Kept: true}, Unknown: map[string]error{},
 	}
 }
@@ -106,6 +107,12 @@ func TestWhatIsOpen(t *testing.T) {
 		"a node that just began":   {func(f *nodeFacts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
 		"the sandbox":              {func(f *nodeFacts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
 		"the default payments":     {func(f *nodeFacts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
+		"the mail server is down":  {func(f *nodeFacts) { f.Mail.Err = broken }, "mail", mustNot, "broken"},
+		"mail goes into files":     {func(f *nodeFacts) { f.Mail.Dir = "outgoing" }, "mail", mustNot, "outgoing"},
+		"links to loopback":        {func(f *nodeFacts) { f.Mail.PublicURL = "https://[::1]:8443" }, "mail_links", mustNot, "--public-url"},
+		"links to a wildcard":      {func(f *nodeFacts) { f.Mail.PublicURL = "https://0.0.0.0" }, "mail_links", mustNot, "--public-url"},
+		"links without HTTPS":      {func(f *nodeFacts) { f.Mail.PublicURL = "http://tickets.example" }, "mail_links", open, "https://"},
+		"local sign-in links":      {func(f *nodeFacts) { f.Mail.ConsoleURL = "http://Localhost:8080" }, "mail_links", open, "--console-url"},
 		"a test key":               {func(f *nodeFacts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
 		"no secret for notices":    {func(f *nodeFacts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
 		"HTTP in public":           {func(f *nodeFacts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
