@@ -133,15 +133,16 @@ groups:
         expr: sum by (job, hook) (usher_hook_lag) > 0
         for: 15m
         annotations:
-          summary: The webhook {{ $labels.hook }} is {{ $value }} booking changes behind.
+          summary: The receiver {{ $labels.hook }} is {{ $value }} booking changes behind.
       - alert: UsherHookGone
         expr: increase(usher_hook_deliveries_total{result="gone",hook!="venues"}[1h]) > 0
         annotations:
           summary: The receiver of the webhook {{ $labels.hook }} responded with 410 Gone.
+      # Some buyers always mistype their address, and a rejected mail stays dead-lettered for a week.
       - alert: UsherMessagesSetAside
-        expr: sum by (job, hook) (usher_hook_set_aside) > 0
+        expr: sum by (job, hook) (usher_hook_set_aside{hook!="mail"}) > 0 or sum by (job, hook) (usher_hook_set_aside{hook="mail"}) > 20
         annotations:
-          summary: The webhook {{ $labels.hook }} has {{ $value }} dead-lettered messages that need an operator.
+          summary: The receiver {{ $labels.hook }} has {{ $value }} dead-lettered messages that need an operator.
   # UsherNodeNotReady, UsherRequestsFail and UsherHTTPSCertificateEnds cover gateways too. A single gateway that is gone
   # needs no alert.
   - name: usher-gateways
