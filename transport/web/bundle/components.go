@@ -28,6 +28,7 @@ func components(sources string) (map[string][]byte, error) {
 	bundles := []bundle{
 		{"style.css", "style.css", "", nil},
 		{"app.js", "app.js", "", whole},
+		{"tickets-worker.js", "page/worker.js", "", nil},
 		{"elements.js", "elements.js", elementsBanner, whole},
 		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, languagesFrom("../texts/"), clientApart(sources)}},
 		{"package/react.js", "react.js", `"use client";`, []api.Plugin{importsApart}},

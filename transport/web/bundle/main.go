@@ -10,6 +10,7 @@
 //	client/*.js  the client's modules at the URLs that they had before there were bundles. They re-export what
 //	             usher.js has, so that a class is the same one whichever address it was imported from
 //	style.css
+//	tickets-worker.js  the page's service worker
 //	sources.sum  the sources' checksum, by which a test checks that dist is up to date
 package main
 

@@ -1,4 +1,4 @@
-/** Usher's own page: it chooses the event, shows its name, and leaves all else to the elements. */
+/** Usher's own page: it chooses the event, shows its name, and leaves the sale to the elements. Its other views are in page/. */
 import './elements.js';
 import { pollDelay } from './client/backoff.js';
 import { browserStorage } from './client/kept.js';
@@ -7,7 +7,14 @@ import { focusAgain, focusedKey, h } from './elements/dom.js';
 import { isOver } from './event/sale.js';
 import { fateWords } from './event/settings.js';
 import { takeToken } from './event/visitor.js';
+import { Copies } from './page/copies.js';
+import { $, addressOf, parameters, showTitle, showVenue } from './page/frame.js';
+import { keepPage } from './page/offline.js';
+import { OrderPage } from './page/orderpage.js';
+import { DAY, earliestDate } from './page/programme.js';
+import { venuePage } from './page/venuepage.js';
 import { chooseLanguage, loadWords } from './texts/words.js';
+import { walletOf } from './tickets/wallet.js';
 import { Usher, UsherError } from './usher.js';
 
 /** @typedef {import('./usher.js').EventInfo} EventInfo */
@@ -15,33 +22,35 @@ import { Usher, UsherError } from './usher.js';
 
 /** The polling interval while there is no event or the server is not responding, in milliseconds. */
 const POLL_INTERVAL_MS = 3000;
+/** How long a buyer who has saved tickets waits for the server before they see those, in milliseconds. */
+const SAVED_AFTER_MS = 6000;
 
-const DAY = 86_400_000;
-
-const $ = (id) => document.getElementById(id);
-const parameters = new URLSearchParams(location.search);
 /** The path below which the server is mounted; '' at the root. */
 const server = new URL('.', import.meta.url).pathname.slice(0, -1);
 const usher = new Usher({ base: server });
+const session = browserStorage('sessionStorage');
+const copies = new Copies(browserStorage('localStorage'), server, (any) => keepPage(any, server));
+/** The visit that the elements show. @type {import('./elements/visit.js').Visit|undefined} */
+let current;
 
 const hasTakenPlace = (event) => Date.parse(event.starts_at) + DAY < Date.now();
 const isPast = (event) => isOver(event, Date.now()) || hasTakenPlace(event);
-const nameOf = (event) => event.name || event.event_id;
+const nameOf = (event) => event.name || (event.venue_id === current?.venue?.venue_id && current.venue.name) || event.event_id;
+const offerKey = (eventId) => `usher.offer.${eventId}`;
 const dateOf = (words, event) => words.facts([words.when(event), fateWords(words, event), hasTakenPlace(event) && words.text('page.over')]);
 
 /** Returns the first events. If all of them are past and more exist, returns the next ones to come. */
 async function someEvents() {
   const { items, next } = await usher.events({ limit: 100 }); // web.go makes the page preload this URL
   if (!next || !items.every(isPast)) return items;
-  const from = new Date(Date.now() - 2 * DAY).toISOString().slice(0, 10); // two days: in some time zones that day may not be over
-  const { items: later } = await usher.events({ limit: 100, from });
+  const { items: later } = await usher.events({ limit: 100, from: earliestDate() });
   return later.length > 0 ? later : items;
 }
 
-/** Waits until there is an event to show, and says so meanwhile. @param {Promise<Words>} whenWorded @returns {Promise<EventInfo[]>} */
-async function waitForEvents(whenWorded) {
-  for (;;) {
-    const found = await someEvents().catch((error) => (error instanceof UsherError ? error : Promise.reject(error)));
+/** Waits until there is an event to show, and says so meanwhile. @param {Promise<Words>} whenWorded @param {Promise<EventInfo[]>} first  the request in flight @returns {Promise<EventInfo[]>} */
+async function waitForEvents(whenWorded, first) {
+  for (let asked = first; ; asked = someEvents()) {
+    const found = await asked.catch((error) => (error instanceof UsherError ? error : Promise.reject(error)));
     const words = await whenWorded;
     const failed = found instanceof UsherError;
     $('notice').hidden = !failed && (found.length > 0 || Boolean(parameters.get('event')));
@@ -53,9 +62,8 @@ async function waitForEvents(whenWorded) {
 
 /** @param {Words} words @param {EventInfo} event @param {EventInfo[]} others */
 function showHead(words, event, others) {
-  $('event-name').textContent = nameOf(event);
+  showTitle(nameOf(event));
   $('event-when').textContent = dateOf(words, event);
-  document.title = `${nameOf(event)} · Usher`;
   const menu = (key, icon, title, open) => button('chip', key, title, open, { icon, 'aria-haspopup': 'dialog' });
   const focused = focusedKey($('menus'));
   $('menus').replaceChildren(...[
@@ -69,9 +77,10 @@ function showHead(words, event, others) {
 function showEvents(words, shown, others) {
   const isShown = (e) => e.event_id === shown.event_id;
   const events = others.some(isShown) ? others.map((e) => (isShown(e) ? shown : e)) : [shown, ...others];
-  const link = (e) => h('a', { href: addressOf(e.event_id), 'aria-current': isShown(e) ? 'page' : undefined },
+  const link = (e) => h('a', { href: addressOf({ event: e.event_id }), 'aria-current': isShown(e) ? 'page' : undefined },
     h('strong', {}, h('bdi', {}, nameOf(e))), h('span', {}, dateOf(words, e)));
-  const box = dialog(document.body, words, words.text('page.other_event'), h('ul.events', {}, ...events.map((e) => h('li', {}, link(e)))));
+  const box = dialog(document.body, words, words.text('page.other_event'), h('ul.events', {}, ...events.map((e) => h('li', {}, link(e)))),
+    h('a.more', { href: addressOf({ venue: shown.venue_id }) }, words.text('venue.all')));
   box.querySelector('[aria-current]').scrollIntoView({ block: 'nearest' });
 }
 
@@ -82,37 +91,95 @@ function showEvents(words, shown, others) {
  * @param {EventInfo} event
  */
 function showTickets(words, event) {
-  dialog(document.body, words, words.text('page.tickets'), h('usher-tickets', { server, event: event.event_id }));
+  const isListed = ({ booking }) => current.mine?.bookings.some((b) => b.booking_id === booking.booking_id);
+  const others = copies.list((copy) => copy.event.event_id === event.event_id && !isListed(copy));
+  dialog(document.body, words, words.text('page.tickets'), others.length > 0 && savedLink('more', words), h('usher-tickets', { server, event: event.event_id }));
 }
 
-/** Returns the page's address for another event. It keeps only the language. @param {string} eventId */
-function addressOf(eventId) {
-  return `?${new URLSearchParams({ event: eventId, ...(parameters.has('lang') && { lang: parameters.get('lang') }) })}`;
+/** @param {string} kind  a class @param {Words} words */
+function savedLink(kind, words) {
+  return h(`a.${kind}`, { href: '#saved', 'data-key': 'saved' }, words.text('saved.show'));
+}
+
+/** Keeps copies of a guest's tickets. Those of a shop's buyer are never stored. @param {import('./elements/visit.js').Visit} visit */
+async function saveTickets(visit) {
+  if (!(await visit.whenOpen) || !visit.guest || !(await visit.openMine())) return;
+  const { event, guest, mine, signal } = visit;
+  if (guest.offerEnded) session.removeItem(offerKey(event.event_id));
+  const wallet = walletOf(visit);
+  let signedOut = false;
+  visit.on('tickets', () => {
+    if (signedOut) return;
+    // A reload works offline only at an address with a query: see page/offline.js.
+    if (wallet.valid.length > 0 && !location.search) history.replaceState(null, '', addressOf({ event: event.event_id }));
+    if (mine.known) copies.removeMissing(wallet);
+    copies.save(wallet);
+  }, signal);
+  visit.on('sign-out', () => {
+    signedOut = true;
+    session.removeItem(offerKey(event.event_id));
+    copies.remove((copy) => copy.event.venue_id === event.venue_id);
+  }, signal);
+}
+
+/** Reports whether a request succeeds soon. @param {Promise<unknown>} request */
+function succeeds(request) {
+  return Promise.race([request.then(() => true, () => false), new Promise((resolve) => setTimeout(resolve, navigator.onLine ? SAVED_AFTER_MS : SAVED_AFTER_MS / 10, false))]);
+}
+
+/** Reads the fragment of the page's address. An order's link stays there, for a bookmark or a mail app's "Open in browser". */
+function readFragment() {
+  const given = new URLSearchParams(location.hash.slice(1));
+  return { token: takeToken(session), offer: takeToken(session, 'offer', offerKey(parameters.get('event'))), link: given.get('order')?.trim(), wantsSaved: given.has('saved') };
 }
 
 async function start() {
-  const session = browserStorage('sessionStorage');
-  const token = takeToken(session);
-  // A shop's link to the page that is already open changes only the fragment.
-  addEventListener('hashchange', () => takeToken(session) !== token && location.reload());
+  const fragment = readFragment();
+  const { token, link, wantsSaved } = fragment;
+  // A link to the page that is already open changes only the fragment.
+  addEventListener('hashchange', () => JSON.stringify(readFragment()) !== JSON.stringify(fragment) && location.reload());
 
   const whenWorded = loadWords(parameters.get('lang') || chooseLanguage(navigator.languages)).then((words) => {
     Object.assign(document.documentElement, { lang: words.lang, dir: words.dir });
     return words;
   });
-  const others = await waitForEvents(whenWorded);
-  const words = await whenWorded;
+  const [eventId, venueId] = ['event', 'venue'].map((name) => parameters.get(name)?.trim() ?? '');
+  const saved = token ? [] : copies.list(({ event }) => (eventId ? event.event_id === eventId : !venueId || event.venue_id === venueId));
+  const showOrders = async () => void new OrderPage({ usher, words: await whenWorded, copies, saved, eventId, link });
+  if (link || wantsSaved) return showOrders();
+  if (venueId && !eventId) return venuePage(usher, await whenWorded, venueId, saved.length > 0 && savedLink('quiet', await whenWorded));
+  const first = someEvents();
+  if (saved.length > 0 && !(await succeeds(Promise.all([first, eventId && usher.event(eventId)])))) return showOrders();
+  const others = await waitForEvents(whenWorded, first);
+  return showSale(await whenWorded, others, token);
+}
+
+/** @param {Words} words @param {EventInfo[]} others @param {string} token */
+function showSale(words, others, token) {
   const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
 
   document.addEventListener('usher-event', ({ detail: event }) => {
     // The event changes when the waiting room admits the buyer to another event of the series.
-    if (event.event_id !== eventId) history.replaceState(null, '', addressOf(event.event_id));
+    if (event.event_id !== eventId) history.replaceState(null, '', addressOf({ event: event.event_id }));
     showHead(words, event, others);
   });
+  /** @type {import('./elements/visit.js').OwnPage} */
+  const ownPage = {
+    offer: (id) => session.getItem(offerKey(id)) ?? '',
+    onVisit: (visit) => {
+      current = visit;
+      visit.on('seats', () => visit.openVenue(), visit.signal); // not before: the map must not wait for it
+      visit.on('venue', () => {
+        showVenue(usher, visit.venue);
+        showTitle(nameOf(visit.event));
+      }, visit.signal);
+      saveTickets(visit);
+    },
+  };
   const queue = document.querySelector('usher-queue');
   if (parameters.get('return_url')) queue.setAttribute('return-url', parameters.get('return_url'));
   for (const element of [document.querySelector('usher-seat-map'), queue, document.querySelector('usher-checkout')]) {
-    Object.assign(element, { server, token, options: { reads: usher.reads || undefined }, event: eventId });
+    Object.assign(element, { server, token, options: { reads: usher.reads || undefined, ownPage }, event: eventId });
   }
 }
 

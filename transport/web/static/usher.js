@@ -9,7 +9,7 @@
  *
  * docs/reference/javascript-client.md describes all of it.
  */
-import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, check, maybe } from './client/check.js';
+import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, LINK, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, VENUE_ID, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
 import { Http, noAddress, segment } from './client/http.js';
 import { Live } from './client/live.js';
@@ -76,6 +76,11 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['RoomChange']} RoomChange
  * @typedef {Api['Draw']} Draw
  * @typedef {Api['Caller']} Caller
+ * @typedef {Api['VenueProfile']} Venue
+ * @typedef {Api['GuestRequest']} GuestRequest
+ * @typedef {Api['GuestToken']} Guest
+ * @typedef {Api['GuestCodeRequest']} CodeRequest
+ * @typedef {Api['LinkToken']} OpenedLink
  */
 
 /**
@@ -125,6 +130,7 @@ export { newKey } from './client/backoff.js';
  * @typedef {Partial<Hold> & {status: "paying", hold_id: string}} PendingHold  a hold whose payment is in progress
  */
 
+const TOKENLESS = { tokenless: true, overHttp: true };
 const PACKED = 'application/vnd.usher.seats';
 /** Errors that the API calls retryable, but that `book` and `move` do not retry: only the buyer may decide to pay again. */
 const NOT_RETRIED_BY_BOOK = new Set(['payment_failed', 'payment_in_progress']);
@@ -938,6 +944,85 @@ export class Usher {
   async caller(o = {}) {
     check('caller(o)', [o, OPTIONS]);
     return this.#http.json('GET', '/v1/caller', o);
+  }
+
+  // ---- venues, guests and mail
+
+  /**
+   * Returns a venue's public profile. Without one, the result has only the `venue_id`.
+   *
+   * @param {string} venueId
+   * @param {ReadOptions} [o]
+   * @returns {Promise<Venue>}
+   */
+  async venue(venueId, o = {}) {
+    check('venue(venueId, o)', [venueId, VENUE_ID], [o, OPTIONS]);
+    return this.#http.json('GET', `/v1/venues/${segment(venueId)}`, { ...o, ...TOKENLESS });
+  }
+
+  /**
+   * Returns a buyer's token for an event with `guest_checkout`. The client's own `token` function may call it.
+   *
+   *     await usher.guest({ event_id });                         // a new guest
+   *     await usher.guest({ event_id, refresh_token });          // the same guest again
+   *     await usher.guest({ event_id, email, challenge, code }); // the guest with this address, after `sendCode`
+   *
+   * @param {GuestRequest} who
+   * @param {WriteOptions} [o]
+   * @returns {Promise<Guest>} keep its `refresh_token` in place of the last one
+   */
+  async guest(who, o = {}) {
+    check('guest(who, o)', [who, OBJECT], [o, OPTIONS]);
+    return this.#http.json('POST', '/v1/guests', { ...o, ...TOKENLESS, body: who });
+  }
+
+  /**
+   * Mails the code with which a guest confirms an address. By default it is not retried, because each attempt sends a message.
+   *
+   * @param {CodeRequest} to
+   * @param {WriteOptions} [o]
+   * @returns {Promise<{challenge: string, expires_at: string}>} `guest` takes the `challenge` with the code
+   */
+  async sendCode(to, o = {}) {
+    check('sendCode(to, o)', [to, OBJECT], [o, OPTIONS]);
+    return this.#http.json('POST', '/v1/guests/codes', { attempts: 1, ...o, ...TOKENLESS, body: to });
+  }
+
+  /**
+   * Returns a token for the order or the waiting list offer that a mail links to. Call it again to renew the token.
+   *
+   * @param {string} link  what follows `#order=` or `#offer=`
+   * @param {WriteOptions} [o]
+   * @returns {Promise<OpenedLink>}
+   */
+  async openLink(link, o = {}) {
+    check('openLink(link, o)', [link, LINK], [o, OPTIONS]);
+    return this.#http.json('POST', '/v1/guests/links', { ...o, ...TOKENLESS, body: { link } });
+  }
+
+  /**
+   * Mails an address the links to its orders at a venue. The result does not tell whether it has any. By default it is not retried.
+   *
+   * @param {string} venueId
+   * @param {{email: string, language?: string}} to
+   * @param {WriteOptions} [o]
+   * @returns {Promise<null>}
+   */
+  async sendOrderLinks(venueId, to, o = {}) {
+    check('sendOrderLinks(venueId, to, o)', [venueId, VENUE_ID], [to, OBJECT], [o, OPTIONS]);
+    await this.#http.json('POST', `/v1/venues/${segment(venueId)}/order-links`, { attempts: 1, ...o, ...TOKENLESS, body: to });
+    return null;
+  }
+
+  /**
+   * Reports whether the server sends mail.
+   *
+   * @param {ReadOptions} [o]
+   * @returns {Promise<{enabled: boolean}>}
+   */
+  async mailStatus(o = {}) {
+    check('mailStatus(o)', [o, OPTIONS]);
+    return this.#http.json('GET', '/v1/mail', { ...o, ...TOKENLESS });
   }
 
   // ---- live

@@ -59,6 +59,12 @@ const WRONG = {
   verifyAdmission: [['ua1.x', /shown.*admission_token/]],
   room: [[undefined, /eventId/]],
   setRoom: [['e', 'paused', /change is the string "paused"/]],
+  venue: [[undefined, /venueId is missing/]],
+  guest: [['e', /who is the string/]],
+  sendCode: [['ann', /to is the string/]],
+  openLink: [[null, /link is null/]],
+  sendOrderLinks: [['v', 'ann', /to is the string/]],
+  mailStatus: [['v', /o is the string/]],
   draw: [[undefined, /eventId/]],
 };
 

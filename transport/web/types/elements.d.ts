@@ -91,7 +91,7 @@ export interface UsherElement extends HTMLElement {
   server: string;
   /** The `event_id`. Without it, the element is empty. */
   event: string;
-  /** The buyer's token, or a function that returns a fresh one. Once the server has keys, the elements are read-only without it. */
+  /** The buyer's token, or a function that returns a fresh one. Once the server has keys, the elements are read-only without it, unless the event has `guest_checkout`. */
   token: ClientOptions['token'] | null;
   /** Default: the page's `color-scheme`. `auto` follows the device. */
   theme: 'light' | 'dark' | 'auto' | '';
@@ -101,7 +101,7 @@ export interface UsherElement extends HTMLElement {
   options: Options | undefined;
   /** Starts again with a fresh token from the `token` function, as after a login. The same buyer keeps their selection. */
   refreshToken(): Promise<void>;
-  /** Holds the selected seats. Null if that failed or nothing is selected. */
+  /** Holds the selected seats. Null if that failed, if nothing is selected, or if a guest must first confirm an address. */
   hold(): Promise<Hold | null>;
   /** Releases the held seats. */
   release(): Promise<void>;

@@ -1,6 +1,8 @@
 import { button, icon } from '../elements/controls.js';
 import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
+import { venueFacts } from '../elements/venue.js';
+import { signOut } from '../guests/signout.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
 import { BasketTickets } from '../tickets/inbasket.js';
 import { WaitlistView } from '../waitlist/view.js';
@@ -80,12 +82,19 @@ export class Basket {
     this.#countdown = this.#newCountdown();
     fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
-    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.#showsTurn() && this.endTurn.render());
+    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.endTurn.render(), ...this.#forGuests());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
     this.#reveal(Boolean(focused));
     this.#tick();
+  }
+
+  /** Returns who buys, and who sells: a guest has no shop's page to tell them. */
+  #forGuests() {
+    const { visit, checkout: c } = this;
+    if (!c.guest) return [];
+    return [c.held.hold ? venueFacts(this.words, visit.venue) : (c.guest.email || c.tickets.length > 0) && signOut(visit)];
   }
 
   /** Brings the result of the buyer's last step into sight. @param {boolean} hasFocus */

@@ -95,6 +95,7 @@ export class Best {
     const { checkout: c } = this;
     if (c.phase !== 'choosing' || c.busy) return [];
     this.set();
+    if (c.confirming?.needed) return this.hold(); // a search needs a token too
     /** @type {string[]|undefined} */
     let ids;
     let unsupported = false;

@@ -9,6 +9,7 @@ import { Held } from './held.js';
 import { KeptChoice } from './keptchoice.js';
 import { Memory } from './memory.js';
 import { Paying } from './paying.js';
+import { NO_MAIL } from '../guests/mail.js';
 import { Details } from '../order/details.js';
 import { Prices } from '../event/prices.js';
 import { Quoting } from './quoting.js';
@@ -29,7 +30,7 @@ const MAX_HOLD_SECONDS = 3600;
 /** Errors after which the hold does not exist any more. */
 const HOLD_ENDED_ERRORS = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
 /** Errors that the page could have foreseen, if it had the event's current settings. */
-const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
+const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded', 'confirmation_required']);
 
 /**
  * One buyer's purchase, from choosing seats to the booking. Draws nothing.
@@ -63,6 +64,9 @@ export class Checkout {
    * @param {() => boolean} [o.asks]  whether the page shows the checkout, which asks the buyer to accept a higher price. Default: yes
    * @param {() => Promise<void>|undefined} [o.confirmBuyer]  rejects if another user has logged in
    * @param {Visitor} [o.visitor]  default: one who may do everything
+   * @param {import('../guests/guest.js').Guest} [o.guest]
+   * @param {import('../guests/confirming.js').Confirming} [o.confirming]
+   * @param {import('../guests/mail.js').Mail} [o.mail]
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {() => void} o.onChange
@@ -82,6 +86,9 @@ export class Checkout {
     this.words = o.words;
     this.holderId = o.holderId;
     this.mine = o.mine;
+    this.guest = o.guest;
+    this.confirming = o.confirming;
+    this.mail = o.mail ?? NO_MAIL;
     this.confirmBuyer = o.confirmBuyer;
     this.onChange = () => {
       for (const part of [this.changing, this.quoting, this.rise, this.keptChoice, this.details]) part.sync();
@@ -246,6 +253,7 @@ export class Checkout {
   async #claim(wanted) {
     this.choice.forget();
     if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
+    if (this.confirming?.needed) return void this.confirming.open({ claim: this.choice.withVoucher(wanted) });
     await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.choice.withVoucher(wanted) }));
   }
 
@@ -402,7 +410,7 @@ export class Checkout {
     if (this.phase !== 'held' || this.busy || this.changing.pending || this.rise.blocks()) return;
     const { hold_id, fencing_token } = this.held.hold;
     const details = this.details.check(given);
-    if (details) await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }, details));
+    if (details) await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment, ...(this.mail.enabled && { language: this.words.lang }) }, details));
   }
 
   /** Leaves a purchase whose money is being refunded, to choose other seats. */
@@ -422,8 +430,12 @@ export class Checkout {
 
   // ---- after a reload
 
-  restore() {
-    return this.recovery.restore();
+  /** @param {import('../usher.js').HoldRequest} [claim]  what a guest wanted to hold before they confirmed their address */
+  async restore(claim) {
+    await this.recovery.restore();
+    if (!claim || this.phase !== 'choosing' || this.busy || this.signal?.aborted) return;
+    this.choice.restore(claim);
+    await this.#claim(claim);
   }
 
   /** Retries a stored reservation that got no response before the reload. @param {import('./memory.js').Pending} pending */

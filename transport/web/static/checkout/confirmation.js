@@ -1,11 +1,13 @@
 import { h } from '../elements/dom.js';
+import { withAddress } from '../guests/forms.js';
 import { placesOf } from './standing.js';
 
 /** Returns what was just booked: its tickets, its code, its seats and its amount. @param {import('./checkout.js').Checkout} checkout @param {import('./lines.js').Lines} lines @param {Node} tickets */
-export function confirmation({ booking, chart, words }, lines, tickets) {
+export function confirmation({ booking, chart, words, mail }, lines, tickets) {
   const { code } = booking;
   const sum = (kind, key, money) => money && h(`p.${kind}`, {}, h('span', {}, words.text(key)), h('strong', {}, words.money(money)));
   return h('div.confirmation', {},
+    mail.toBuyer && booking.email && h('p.notice.good.mailed', {}, ...withAddress(words, 'booking.mailed', booking.email)),
     tickets,
     code && h('p.reference', {}, ...words.marked('booking.reference', { id: code }, (id) => h('code', { dir: 'ltr', translate: false }, id))),
     booking.tickets?.length > 0 && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),

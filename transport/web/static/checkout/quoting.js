@@ -103,7 +103,8 @@ export class Quoting {
    * @returns {Promise<import('../usher.js').Quote|UsherError>}
    */
   async request(wanted) {
-    const { usher, event, holderId, admission } = this.checkout;
+    const { usher, event, holderId, admission, confirming } = this.checkout;
+    if (confirming?.needed) return new UsherError({ code: 'confirmation_required' }); // a quote needs a token
     try {
       return await usher.quote({ event_id: event.event_id, holder_id: holderId, ...wanted }, { admissionToken: admission?.token(), attempts: 2 });
     } catch (error) {

@@ -16,6 +16,7 @@ import { Checks } from './solve.js';
  * @property {boolean} [shared]          the response is the same for everyone, so the API-only listener serves it too
  * @property {boolean} [ownWrites]       a CDN may keep the response, but it must show this client's writes. Not with `query`
  * @property {boolean} [immutable]       the response never changes, so a browser need not revalidate its copy
+ * @property {boolean} [tokenless]       without the token, so that a token function can make the call. Use it with `overHttp`
  * @property {boolean} [anonymous]       over HTTP, without token, cookies or the application's headers: needs no preflight, and any cache may serve it
  */
 
@@ -90,9 +91,9 @@ export class Http {
     const request = this.#request(method, call, key);
     if (!isWrite && !call.immutable && usesBrowserCache(request)) request.cache = 'no-cache'; // a CDN may have raised max-age to hours
     const target = path + queryString({ consistency: isWrite ? undefined : call.consistency, ...call.query });
-    if (isWrite && this.o.beforeWrite) await this.o.beforeWrite(method, path);
+    if (isWrite && !call.tokenless && this.o.beforeWrite) await this.o.beforeWrite(method, path);
     const attempts = call.attempts ?? this.o.attempts;
-    const proves = !call.shared && !call.anonymous; // whether the call carries the token
+    const proves = !call.shared && !call.anonymous && !call.tokenless; // whether the call carries the token
     let renewed = false;
     let checks = 0;
     let lost = false; // whether an attempt may have been executed
@@ -103,8 +104,8 @@ export class Http {
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : ''; // the API-only listener's origin, if it is used
       const error = await this.#attempt((elsewhere || this.o.base) + this.#bypassCachesAfterWrite(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
-      if (isWrite && error.status > 0 && error.status < 500 && !/\/queue(\/|$)/.test(path)) this.#wroteAt = Date.now();
-      if (isWrite && !calls) this.o.afterHttpWrite?.();
+      if (isWrite && !call.tokenless && error.status > 0 && error.status < 500 && !/\/queue(\/|$)/.test(path)) this.#wroteAt = Date.now();
+      if (isWrite && !calls && !call.tokenless) this.o.afterHttpWrite?.();
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;
       // An attempt that is rejected up front says nothing about an earlier one.

@@ -163,6 +163,11 @@ export function browserStorage(name) {
   } catch {
     // no storage: use the replacement
   }
+  return memoryStorage();
+}
+
+/** Returns an empty storage that lasts as long as the page. @returns {Store} */
+export function memoryStorage() {
   /** @type {Map<string, string>} */
   const all = new Map();
   return {

@@ -25,7 +25,7 @@ export class Checks {
 
   /** Returns the headers of a call. Only some calls need the solution. @param {string} method @param {string} path @returns {Record<string, string>} */
   headers(method, path) {
-    return this.proof && method === 'POST' && /\/(reservations|queue)$/.test(path) ? { [HEADER]: this.proof } : {};
+    return this.proof && method === 'POST' && /\/(reservations|queue|guests\/codes)$/.test(path) ? { [HEADER]: this.proof } : {};
   }
 
   /** Stores the replacement for the sent solution, if the response has one. @param {Response} response */

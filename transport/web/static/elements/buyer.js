@@ -32,7 +32,7 @@ export function browserHolder(store) {
  */
 export function forgetOtherBuyer(store, event, holderId) {
   const now = digest(holderId);
-  for (const name of [event.event_id, event.series && `series/${event.series}`].filter(Boolean)) {
+  for (const name of scopesOf(event)) {
     const before = store.getItem(`usher.buyer.${name}`);
     if (before && before !== now) {
       const keys = Array.from({ length: store.length }, (_, i) => store.key(i));
@@ -41,6 +41,14 @@ export function forgetOtherBuyer(store, event, holderId) {
     write(store, `usher.buyer.${name}`, now);
   }
 }
+
+/** Reports whether a holder was this browser's last buyer at an event, or at its series. @param {Storage} store @param {import('../usher.js').EventInfo} event @param {string} holderId */
+export function wasBuyer(store, event, holderId) {
+  return scopesOf(event).some((name) => store.getItem(`usher.buyer.${name}`) === digest(holderId));
+}
+
+/** @param {import('../usher.js').EventInfo} event */
+const scopesOf = (event) => [event.event_id, event.series && `series/${event.series}`].filter(Boolean);
 
 /** Reports whether a storage key has the whole name between its dots and slashes. @param {string} key @param {string} name */
 function isPartOf(key, name) {

@@ -150,11 +150,18 @@ export class Group {
       announce: (text, urgent) => (this.elements.find((e) => e.offsetHeight > 0) ?? this.elements[0])?.announce(text, urgent),
       report: (name, detail, identity) => this.#report(name, detail, identity),
       has: (kind) => this.elements.some((e) => e.kind === kind),
+      frame: () => this.#dialogFrame(),
       renew: () => this.#renew(visit),
       openEvent: (id) => this.elements.forEach((e) => (e.event = id)),
     });
     this.visit = visit;
     for (const element of this.elements) element.show(visit);
+  }
+
+  /** Returns where a dialog can be seen. The map comes first, because the queue and the checkout hide each other. */
+  #dialogFrame() {
+    const visible = this.elements.filter((e) => e.offsetHeight > 0);
+    return (visible.find((e) => e.kind === 'map') ?? visible[0] ?? this.elements[0]).looks.frame;
   }
 
   #end() {

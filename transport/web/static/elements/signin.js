@@ -7,8 +7,9 @@ import { h } from './dom.js';
  *
  * @param {import('./visit.js').Visit} visit
  */
-export function signIn({ visitor, words, o }) {
+export function signIn({ visitor, guest, words, o }) {
   if (visitor.mayBuy) return null;
+  if (guest) return button('primary', 'sign-in', words.text('sale.try_again'), o.renew);
   if (/^https?:$/.test(protocolOf(o.loginUrl))) return h('a.primary', { href: o.loginUrl, 'data-key': 'sign-in' }, words.text('sale.sign_in'));
   if (typeof o.token?.() === 'function') return button('primary', 'sign-in', words.text('sale.try_again'), o.renew);
   // A shop that embeds the token in its HTML issues a fresh one on reload. `o.base` is '' if the page is served from Usher's root.

@@ -1,6 +1,6 @@
 import { Checkout } from '../checkout/checkout.js';
 import { pollDelay } from '../client/backoff.js';
-import { browserStorage } from '../client/kept.js';
+import { browserStorage, memoryStorage } from '../client/kept.js';
 import { readChart } from '../event/chart.js';
 import { ServerClock } from '../event/clock.js';
 import { feed } from '../event/feed.js';
@@ -8,6 +8,9 @@ import { Mine } from '../event/mine.js';
 import { Seats } from '../event/seats.js';
 import { Settings } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
+import { Confirming } from '../guests/confirming.js';
+import { Guest } from '../guests/guest.js';
+import { NO_MAIL, mailAt } from '../guests/mail.js';
 import { Crowd } from '../queue/crowd.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
@@ -15,8 +18,17 @@ import { PackedMap, Usher, UsherError } from '../usher.js';
 import { browserHolder, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 import { Identity } from './identity.js';
+import { Topics } from './topics.js';
 
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
+
+/**
+ * What Usher's own page adds to the elements' options.
+ *
+ * @typedef {object} OwnPage
+ * @property {(eventId: string) => string} offer  returns the link of the waiting list offer that the tab was opened with, or ''
+ * @property {(visit: Visit) => void} onVisit
+ */
 
 /** The delay before retrying a server that is not responding, in milliseconds. */
 const RETRY_MS = 3000;
@@ -46,17 +58,30 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | covered    | the bottom sheet covers another height of the window              |
  * | waiting    | the buyer has tried something that has to wait for their turn     |
  * | to-tickets | the buyer wants to see their tickets                              |
+ * | venue      | the venue's profile is loaded                                     |
+ * | sign-out   | the guest wants this browser to forget them                       |
  */
-export class Visit {
+export class Visit extends Topics {
   #ending = new AbortController();
-  /** @type {Map<string, Set<Function>>} */
-  #listeners = new Map();
   /** @type {Promise<boolean>|undefined} */
   #saleLoaded;
   /** @type {Promise<boolean>|undefined} */
   #mineLoaded;
   /** @type {Promise<void>|undefined} */
   #chartLoaded;
+  /** @type {Promise<unknown>|undefined} */
+  #venueLoaded;
+  /** Set if the buyer's token comes from Usher and not from a shop. @type {Guest|undefined} */
+  guest;
+  /** @type {Confirming|undefined} */
+  confirming;
+  /** What the guest was about to do when the last visit asked for an address. @type {import('../guests/confirming.js').Intent} */
+  intent = {};
+  mail = NO_MAIL;
+  /** @type {import('../usher.js').Venue|undefined} */
+  venue;
+  /** What the chart called the seats of saved tickets. Only a Night has it. @type {Record<string, any>|undefined} */
+  savedNames;
 
   /**
    * @param {object} o
@@ -64,7 +89,7 @@ export class Visit {
    * @param {string} o.eventId
    * @param {string} o.lang
    * @param {import('../../types/elements').Texts} [o.texts]
-   * @param {import('../../types/elements').Options} [o.options]
+   * @param {import('../../types/elements').Options & {ownPage?: OwnPage}} [o.options]
    * @param {() => import('./buyer.js').TokenSource|undefined} [o.token]  returns the page's setting as it is now; absent without a token
    * @param {string} [o.returnUrl]
    * @param {string} [o.loginUrl]
@@ -72,10 +97,12 @@ export class Visit {
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {(name: string, detail: unknown, identity?: string) => void} o.report  tells the page
    * @param {(kind: string) => boolean} o.has  whether the page has such an element
+   * @param {() => HTMLElement} o.frame  returns the parent for a dialog
    * @param {() => void} o.renew  replaces this visit with a new one
    * @param {(eventId: string) => void} o.openEvent  shows another event instead
    */
   constructor(o) {
+    super();
     this.o = o;
     this.announce = o.announce;
     this.has = o.has;
@@ -102,18 +129,7 @@ export class Visit {
     this.whenLoaded = this.#retry(() => this.usher.event(o.eventId, { signal: this.signal }));
     /** Resolves with true once `event`, `holderId` and `room` are available, and with false if they cannot be loaded. */
     this.whenOpen = this.#loadStep(() => this.#open());
-  }
-
-  /** @param {string} topic @param {Function} fn @param {AbortSignal} signal  ends the listening */
-  on(topic, fn, signal) {
-    const listeners = this.#listeners.get(topic) ?? new Set();
-    this.#listeners.set(topic, listeners.add(fn));
-    signal.addEventListener('abort', () => listeners.delete(fn));
-  }
-
-  /** Calls the listeners of a topic. @param {string} topic @param {unknown[]} values */
-  tell(topic, ...values) {
-    for (const fn of this.#listeners.get(topic) ?? []) fn(...values);
+    o.options?.ownPage?.onVisit(this);
   }
 
   /** Whether the seats come neither over the websocket nor by polling. */
@@ -139,6 +155,24 @@ export class Visit {
     return (this.#mineLoaded ??= this.#loadStep(() => this.#openMine()));
   }
 
+  /** Loads `venue`. Everything works without it, and an older server has none. */
+  openVenue() {
+    this.#venueLoaded ??= this.usher.venue(this.event.venue_id, { signal: this.signal }).then((venue) => {
+      this.venue = venue;
+      if (Object.keys(venue).length > 1) for (const topic of ['venue', 'tickets']) this.tell(topic);
+    }, () => {});
+  }
+
+  /** Makes this browser forget the guest, and begins a new visit. */
+  signOut() {
+    this.tell('sign-out');
+    this.checkout?.details.draft.clear();
+    this.checkout?.choosing.clear();
+    forgetOtherBuyer(this.store, this.event, '');
+    this.guest.forget();
+    this.o.renew();
+  }
+
   /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
   progress() {
     const { checkout: c } = this;
@@ -160,20 +194,58 @@ export class Visit {
     const { usher, visitor, store, o, signal } = this;
     const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId, () => Boolean(this.identity?.holder))), this.whenWorded]);
     const series = event.waiting_room?.scope === 'series' && event.series;
-    const others = series ? (await this.#retry(() => usher.events({ series, limit: 100 }, { signal }))).items : [];
+    const guest = new Guest({ usher, event, store, offer: o.options?.ownPage?.offer(o.eventId) });
+    if (this.#mayBeGuest && guest.possible) this.guest = guest;
+    const [others, mail] = await Promise.all([
+      series ? this.#retry(() => usher.events({ series, limit: 100 }, { signal })).then(({ items }) => items) : [],
+      mailAt(usher, event, Boolean(this.guest)),
+      this.guest && this.#startGuest(),
+    ]);
     signal.throwIfAborted();
     this.event = event;
-    this.live = usher.live();
+    this.mail = mail;
+    if (this.guest) this.openVenue();
+    this.live = this.usher.live();
     if (visitor.holderId) forgetOtherBuyer(store, event, visitor.holderId);
     this.holderId = visitor.holderId || browserHolder(store);
     this.#reportEvent();
     this.room = event.waiting_room && visitor.mayBuy
       ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
-    this.roomStarted = this.room?.start();
+    this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.queue.join(this.intent.wish) : undefined));
+    if (this.confirming?.needed) Promise.resolve(this.#saleLoaded).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content
     // The user may have logged in or out in another tab.
     document.addEventListener('visibilitychange', () => this.#isLookedAt() && this.identity?.check(), { signal });
     return true;
+  }
+
+  /** A shop's token wins, even one that is rejected, and so does an application's own authentication. */
+  get #mayBeGuest() {
+    return !this.o.token && (Boolean(this.guest) || this.visitor.state === 'guest' || this.visitor.state === 'free');
+  }
+
+  /** Makes the visitor a guest. If the server refuses, they can still look at the seats. */
+  async #startGuest() {
+    const { guest, visitor, o, signal } = this;
+    try {
+      await this.#retry(() => guest.start());
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      o.report('error', error);
+      visitor.refusal = this.words.explain(error);
+      return;
+    }
+    signal.throwIfAborted();
+    this.confirming = new Confirming(this, pageStorage('sessionStorage'));
+    if (guest.holderId) {
+      Object.assign(visitor, { state: 'buyer', holderId: guest.holderId });
+      this.usher = new Usher({ ...o.options, base: o.base, token: () => guest.token(), onTokenEnd: () => visitor.end() });
+      if (!guest.mustConfirm) this.intent = this.confirming.finish();
+    } else if (guest.event.guest_checkout) {
+      visitor.state = 'unconfirmed';
+      this.store = memoryStorage(); // the browser's holds and places in queues belong to somebody with a token
+    } else return;
+    guest.watch(o.renew, signal);
   }
 
   async #openMine() {
@@ -184,9 +256,9 @@ export class Visit {
     this.settings = new Settings({ usher, event, signal, onChange: (before) => this.#eventChanged(before), onEpoch: () => this.#loadAnew() });
     this.settings.follow(live, () => this.#isLookedAt());
     this.mine = new Mine({ ...this.#shared(), onChange: () => this.#mineChanged() });
-    if (!visitor.mayBuy) return true;
-    this.mine.follow(() => visitor.mayBuy);
-    if (!['map', 'queue', 'checkout'].some(o.has)) this.mine.refresh(); // the page is about the tickets, so it must not wait for a websocket
+    if (!visitor.isHolder) return true;
+    this.mine.follow(() => visitor.isHolder);
+    if (this.guest?.offer || !['map', 'queue', 'checkout'].some(o.has)) this.mine.refresh(); // the page is about the offer or the tickets, so it must not wait for a websocket
     return true;
   }
 
@@ -196,6 +268,7 @@ export class Visit {
   }
 
   #mineChanged() {
+    if (this.mine.bookings.length > 0) this.openVenue(); // tickets show it
     this.checkout?.mineChanged();
     this.tell('mine');
   }
@@ -211,11 +284,12 @@ export class Visit {
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, guest: this.guest, confirming: this.confirming, mail: this.mail, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
+    if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);
     this.#changed();
-    Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore())); // the request for a hold may need the admission
+    Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore(this.intent.claim))); // the request for a hold may need the admission
     return true;
   }
 
@@ -241,6 +315,9 @@ export class Visit {
     this.#reportEvent();
     this.tell('event');
     this.checkout?.eventChanged(before);
+    // A guest who has a token may be paying, and keeps it.
+    const differs = before.guest_checkout !== this.event.guest_checkout || before.confirm_email !== this.event.confirm_email;
+    if (differs && this.#mayBeGuest && !this.guest?.holderId) this.#loadAnew();
   }
 
   #reportEvent() {

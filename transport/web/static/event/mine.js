@@ -22,6 +22,9 @@ const POLL_EVERY = 45_000;
 /** Up to so many changed items of a kind are read one by one. A list makes the server scan the event. */
 const MAX_READS_BY_ID = 5;
 
+/** Returns the storage key of a flag that is set while the buyer has any item, so that the items are fetched even in a crowd. @param {import('../usher.js').EventInfo} event */
+export const hintKey = (event) => `usher.has.${event.event_id}`;
+
 /**
  * One buyer's holds, bookings and waiting list entry at one event, mirrored from the server. The websocket reports each item's
  * revision, and only changed items are fetched, so a buyer who has nothing makes no request. Without a websocket, the lists are
@@ -67,8 +70,7 @@ export class Mine {
    */
   constructor(o) {
     this.o = o;
-    /** The storage key of a flag that is set while the buyer has any item, so that the items are fetched even in a crowd. */
-    this.hint = `usher.has.${o.event.event_id}`;
+    this.hint = hintKey(o.event);
   }
 
   /** Begins to follow the server. @param {() => boolean} mayRead  false once the token has ended */

@@ -65,13 +65,14 @@ export class Sale {
 
   /** @returns {string} the heading while nothing is chosen */
   title() {
-    return this.words.text(`sale.title.${this.state}`);
+    return this.words.text(this.state === 'guest' && this.visitor.refusal ? 'failure.other' : `sale.title.${this.state}`);
   }
 
   /** @returns {string} what the buyer can do or wait for; '' if there is something to choose */
   hint() {
     const { words, event, state } = this;
     if (state === 'open') return '';
+    if (state === 'guest' && this.visitor.refusal) return this.visitor.refusal;
     if (state === 'cancelled') return words.sentences(event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled'));
     return words.text(state === 'out' && this.seats.total[HELD] > 0 ? 'sale.hint.held' : `sale.hint.${state}`);
   }

@@ -1,22 +1,21 @@
-/** The token's key in this tab's session storage. Other tabs get their own token from the shop. */
-const KEY = 'usher.token';
-
 /**
  * Takes the buyer's token out of the page's address (`#token=…`), so that it does not end up in copied links. It is kept until the tab
  * is closed: a reload finds it again, and the next person at a shared computer does not.
  *
  * @param {Storage} session  storage of this tab
+ * @param {string} [name]  of another secret in the address
+ * @param {string} [key]   under which it is stored
  * @returns {string} the token; '' without one
  */
-export function takeToken(session) {
+export function takeToken(session, name = 'token', key = 'usher.token') {
   const { pathname, search, hash } = globalThis.location;
   const given = new URLSearchParams(hash.slice(1));
-  const token = given.get('token');
-  if (token === null) return session.getItem(KEY) ?? '';
-  given.delete('token');
+  const token = given.get(name);
+  if (token === null) return session.getItem(key) ?? '';
+  given.delete(name);
   history.replaceState(history.state, '', pathname + search + (given.size ? `#${given}` : ''));
   try {
-    session.setItem(KEY, token);
+    session.setItem(key, token);
   } catch {
     // Storage is full: the token lasts as long as the page.
   }
@@ -28,16 +27,19 @@ export class Visitor {
   constructor() {
     /**
      * - `free`   the server has no keys, so everybody may buy
-     * - `buyer`  the shop has sent them with a token
+     * - `buyer`  they have a token, from the shop or from guest checkout
+     * - `unconfirmed`  they may choose, and get a token once they have confirmed an e-mail address
      * - `guest`  they may only look
      * - `ended`  their token has ended
      *
-     * @type {"free"|"buyer"|"guest"|"ended"}
+     * @type {"free"|"buyer"|"unconfirmed"|"guest"|"ended"}
      */
     this.state = 'free';
     /** The holder whom the token names; '' without one. */
     this.holderId = '';
     this.onEnd = () => {};
+    /** Why guest checkout has given them no token, as a sentence; '' otherwise. */
+    this.refusal = '';
   }
 
   /**
@@ -70,7 +72,13 @@ export class Visitor {
     this.onEnd();
   }
 
+  /** Whether the page offers to buy. */
   get mayBuy() {
+    return this.isHolder || this.state === 'unconfirmed';
+  }
+
+  /** Whether the server takes their requests. */
+  get isHolder() {
     return this.state === 'free' || this.state === 'buyer';
   }
 

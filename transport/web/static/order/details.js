@@ -1,4 +1,5 @@
 import { UsherError } from '../client/errors.js';
+import { addressIn, addressProblem } from '../guests/address.js';
 import { Draft } from './draft.js';
 
 /** @typedef {import('../../types/elements').OrderDetails} OrderDetails */
@@ -14,12 +15,9 @@ import { Draft } from './draft.js';
  * @property {number} [number]  of that place in its area, from 1
  */
 
-/** The server's limits, in bytes of UTF-8. */
-const MAX_EMAIL = 254;
+/** The server's limit, in bytes of UTF-8. */
 const MAX_NAME = 128;
 
-/** Stricter than the server, which takes `ann@example`: buyers who type that have left something out. */
-const EMAIL = /^[^\s@,;<>]+@[^\s@,;<>.]+(\.[^\s@,;<>.]+)+$/;
 const ORDER_FIELD = /^(email|buyer_name|accepted_terms|names\..+)$/;
 
 /**
@@ -40,13 +38,13 @@ export class Details {
 
   /** @returns {Question[]} for the present hold, in the order of the form */
   get questions() {
-    const { event: { checkout: asks = {} }, held: { hold } } = this.checkout;
+    const { event: { checkout: asks = {} }, held: { hold }, guest, mail } = this.checkout;
     if (!hold) return [];
     const standing = ({ area_id: areaId, quantity }) => Array.from({ length: quantity }, (_, k) => ({ place: `${areaId}#${k + 1}`, areaId, number: k + 1 }));
     const places = asks.ticket_names ? [...(hold.seat_ids ?? []).map((place) => ({ place })), ...(hold.areas ?? []).flatMap(standing)] : [];
     return [
       asks.name && { field: 'buyer_name', required: asks.name === 'required' },
-      asks.email && { field: 'email', required: asks.email === 'required' },
+      (asks.email || (guest && mail.toBuyer)) && { field: 'email', required: asks.email === 'required' },
       ...places.map((p) => ({ ...p, field: `names.${p.place}`, required: asks.ticket_names === 'required' })),
       asks.terms_url && { field: 'accepted_terms', required: true },
     ].filter(Boolean);
@@ -58,7 +56,8 @@ export class Details {
    * @param {string} field
    */
   value(field) {
-    const text = this.draft.values[field] ?? '';
+    const { guest, offer } = this.checkout;
+    const text = this.draft.values[field] ?? ((field === 'email' && (offer?.email || guest?.email)) || '');
     return field === 'accepted_terms' && text !== this.checkout.event.checkout?.terms_url ? '' : text;
   }
 
@@ -94,7 +93,7 @@ export class Details {
       if (!text) continue;
       if (place) body.names = { ...body.names, [place]: text };
       else if (field === 'accepted_terms') body.accepted_terms = [this.value(field)];
-      else body[field] = field === 'email' ? text.normalize('NFKC') : text; // Japanese keyboards type a wide @
+      else body[field] = field === 'email' ? addressIn(text) : text;
     }
     return { ...body, ...given };
   }
@@ -108,8 +107,8 @@ export class Details {
       let key;
       if (field === 'accepted_terms') key = !body.accepted_terms?.includes(event.checkout.terms_url) && 'order.terms_missing';
       else if (!text) key = required && (field === 'email' ? 'order.email_missing' : 'order.name_missing');
-      else if (new TextEncoder().encode(text).length > (field === 'email' ? MAX_EMAIL : MAX_NAME)) key = 'order.too_long';
-      else if (field === 'email' && !EMAIL.test(text)) key = 'order.email_wrong';
+      else if (field === 'email') key = addressProblem(text);
+      else if (new TextEncoder().encode(text).length > MAX_NAME) key = 'order.too_long';
       if (key) problems.set(field, words.text(key));
     }
     return problems;

@@ -1,5 +1,6 @@
 import { checkbox, field } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { EMAIL_INPUT } from '../guests/address.js';
 
 /** @typedef {import('./details.js').Question} Question */
 /** @typedef {{box: HTMLElement, input: HTMLInputElement, error: HTMLElement}} Row */
@@ -9,7 +10,7 @@ const NAME = { type: 'text', autocapitalize: 'words' };
 /** The keyboard and the autofill of each field. Browsers would fill the buyer's name into every ticket. */
 const INPUTS = {
   buyer_name: { ...NAME, name: 'name', autocomplete: 'name' },
-  email: { type: 'email', name: 'email', autocomplete: 'email', inputMode: 'email', autocapitalize: 'none' },
+  email: EMAIL_INPUT,
   ticket: { ...NAME, autocomplete: 'off' },
 };
 
@@ -86,7 +87,7 @@ export class OrderForm {
 
   /** @param {Question} question @param {string} label @param {string} id  for its error @returns {Row} */
   #row({ field: name, required }, label, id) {
-    const { details, event, words } = this.checkout;
+    const { details, event, words, mail } = this.checkout;
     const [key, error] = [`order-${name}`, h('p.error', { id, hidden: true })];
     const props = { 'aria-required': required, 'aria-describedby': id };
     const set = (text) => {
@@ -102,7 +103,7 @@ export class OrderForm {
     } else {
       control = field(label, h('input', { ...(INPUTS[name] ?? INPUTS.ticket), ...props, 'data-key': key, dir: name === 'email' ? 'ltr' : undefined, spellcheck: false, enterKeyHint: 'next', oninput: (e) => set(e.target.value) }));
     }
-    return { box: h('div', {}, control, error), input: control.querySelector('input'), error };
+    return { box: h('div', {}, control, name === 'email' && mail.toBuyer && h('small', {}, words.text('order.email_hint')), error), input: control.querySelector('input'), error };
   }
 
   /** Enter goes to the next field, and after the last one closes a phone's keyboard. It never pays. @param {KeyboardEvent} e */

@@ -1,4 +1,5 @@
 import { h } from '../elements/dom.js';
+import { signOut } from '../guests/signout.js';
 import { Sheet } from '../sheet/sheet.js';
 import { QueueJoin, invitationIn } from './queuejoin.js';
 import { QueueView } from './queueview.js';
@@ -24,13 +25,14 @@ export async function queuePanel(element, frame, visit, signal) {
   if (!(await visit.whenOpen) || signal.aborted || !visit.event.waiting_room) return;
 
   const { room, event, visitor, clock } = visit;
-  if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: words.text('queue.sign_in') });
+  if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: visitor.refusal || words.text('queue.sign_in') });
   const { tiers = {}, invited_only } = event.waiting_room;
   const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
   const view = new QueueView(box, {
     words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, open: () => sheet.open(), over: () => room.isOver(),
     // The button that leads to the checkout's tickets is needed only while the queue is a bottom sheet. Otherwise they are in view.
     hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
+    confirming: visit.confirming, account: visit.guest?.email ? signOut(visit) : undefined,
     wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
   });

@@ -24,6 +24,8 @@ export class QueueView {
    * @param {string|undefined} o.opensAt
    * @param {() => boolean} o.over  whether the sale of all events of the queue has ended
    * @param {(text: string, urgent?: boolean) => void} o.announce
+   * @param {import('../guests/confirming.js').Confirming} [o.confirming]
+   * @param {HTMLElement} [o.account]  lets a guest sign out
    * @param {() => void} o.open  opens the sheet
    * @param {() => boolean} o.hasTickets  whether to offer the way to the buyer's tickets
    * @param {() => void} o.showTickets
@@ -41,6 +43,7 @@ export class QueueView {
     this.over = o.over;
     this.announce = o.announce;
     this.open = o.open;
+    this.join = (wish) => (o.confirming?.needed ? o.confirming.open({ wish }) : o.queue.join(wish));
     this.hasTickets = o.hasTickets;
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
@@ -57,7 +60,7 @@ export class QueueView {
     this.spokenAt = -Infinity;
     this.spokenState = '';
     this.spokenMessage = '';
-    host.replaceChildren(h('div.head', {}, this.title, this.facts), h('div.details', {}, this.notes, this.form, this.proof, this.leave.element), this.foot);
+    host.replaceChildren(h('div.head', {}, this.title, this.facts), h('div.details', {}, this.notes, this.form, this.proof, this.leave.element, o.account), this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
 
@@ -182,7 +185,7 @@ export class QueueView {
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
     const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
-    const join = (when = '') => button(kind + when, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
+    const join = (when = '') => button(kind + when, 'join', text, () => this.join(this.wish.wish()), { disabled: queue.busy });
     // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
     return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
   }

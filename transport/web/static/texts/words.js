@@ -21,6 +21,8 @@ const CATALOGUES = {
   fr: () => import('./fr.js'),
 };
 
+export const CATALOGUE_NAMES = Object.keys(CATALOGUES);
+
 /** The scripts that are written from right to left, by their codes in ISO 15924. */
 const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
 
@@ -62,6 +64,11 @@ export class Words {
     this.#numbers = new Intl.NumberFormat(this.#locales, { maximumFractionDigits: 6 });
     this.#twoDigits = new Intl.NumberFormat(this.#locales, { minimumIntegerDigits: 2 });
     Object.freeze(this);
+  }
+
+  /** Returns the same words for another event. @param {CurrentEvent} event */
+  at(event) {
+    return new Words(this.lang, this.#texts, event);
   }
 
   // ---- texts
@@ -321,7 +328,7 @@ export async function loadWords(lang, replaced = {}, event = undefined) {
 
 /** Returns the first of a browser's languages that there are texts for. @param {readonly string[]} wanted */
 export function chooseLanguage(wanted) {
-  return wanted.find((lang) => ['en', ...Object.keys(CATALOGUES)].includes(localeOf(lang).language)) ?? wanted[0];
+  return wanted.find((lang) => ['en', ...CATALOGUE_NAMES].includes(localeOf(lang).language)) ?? wanted[0];
 }
 
 /** Reads a language as pages and servers write it: also `DE`, `de_AT.UTF-8` and `de-AT,de;q=0.9`. What is malformed at its end is left out. */

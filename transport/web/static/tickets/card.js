@@ -1,15 +1,16 @@
 /** One ticket, as it is shown and printed. */
 import { svg } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { venueFacts, venueLogo } from '../elements/venue.js';
 import { fateWords } from '../event/settings.js';
 
 /** @typedef {import('../elements/visit.js').Visit} Visit @typedef {Partial<import('../usher.js').Ticket>} Placed  a ticket, or one that was given back */
 
 /** Returns the names that buyers know. Until the chart is there, they are those on the ticket. @param {Visit} visit @param {Placed} ticket */
-function namesOf({ chart }, { seat_id, area_id, section = '', row, number, category }) {
+export function namesOf({ chart, savedNames }, { ticket_id, seat_id, area_id, section = '', row, number, category }) {
   const i = seat_id ? chart?.indexOf(seat_id) ?? -1 : -1;
   const names = { i, section, row, number, kind: undefined, flags: 0, category: chart?.categories.find((c) => c.name === category)?.label ?? category, area: area_id && (chart?.areas.find((a) => a.id === area_id)?.label ?? area_id) };
-  if (i < 0) return names;
+  if (i < 0) return /** @type {typeof names} */ (savedNames?.[ticket_id] ?? names);
   const { name, kind } = chart.rows[chart.row[i]];
   return { ...names, section: chart.sections[chart.section[i]].label, row: name, number: chart.numbers[i], kind, flags: chart.flags[i] };
 }
@@ -35,13 +36,13 @@ function cells(words, { area, section, row, kind, number }) {
 
 /** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Booking} booking @param {import('../usher.js').Ticket} ticket */
 export function card(wallet, booking, ticket) {
-  const { visit, visit: { words, event } } = wallet;
+  const { visit, visit: { words, event, venue } } = wallet;
   const names = namesOf(visit, ticket);
   const name = ticket.name || booking.buyer_name;
   const replaced = wallet.replaced.get(ticket.ticket_id);
   const used = ticket.checked_in_at && new Date(ticket.checked_in_at).toLocaleTimeString([words.lang, 'en'], { timeStyle: 'short' });
   return h('li.ticket', { 'data-ticket': ticket.ticket_id },
-    h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, event.name || event.event_id)), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
+    h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, event.name || venue?.name || event.event_id)), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
     h('div.ticket-place', {}, ...cells(words, names)),
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),
@@ -51,7 +52,8 @@ export function card(wallet, booking, ticket) {
     h('div.ticket-stub', {},
       code(wallet, ticket),
       booking.code && h('p', {}, ...words.marked('booking.reference', { id: booking.code }, (id) => h('code', { dir: 'ltr', translate: false }, id))),
-      h('small', { dir: 'ltr', translate: false }, ticket.ticket_id)));
+      h('small', { dir: 'ltr', translate: false }, ticket.ticket_id)),
+    venueFacts(words, venue, venueLogo(visit.usher, venue)));
 }
 
 /** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Ticket} ticket */

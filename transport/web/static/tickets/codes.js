@@ -14,7 +14,7 @@ export function readCode(svg) {
 
 /**
  * The QR codes of tickets. They are fetched and not shown with an `img`: that needs no `img-src` in the page's policy, and they stay
- * when the connection is lost. They are not stored, because a code admits whoever has it.
+ * when the connection is lost. The elements do not store them, because a code admits whoever has it.
  */
 export class Codes {
   /** @type {Map<string, Code|"loading"|"failed">} by ticket_id */
@@ -34,6 +34,11 @@ export class Codes {
       this.#load(ticketId, RETRY_MS);
     }
     return this.#codes.get(ticketId);
+  }
+
+  /** Takes the codes of a saved copy. @param {Record<string, Code>} codes  by ticket_id */
+  restore(codes) {
+    for (const [id, code] of Object.entries(codes)) this.#codes.set(id, code);
   }
 
   /** Forgets the codes of all other tickets, and stops retrying them. @param {string[]} ticketIds */

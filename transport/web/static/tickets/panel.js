@@ -1,7 +1,14 @@
 import { button } from '../elements/controls.js';
 import { fill, focusAgain, focusedKey, h, later, watchPress } from '../elements/dom.js';
 import { signIn } from '../elements/signin.js';
+import { findTickets } from '../guests/find.js';
+import { signOut } from '../guests/signout.js';
 import { TicketsView } from './view.js';
+
+/** Says that an event is cancelled, and what becomes of the money. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} [event] */
+export function cancelledNotice(words, event) {
+  return event?.status === 'cancelled' && h('p.notice.warn', {}, words.sentences(words.text('sale.title.cancelled'), event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled')));
+}
 
 /** The inside of <usher-tickets>. It follows no seats, and loads the chart only once there are tickets, for its display names. */
 export class TicketsPanel {
@@ -29,6 +36,7 @@ export class TicketsPanel {
     visit.openMine().then((open) => {
       if (!open || signal.aborted) return;
       this.view = new TicketsView(visit, { element, frame, say: (text, kind) => this.#say(text, kind) });
+      this.find = visit.mail.enabled && findTickets(visit.usher, visit.words, visit.event.venue_id);
       this.view.wallet.elements.add(element);
       this.view.wallet.changed();
     });
@@ -40,7 +48,7 @@ export class TicketsPanel {
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
     const isNew = this.#notice && !this.#notice.isConnected;
-    fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), ...content, this.#notice);
+    fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), cancelledNotice(visit.words, visit.event), ...content, this.#notice, this.find, view && signOut(visit));
     Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
     focusAgain(box, focused);
     if (isNew) this.#notice.scrollIntoView({ block: 'nearest' });
@@ -59,16 +67,12 @@ export class TicketsPanel {
     const { view, visit, visit: { words, mine, trouble } } = this;
     const hint = (text) => h('p.hint', {}, text);
     if (view && !view.empty) return ['ready', view.render()];
+    if (view && visit.visitor.state === 'unconfirmed') return ['signed-out', hint(words.text('tickets.sign_in')), button('quiet', 'confirm-open', words.text('guest.confirm'), () => visit.confirming.open({}))];
     const way = view && !visit.has('checkout') && signIn(visit); // a checkout has the same button
     if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in')), way && h('div', {}, way)];
-    if (view && mine.known) return ['none', hint(words.text('tickets.none'))];
+    if (view && mine.known) return ['none', hint(words.text(visit.guest && !visit.guest.email ? 'tickets.none_here' : 'tickets.none'))];
     if (trouble || mine?.error) return ['failed', h('p.notice.warn', {}, trouble?.text ?? words.explain(mine.error))];
     return ['loading', mine?.paused ? button('quiet', 'show-tickets', words.text('sheet.tickets'), () => mine.refresh()) : hint(words.text('tickets.loading'))];
-  }
-
-  #cancelled() {
-    const { event, words } = this.visit;
-    return event?.status === 'cancelled' && h('p.notice.warn', {}, words.sentences(words.text('sale.title.cancelled'), event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled')));
   }
 
   /** @param {string} text @param {"info"|"warn"} kind */

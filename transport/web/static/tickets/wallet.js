@@ -162,7 +162,7 @@ export class Wallet {
     }
     this.#seen.set(booking.booking_id, now);
     const resale = this.#resales.get(booking.booking_id) ?? { of: null, items: [] };
-    if (resale.of === booking || booking.status !== 'booked') return;
+    if (resale.of === booking || booking.status !== 'booked' || !this.visit.visitor.mayBuy) return;
     this.#resales.set(booking.booking_id, Object.assign(resale, { of: booking }));
     // A ledger tells whether anything was given back, which spares most buyers the request.
     if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || gone.length > 0) resale.read = this.#readResale(booking);

@@ -1,6 +1,7 @@
 import { Finder } from '../checkout/finder.js';
 import { button, dialog, field } from '../elements/controls.js';
 import { focusAgain, h } from '../elements/dom.js';
+import { AddressField } from '../guests/forms.js';
 import { Waitlist } from './waitlist.js';
 
 /** The waiting list in the basket: the form to join it, the buyer's place, and the words for an offer. */
@@ -26,6 +27,22 @@ export class WaitlistView {
     };
     visit.on('mine', follow, signal);
     follow();
+    /** Where the offer is sent. A shop can reach its buyers without it. */
+    this.email = checkout.mail.toBuyer && !checkout.confirming?.needed && new AddressField(this.words, 'wait-email', checkout.guest?.email, Boolean(checkout.guest));
+    const { party } = visit.intent;
+    delete visit.intent.party;
+    if (party) queueMicrotask(() => this.#join(party)); // the basket must be complete first
+  }
+
+  /** @param {import('../usher.js').WaitRequest} party */
+  #join(party) {
+    const email = this.email ? this.email.read() : '';
+    if (email !== null) this.list.join({ ...party, ...(email && { email }) });
+  }
+
+  /** Returns the field that follows the form. Unlike the form, it is not rebuilt. */
+  address() {
+    return this.asks && this.email && this.email.element;
   }
 
   get #basketEmpty() {
@@ -76,7 +93,7 @@ export class WaitlistView {
   buttons() {
     const { checkout: c, words } = this;
     return [
-      button('primary.when-open', 'wait-join', words.text('waitlist.join'), () => this.list.join(this.finder.best.party()), { disabled: c.busy }),
+      button('primary.when-open', 'wait-join', words.text('waitlist.join'), () => this.#join(this.finder.best.party()), { disabled: c.busy }),
       this.#opened && button('quiet', 'wait-close', words.text('view.close'), () => this.#open(false)),
     ];
   }
@@ -121,7 +138,7 @@ export class WaitlistView {
     return h(this.leads ? 'div.waitlist.stack' : 'div.waitlist.stack.card', {},
       !this.leads && h('h3', {}, words.text('waitlist.waiting')),
       !this.leads && this.#position(),
-      h('p.hint', {}, words.sentences(words.text('waitlist.how', { time }), c.event.waiting_room && words.text('waitlist.after_queue'))),
+      h('p.hint', {}, words.sentences(words.text(c.mail.toBuyer && list.entry.email ? 'waitlist.how_mail' : 'waitlist.how', { time, email: list.entry.email }), c.event.waiting_room && words.text('waitlist.after_queue'))),
       c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.#confirm('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
   }
 

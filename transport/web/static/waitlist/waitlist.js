@@ -45,9 +45,10 @@ export class Waitlist {
   /** @param {import('../usher.js').WaitRequest} party */
   join(party) {
     const { checkout: c } = this;
+    if (c.confirming?.needed) return c.confirming.open({ party });
     const invitation = this.invitation?.trim();
     return this.#write(async () => {
-      this.mine.note('entries', await c.usher.joinWaitlist(c.event.event_id, { ...party, holder_id: c.holderId, ...(invitation && { invitation }) }));
+      this.mine.note('entries', await c.usher.joinWaitlist(c.event.event_id, { ...party, holder_id: c.holderId, ...(invitation && { invitation }), ...(c.mail.enabled && { language: c.words.lang }) }));
       c.announce(c.words.text('waitlist.waiting'));
     });
   }

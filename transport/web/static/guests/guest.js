@@ -1,0 +1,140 @@
+import { wasBuyer } from '../elements/buyer.js';
+import { hintKey } from '../event/mine.js';
+import { KeptGuests } from './keptguests.js';
+
+/** A buyer at one event who has no token from a shop, and gets one from Usher. Draws nothing. */
+export class Guest {
+  /** '' until start() has succeeded, and while the guest has yet to confirm an address. */
+  holderId = '';
+  /** The confirmed address; '' without one. */
+  email = '';
+  /** Whether the page was opened with an offer's link that no longer works. */
+  offerEnded = false;
+  /** The token from start(), until the client has taken it. */
+  #first = '';
+  /** @type {import('./keptguests.js').Kind} */
+  #kind = 'anonymous';
+
+  /**
+   * @param {object} o
+   * @param {import('../usher.js').Usher} o.usher
+   * @param {import('../usher.js').EventInfo} o.event
+   * @param {Storage} o.store
+   * @param {string} [o.offer]  the link of a waiting list offer, which names the guest in place of the browser
+   */
+  constructor({ usher, event, store, offer = '' }) {
+    this.usher = usher;
+    this.event = event;
+    this.store = store;
+    this.offer = offer;
+    this.kept = new KeptGuests(store, usher.base, event.venue_id);
+  }
+
+  /** Whether this visitor can be a guest. One who has a hold or tickets remains one when guest checkout is turned off. */
+  get possible() {
+    return Boolean(this.event.guest_checkout || this.offer) || this.#hasItems('anonymous') || this.#hasItems('confirmed');
+  }
+
+  /** Whether an address must be confirmed before the next claim. The event may begin to ask for one at any time. */
+  get mustConfirm() {
+    return Boolean(this.event.confirm_email) && !this.email && !this.offer;
+  }
+
+  /** Gets the first token, unless the event needs a confirmed address that this browser lacks. It may be called again after an error. */
+  async start() {
+    const granted = (this.offer && (await this.#openOffer())) || (this.possible && (await this.#resumeOrCreate()));
+    if (!granted) return;
+    this.#first = granted.token;
+    this.holderId = granted.holder_id;
+    this.email = (!this.offer && this.kept.get(this.#kind)?.email) || '';
+  }
+
+  /** Returns a token of the same holder, or rejects. */
+  async token() {
+    const first = this.#first;
+    this.#first = '';
+    if (first) return first;
+    const granted = await (this.offer ? this.usher.openLink(this.offer) : this.#refresh());
+    if (granted?.holder_id !== this.holderId) throw new Error('usher: the guest has signed out');
+    return granted.token;
+  }
+
+  /** Calls `onOther` once this browser is another guest: after a confirmation, a sign-out, a rotated secret, or a race of two tabs. @param {() => void} onOther @param {AbortSignal} signal */
+  watch(onOther, signal) {
+    const compare = () => {
+      const now = (this.mustConfirm && this.kept.get('confirmed')) || this.kept.get(this.#kind);
+      if (!this.offer && (now?.holder_id ?? '') !== this.holderId) onOther();
+    };
+    this.kept.watch(compare, signal);
+    compare();
+  }
+
+  /** Makes this browser the guest with this address. @param {{email: string, challenge: string, code: string}} proof */
+  async confirm(proof) {
+    const { refresh_token, holder_id } = await this.usher.guest({ event_id: this.event.event_id, ...proof }, { attempts: 1 });
+    this.kept.set('confirmed', { refresh_token, holder_id, email: proof.email });
+  }
+
+  /** Forgets the guests of the venue, in all tabs. */
+  forget() {
+    this.kept.set('anonymous', null);
+    this.kept.set('confirmed', null);
+  }
+
+  async #openOffer() {
+    const granted = await this.usher.openLink(this.offer).catch((error) => (error.retryable ? Promise.reject(error) : null));
+    if (granted?.entry_id && granted.event_id === this.event.event_id) return granted;
+    this.offer = '';
+    this.offerEnded = true;
+    return null;
+  }
+
+  /** An anonymous guest stays one at the events that they have visited: they may have tickets there, or a place in the queue. */
+  #kindForEvent() {
+    const { confirm_email } = this.event;
+    if (this.kept.get('confirmed')) return !confirm_email && this.#hasVisited('anonymous') ? 'anonymous' : 'confirmed';
+    return !confirm_email || this.#hasItems('anonymous') ? 'anonymous' : 'confirmed';
+  }
+
+  /** @param {import('./keptguests.js').Kind} kind */
+  #hasVisited(kind) {
+    const known = this.kept.get(kind);
+    return Boolean(known) && wasBuyer(this.store, this.event, known.holder_id);
+  }
+
+  /** @param {import('./keptguests.js').Kind} kind */
+  #hasItems(kind) {
+    return this.#hasVisited(kind) && Boolean(this.store.getItem(hintKey(this.event)));
+  }
+
+  async #resumeOrCreate() {
+    for (;;) {
+      this.#kind = this.#kindForEvent();
+      const known = this.kept.get(this.#kind);
+      if (!known && this.#kind === 'confirmed') return null;
+      const granted = await (known ? this.#refresh() : this.#create());
+      if (granted) return granted;
+    }
+  }
+
+  /** Returns null if another tab or element was faster. */
+  async #create() {
+    const granted = await this.usher.guest({ event_id: this.event.event_id });
+    if (this.kept.get('anonymous')) return null;
+    this.kept.set('anonymous', { refresh_token: granted.refresh_token, holder_id: granted.holder_id });
+    return granted;
+  }
+
+  /** Returns null if the guest is gone. The new refresh token replaces the old one, so that the guest outlasts a rotation of the secret. */
+  async #refresh() {
+    const known = this.kept.get(this.#kind);
+    if (!known) return null;
+    const granted = await this.usher.guest({ event_id: this.event.event_id, refresh_token: known.refresh_token })
+      .catch((error) => (error.code === 'unauthenticated' ? null : Promise.reject(error)));
+    // Another tab may have signed out meanwhile.
+    if (this.kept.get(this.#kind)?.refresh_token === known.refresh_token) {
+      this.kept.set(this.#kind, granted && { ...known, refresh_token: granted.refresh_token, holder_id: granted.holder_id });
+    }
+    return granted;
+  }
+}
