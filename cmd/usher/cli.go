@@ -68,6 +68,7 @@ type rootCmd struct {
 	Doctor  commands.DoctorCmd     `cmd:"" help:"Check whether a running node is ready for production."`
 	Key     commands.KeyCmd        `cmd:"" help:"Create, list and revoke API keys."`
 	Console commands.ConsoleCmd    `cmd:"" help:"Print a one-time link that signs a person in to the console."`
+	Staff   commands.StaffCmd      `cmd:"" help:"Manage the people who sign in to the console by mail."`
 	Session commands.SessionCmd    `cmd:"" help:"List and revoke the sessions of people in the console."`
 	Audit   commands.AuditCmd      `cmd:"" help:"Show the audit log: what operators changed, when, with which key, and why."`
 	Cluster clusterCmd             `cmd:"" help:"Operate a cluster."`

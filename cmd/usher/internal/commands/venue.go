@@ -12,6 +12,8 @@ import (
 // VenueCmd groups the commands for one venue.
 type VenueCmd struct {
 	List    venueListCmd  `cmd:"" help:"List your venues, and how many events each has."`
+	Show    venueShowCmd  `cmd:"" help:"Show a venue's public profile."`
+	Set     venueSetCmd   `cmd:"" help:"Set a venue's name, address, logo, contact address or legal links."`
 	Usage   venueUsageCmd `cmd:"" help:"Show what a venue uses of its quotas."`
 	Quota   venueQuotaCmd `cmd:"" help:"Set a venue's quotas. It needs an admin key."`
 	Webhook webhookCmd    `cmd:"" help:"Manage the webhooks that receive a venue's bookings."`
@@ -33,9 +35,9 @@ type venueListCmd struct {
 // Run prints the venues by id.
 func (c *venueListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/venues", nil), func(t *cli.Term, page *engine.VenuePage) {
-		table := cli.Table{Next: page.Next, Empty: "No venue has an event.", Header: "VENUE\tEVENTS"}
+		table := cli.Table{Next: page.Next, Empty: "No venue has an event or a profile.", Header: "VENUE\tEVENTS\tNAME"}
 		for _, v := range page.Items {
-			table.Add(v.VenueID, v.Events)
+			table.Add(v.VenueID, v.Events, v.Name)
 		}
 		table.Print(t)
 	})
