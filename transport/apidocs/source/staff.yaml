@@ -50,7 +50,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/StaffMember'}
               example: {staff_id: stf_5d1c07a9e3b2f8406c7a91de, email: ada@example.org, name: Ada, role: box-office, venues: [metalist], created_at: '2026-12-24T10:00:00Z'}
-      x-errors: [staff_exists, too_many_staff, unknown_staff, not_found]
+      x-errors: [staff_exists, too_many_staff, idempotency_mismatch, unknown_staff, not_found]
   /v1/staff/{staff_id}:
     patch:
       operationId: changeStaff

@@ -45,7 +45,10 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/VenueProfile'}
               example: {venue_id: metalist, name: Metalist Stadium, contact_email: tickets@metalist.example}
-        '304': {description: The profile has not changed.}
+        '304':
+          description: The profile has not changed
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
     put:
       operationId: setVenueProfile
       tags: [Venues]
@@ -84,10 +87,15 @@ paths:
           description: The logo
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
+            Cross-Origin-Resource-Policy: {description: 'Always `cross-origin`.', schema: {type: string}}
           content:
             image/png: {schema: {type: string, format: binary}}
             image/jpeg: {schema: {type: string, format: binary}}
-        '304': {description: The logo has not changed.}
+        '304':
+          description: The logo has not changed
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            Cross-Origin-Resource-Policy: {description: 'Always `cross-origin`.', schema: {type: string}}
       x-errors: [not_found]
     put:
       operationId: setVenueLogo
