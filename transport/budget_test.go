@@ -29,7 +29,7 @@ import (
 func subjectsOf(h *testServer) *strings.Replacer {
 	return strings.NewReplacer("{event_id}", testEventID, "{hold_id}", h.hold("s1"), "{booking_id}", strings.TrimPrefix(h.book("s2"), "/v1/bookings/"),
 		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
-		"{entry_id}", waitingParty(h, "ada"))
+		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"))
 }
 
 // waitingParty returns the entry of a party who waits for another event of the venue hall, which has the voucher SUMMER.
@@ -57,7 +57,7 @@ func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 			t.Fatalf("%s: add its wildcard to subjectsOf", call)
 		}
 		main.announce(method, path, 100, admin).is(100)
-		if call == "POST /v1/batch" || call == "POST /v1/sign-in" || call == "POST /v1/webhooks/{method}" {
+		if call == "POST /v1/batch" || strings.HasPrefix(call, "POST /v1/sign-in") || call == "POST /v1/webhooks/{method}" {
 			continue // open to everybody
 		}
 		rejected := [][2]string{{noKey, path}, {viewer, path}}

@@ -24,9 +24,9 @@ import (
 // With USHER_TEST_GATEWAY=1, newServer puts a gateway in front of each node.
 var throughGateway = os.Getenv("USHER_TEST_GATEWAY") != ""
 
-// isServed reports whether the server that newServer returns has a call of the description. A gateway has none about sessions.
+// isServed reports whether the server that newServer returns has a call of the description. A gateway has none about sessions or staff.
 func isServed(call string) bool {
-	return !throughGateway || !strings.Contains(call, " /v1/sign-in") && !strings.Contains(call, " /v1/sessions")
+	return !throughGateway || !strings.Contains(call, " /v1/sign-in") && !strings.Contains(call, " /v1/sessions") && !strings.Contains(call, " /v1/staff")
 }
 
 // servedCalls returns the calls of the description for which isServed holds.

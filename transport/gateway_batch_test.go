@@ -13,6 +13,7 @@ func TestGatewayHasNoSessionsInBatchesOrFrames(t *testing.T) {
 		frames, socket := []string{frameOf(1, "POST", "/v1/reservations", reservation("s1"))}, g.dial(live.ProtocolJSON, n.admin)
 		for _, call := range [][2]string{
 			{"GET", "/v1/sessions"}, {"GET", "/v1/%73essions?"}, {"PUT", "/v1/sessions"}, {"DELETE", "/v1/sessions/x"}, {"GET", "/v1/sign-in"}, {"POST", "/v1/sign-in/oidc"},
+			{"POST", "/v1/sign-in/mail"}, {"GET", "/v1/staff"},
 		} {
 			frame := frameOf(1, call[0], call[1], "")
 			g.call(call[0], call[1], "", n.admin).fails(404, "not_found")

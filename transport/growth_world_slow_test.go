@@ -60,6 +60,8 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		must(tills.Close(ctx, till.CloseRequest{Span: till.Span{To: time.Unix(int64(i), 0)}}))
 		id := fmt.Sprint(venue, ".old", i)
 		w.h.putChart(id, hallChart(2))
+		must(w.e.SetVenueLogo(w.Context(), id, []byte(smallLogo)))
+		doorStaff(w.T, w.e, id)
 		must(w.e.Drafts().Save(ctx, draft.Save{ChartID: id, Design: []byte("{}")}))
 	}
 	must(w.e.Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte(`{"text":"` + strings.Repeat("<", size*200<<10) + `"}`)}))

@@ -48,7 +48,7 @@ func TestPageLinksItsFirstRequests(t *testing.T) {
 	page := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("page")) })
 	h := newServer(t, config(func(c *Config) { c.Page = hastyPage{page} }))
 	want := []string{"</a/" + testEventID + ">; rel=preload; as=fetch; crossorigin", "</b>; rel=preload; as=fetch; crossorigin"}
-	for path, links := range map[string][]string{"/": want, "/?event=" + testEventID: want, "/?event=none:2030-01-01": nil, "/?event=%3E%0d%0aX:%20y": nil, "/style.css": nil} {
+	for path, links := range map[string][]string{"/": want, "/?event=" + testEventID: want, "/?event=none:2030-01-01": nil, "/?event=%3E%0d%0aX:%20y": nil, "/?venue=hall": nil, "/style.css": nil} {
 		a := h.get(path).is(200).equals("page")
 		a.require(slices.Equal(a.header.Values("Link"), links), "the links are %q", a.header["Link"])
 	}

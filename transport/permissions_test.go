@@ -108,6 +108,11 @@ var rights = []right{
 	{call: "GET /v1/erasures/{erasure_id}", ask: (*rightsWorld).erasure, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/charts", ask: func(*rightsWorld) asked { return asked{path: "/v1/charts?q=hall", shows: `"chart_id":"hall"`} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
 	{call: "GET /v1/venues", ask: func(*rightsWorld) asked { return asked{path: "/v1/venues", shows: `"hall"`} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
+	{call: "GET /v1/venues/{venue_id}", ask: path(hallProfile), want: everybody},
+	{call: "PUT /v1/venues/{venue_id}", ask: (*rightsWorld).newProfile, want: fmt.Sprintf(venueShops, 200)},
+	{call: "GET /v1/venues/{venue_id}/logo", ask: (*rightsWorld).storedLogo, want: everybody, only: "http api"},
+	{call: "PUT /v1/venues/{venue_id}/logo", ask: (*rightsWorld).newLogo, want: fmt.Sprintf(venueShops, 200), only: "http"},
+	{call: "DELETE /v1/venues/{venue_id}/logo", ask: (*rightsWorld).storedLogo, want: fmt.Sprintf(venueShops, 204)},
 	{call: "GET /v1/venues/{venue_id}/usage", ask: path("/v1/venues/hall/usage"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
 	{call: "GET /v1/venues/{venue_id}/report", ask: path("/v1/venues/hall/report"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
 	{call: "GET /v1/events/{event_id}/report", ask: event("/report"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
@@ -236,6 +241,10 @@ var rights = []right{
 	{call: "GET /v1/keys", ask: path("/v1/keys"), want: fmt.Sprintf(admins, 200)},
 	{call: "POST /v1/keys", ask: func(*rightsWorld) asked { return asked{path: "/v1/keys", body: `{"name":"till","role":"viewer"}`} }, want: fmt.Sprintf(admins, 201)},
 	{call: "DELETE /v1/keys/{key_id}", ask: (*rightsWorld).oldKey, want: fmt.Sprintf(admins, 204)},
+	{call: "GET /v1/staff", ask: path("/v1/staff"), want: fmt.Sprintf(admins, 200)},
+	{call: "POST /v1/staff", ask: (*rightsWorld).newStaff, want: fmt.Sprintf(admins, 201)},
+	{call: "PATCH /v1/staff/{staff_id}", ask: listedStaff(`{"role":"viewer"}`), want: fmt.Sprintf(admins, 200)},
+	{call: "DELETE /v1/staff/{staff_id}", ask: listedStaff(""), want: fmt.Sprintf(admins, 204)},
 	{call: "GET /v1/sessions", ask: path("/v1/sessions"), want: fmt.Sprintf(admins, 200)},
 	{call: "POST /v1/sessions", ask: func(*rightsWorld) asked { return asked{path: "/v1/sessions", body: `{"name":"Ada","role":"door"}`} }, want: fmt.Sprintf(admins, 201), only: "http"},
 	{call: "DELETE /v1/sessions/{session_id}", ask: func(w *rightsWorld) asked { return asked{path: "/v1/sessions/" + w.newLink().SessionID} }, want: fmt.Sprintf(admins, 204)},
@@ -243,6 +252,7 @@ var rights = []right{
 	{call: "GET /v1/sign-in", ask: path("/v1/sign-in"), want: everybody, only: "http"},
 	{call: "POST /v1/sign-in", ask: (*rightsWorld).signIn, want: strings.ReplaceAll(everybody, "200", "201"), only: "http"},
 	{call: "DELETE /v1/sign-in", ask: path("/v1/sign-in"), want: strings.ReplaceAll(everybody, "200", "204"), only: "http", idle: true},
+	{call: "POST /v1/sign-in/mail", ask: (*rightsWorld).linkByMail, want: strings.ReplaceAll(everybody, "200", "202"), only: "http", idle: true},
 	{call: "POST /v1/sign-in/oidc", ask: path("/v1/sign-in/oidc"), want: strings.ReplaceAll(everybody, "200", "404"), only: "http"},
 	{call: "GET /v1/audit", ask: path("/v1/audit"), want: fmt.Sprintf(admins, 200)},
 }
@@ -412,7 +422,7 @@ func TestWhoMayOperate(t *testing.T) {
 	}
 	for call, may := range operatorRights {
 		method, path, _ := strings.Cut(call, " ")
-		path = strings.NewReplacer("{event_id}", w.queued, "{node_id}", "none", "{key_id}", "none", "{session_id}", "none").Replace(path)
+		path = strings.NewReplacer("{event_id}", w.queued, "{node_id}", "none", "{key_id}", "none", "{session_id}", "none", "{staff_id}", "none").Replace(path)
 		allowed := func(a reply, who string) { a.require(a.status != 401 && a.status != 403, "denied to %s", who) }
 		allowed(must(local.try(method, path, nil, asOperator)), "this machine")
 		for _, c := range w.callers {
@@ -438,6 +448,7 @@ var operatorRights = map[string]string{
 	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins", "GET /payments/mismatches": "admins",
 	"GET /hooks/failed": "admins", "POST /hooks/retry": "admins", "POST /hooks/drop": "admins",
 	"GET /v1/keys": "admins", "POST /v1/keys": "admins", "DELETE /v1/keys/{key_id}": "admins", "GET /v1/audit": "admins",
+	"GET /v1/staff": "admins", "POST /v1/staff": "admins", "PATCH /v1/staff/{staff_id}": "admins", "DELETE /v1/staff/{staff_id}": "admins",
 	"GET /v1/sessions": "admins", "POST /v1/sessions": "admins", "DELETE /v1/sessions/{session_id}": "admins",
 	"GET /debug/pprof/": "admins", "GET /docs/": "admins", "GET /none": "admins", // not described, and closed all the same
 }

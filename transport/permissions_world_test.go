@@ -272,6 +272,9 @@ func (w *rightsWorld) state() string {
 			note([]any{hook.WebhookID, hook.Settings, hook.OldSecretExpiresAt}, nil)
 		}
 	}
+	note(w.e.VenueProfile(ctx, "hall"))
+	staff, err := w.e.Access().Staff(ctx)
+	note(staff[max(0, len(staff)-1):], err)
 	sessions, err := w.e.Access().Sessions(ctx)
 	note(sessions[:min(len(sessions), 1)], err) // a request is about the newest
 	keys, err := w.e.Access().Keys(w.Context())

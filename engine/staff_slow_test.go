@@ -1,0 +1,53 @@
+//go:build slow
+
+package engine_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/venue"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// TestFormerStaffDoNotWriteThroughALaggingNode: the node still accepts their sessions, but the event's group does not.
+func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
+	t.Parallel()
+	ctx, nodes := t.Context(), openCluster(t, 1)
+	event := newEvent(t, nodes[0], "2027-05-01")
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	acc, ids, callers := other.Access(), map[string]string{}, map[string]engine.Caller{}
+	for _, name := range []string{"removed", "retried", "demoted", "renamed"} {
+		ids[name] = must(lagging.Access().AddStaff(ctx, access.NewStaff{Email: name + "@example.org", Name: name, Role: access.BoxOffice}))(t).StaffID
+		link := must(acc.CreateLink(ctx, access.NewLink{Person: access.Person{Name: name, Role: access.BoxOffice, Subject: ids[name]}}))(t)
+		callers[name] = engine.Caller{Identity: must(lagging.Access().RecogniseSession(ctx, must(acc.SignInWithLink(ctx, link.Token))(t).Secret))(t)}
+	}
+	claimAs := func(name, seat string) error {
+		return errOf(lagging.Hold(engine.WithCaller(ctx, callers[name]), engine.HoldRequest{EventID: event, HolderID: name, SeatIDs: []string{seat}}))
+	}
+	noError(t, claimAs("removed", "A-2")) // caches the event and the cluster version, which a stalled replica cannot read
+	defer lagging.StallReplica(0)()
+
+	must(other.Parts().Replicas.Commit(ctx, 0, &directory.RemoveStaff{ID: ids["retried"]}))(t) // a removal that has failed halfway
+	noError(t, claimAs("retried", "A-3"))
+	noError(t, acc.RemoveStaff(ctx, ids["retried"]))
+	noError(t, acc.RemoveStaff(ctx, ids["removed"]))
+	must(acc.ChangeStaff(ctx, access.StaffChange{StaffID: ids["demoted"], Role: new(access.Door)}))(t)
+	must(acc.ChangeStaff(ctx, access.StaffChange{StaffID: ids["renamed"], Name: new("Ada")}))(t)
+	for _, name := range []string{"removed", "retried", "demoted"} {
+		wantRefusal(t, name, claimAs(name, "A-1"), access.ErrUnauthenticated)
+	}
+	noError(t, claimAs("renamed", "A-1"))
+}
+
+func TestStaffAndProfilesWaitForTheUpgrade(t *testing.T) {
+	t.Parallel()
+	ctx, e := t.Context(), start(t, newMembers(t, "a").old(raftfsm.Version16))
+	must(e.VenueProfile(ctx, "hall"))(t)
+	wantIs(t, "a profile", errOf(e.SetVenueProfile(ctx, venue.Profile{VenueID: "hall", Name: "Hall"})), engine.ErrOldNodes)
+	wantIs(t, "staff", errOf(e.Access().AddStaff(ctx, access.NewStaff{Email: "ada@example.org", Name: "Ada", Role: access.Door})), engine.ErrOldNodes)
+}
