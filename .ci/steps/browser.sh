@@ -45,12 +45,13 @@ shop() {
 	SHOP_PROJECT=$WORK/shop browser_suite proptest/browser/shop
 }
 
-# console uses every screen of the console.
+# console uses every screen of the console, with Mailpit as the mail server.
 console() {
+	have mailpit || conda_install mailpit=1.30.1
 	need_browser
 	need_console
 	go build -o "$WORK/mounted" ./proptest/browser/mounted
-	MOUNTED_PROGRAM=$WORK/mounted browser_suite $CONSOLE_APP/test
+	PATH=$PATH:$WORK/conda/bin MOUNTED_PROGRAM=$WORK/mounted browser_suite $CONSOLE_APP/test
 }
 
 # browser_benchmarks prints how fast the page and the console are. The console's figures are medians of CONSOLE_RUNS runs (default 1).

@@ -4,9 +4,10 @@
 //   USHER_PROGRAM=/path/to/usher node proptest/browser/page/purchase.test.js
 //
 // USHER_SCREENSHOTS names a directory for a picture of each state that a test inspects. USHER_TEST_TIMEOUT shortens the wait for
-// a failure, in milliseconds.
+// a failure, in milliseconds. Tests of mail need `mailpit` on the PATH.
 export * from './browser.js';
 export * from './buyer.js';
+export * from './mailpit.js';
 export * from './pixels.js';
 export * from './program.js';
 export * from './server.js';
