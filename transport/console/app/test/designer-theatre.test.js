@@ -142,7 +142,7 @@ test('a theatre of 600 seats is drawn, sold, and changed during the sale', async
   await user.click('button', 'Done');
   await user.click('link', 'Back to the chart');
   await user.click('link', 'Create an event');
-  await person.fill({ Name: 'Hamlet', Date: '2030-05-01', Time: '19:30', Premium: '55', Standard: '40', Balcony: '25', Box: '70' });
+  await person.fill({ Name: 'Hamlet', Venue: 'Lyric', Date: '2030-05-01', Time: '19:30', Premium: '55', Standard: '40', Balcony: '25', Box: '70' });
   await person.press('Create event');
   const address = await person.page.getByRole('link', { name: 'Open the buyers’ page' }).getAttribute('href');
   await buyer.page.goto(`${new URL(address, server.base)}#token=${buyerToken(await server.createKey('shop'), { holder_id: 'ada', events: [EVENT] })}`);

@@ -10,7 +10,7 @@ test('an event is created unpublished, published and postponed', async (t) => {
   const shop = await Person.arrive(t, server, { role: 'shop' });
   await shop.open('/events');
   await shop.follow('Create the first event');
-  await shop.fill({ Name: MARKUP, Date: '2030-05-01', Time: '19:30', Stalls: '40', Balcony: '25,50', Standing: '0', 'Sale ends': 'Before the event', 'Minutes before': 30 });
+  await shop.fill({ Name: MARKUP, Venue: 'Playhouse', Date: '2030-05-01', Time: '19:30', Stalls: '40', Balcony: '25,50', Standing: '0', 'Sale ends': 'Before the event', 'Minutes before': 30 });
   await shop.fill({ 'Most per buyer': 4, 'Keep unpublished for now': true, 'Use a waiting room': true, 'Admissions per minute': 60, 'Sale begins': '2030-01-10T10:00' });
   await shop.inspect('events-new');
   await shop.press('Create event');
@@ -111,7 +111,7 @@ test('staff who are limited to some events are offered nothing that covers whole
   await shop.page.reload();
   await shop.fill({ 'Search events': 'nothing has this' });
   await shop.sees('No events match');
-  assert.equal(await shop.page.getByRole('link', { name: /^(Till|Reports|Charts)$/ }).count(), 0);
+  assert.equal(await shop.page.getByRole('link', { name: /^(Till|Reports|Charts|Venues)$/ }).count(), 0);
 });
 
 test('the list has only the events of one’s venues, and a viewer can only look', async (t) => {

@@ -107,7 +107,7 @@ test('the guide leads from a picture of a plan to a chart on sale', async (t) =>
   await person.press(next());
   await person.follow(next());
   await person.follow(next());
-  await person.fill({ [next()]: 'Spring concert', [next()]: '2030-05-01', [next()]: '19:00', [next()]: 30, [next()]: 20 });
+  await person.fill({ [next()]: 'Spring concert', [next()]: 'Yunist', [next()]: '2030-05-01', [next()]: '19:00', [next()]: 30, [next()]: 20 });
   await person.press(next());
   await page.goto(await page.getByRole('link', { name: next() }).evaluate((link) => /** @type {HTMLAnchorElement} */ (link).href));
   await person.sees('Spring concert');

@@ -30,7 +30,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   await organiser.inspect('charts-one');
 
   await organiser.follow(next());
-  await organiser.fill({ [next()]: 'Opening night', [next()]: '2030-05-01', [next()]: '19:30', [next()]: 20, [next()]: 15, [next()]: 10 });
+  await organiser.fill({ [next()]: 'Opening night', [next()]: 'Town Hall', [next()]: '2030-05-01', [next()]: '19:30', [next()]: 20, [next()]: 15, [next()]: 10 });
   await organiser.press(next());
   await organiser.sees(next());
   await organiser.sees('0% of 110');

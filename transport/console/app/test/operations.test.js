@@ -22,6 +22,7 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
   const admin = await Person.arrive(t, server);
   await admin.inspectLoadingAndFailed('operations-checks', '/operations', /admin\/doctor/);
   await admin.sees(/The payment method sandbox is on/);
+  await admin.sees(/^Hamlet/); // nobody can buy it
   await admin.inspect('operations-checks');
   await until('the first snapshots', async () => (await server.call('GET', '/v1/admin/backup/status')).restorable);
   renameSync(store, `${store}.unmounted`);
@@ -49,14 +50,16 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
 
 test('an admin creates and revokes a key, and finds both in the audit log', async (t) => {
   const server = await Server.start(t);
+  await createEvent(server);
+  await server.call('PUT', '/v1/venues/arena', { name: 'City Arena' });
   const admin = await Person.arrive(t, server, { name: 'Ann' });
   await admin.inspectLoadingAndFailed('operations-keys', '/operations/keys', /v1\/keys/);
   await admin.press('New key');
-  await admin.fill({ Name: MARKUP, Role: 'Shop', Venues: 'playhouse, no/venue', 'Last valid day': '2040-01-31' });
+  await admin.fill({ Name: MARKUP, Role: 'Shop', 'All venues': false, 'Last valid day': '2040-01-31' });
   await admin.press('Create key');
-  await admin.sees(/^Venues: .* is not a valid venue: use 1 to 64 letters/);
+  await admin.sees('Choose at least one venue');
   await admin.inspect('operations-key-new');
-  await admin.fill({ Venues: 'playhouse; arena' });
+  await admin.fill({ playhouse: true, 'City Arena': true });
   await admin.press('Create key');
   const secret = await admin.page.getByLabel('Secret', { exact: true }).inputValue();
   await admin.inspect('operations-key-secret');

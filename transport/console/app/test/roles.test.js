@@ -23,6 +23,7 @@ function screens(event_id, booking_id, ticket_id) {
     { link: 'Reports', path: '/reports', roles: from('viewer'), call: ['GET', '/v1/venues/playhouse/report'] },
     { link: 'Door', path: '/door', roles: SCANNERS, call: ['POST', '/v1/checkins', { ticket: ticket_id }, { 'Idempotency-Key': 'scan' }], refusedAs: [409] },
     { link: 'Charts', path: '/charts', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse', PLAYHOUSE] },
+    { link: 'Venues', path: '/venues', roles: from('shop'), call: ['PUT', '/v1/venues/playhouse', { name: 'Playhouse' }] },
     { link: 'Operations', path: '/operations', roles: ['admin'], call: ['GET', '/v1/admin/cluster'] },
     { tab: 'Overview', path: tab, roles: from('viewer'), call: ['GET', `${event}/report`] },
     { tab: 'Map', path: `${tab}/map`, roles: from('viewer'), call: ['GET', `/v1/bookings?event_id=${event_id}&seat_id=A-1`] },
@@ -38,6 +39,7 @@ function screens(event_id, booking_id, ticket_id) {
     { path: '/charts/playhouse', button: 'Copy…', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse.copy?if_sha256=none', PLAYHOUSE] },
     { path: '/orders/import', roles: from('box-office'), call: ['PATCH', `/v1/bookings/${booking_id}`, { email: 'ada@example.org' }] },
     { path: '/operations/keys', roles: ['admin'], call: ['GET', '/v1/keys'] },
+    { path: '/operations/staff', roles: ['admin'], call: ['GET', '/v1/staff'] },
     { path: '/operations/sessions', roles: ['admin'], call: ['GET', '/v1/sessions'] },
     { path: `/orders/${booking_id}`, button: 'Refund', roles: from('box-office'), call: ['POST', `/v1/bookings/${booking_id}/reissue`, {}] },
     { path: `${tab}/map`, button: 'Block', roles: from('box-office'), call: ['POST', `${event}/seats`, { seat_ids: ['H-1'], action: 'block' }] },
@@ -104,7 +106,7 @@ test('another venue’s staff find nothing of this one', async (t) => {
     await person.sees(shown);
     assert.doesNotMatch(await person.page.locator('main').innerText(), /Hamlet|playhouse|80\.00/, path);
   }
-  for (const path of [`/events/${event_id}/orders`, '/charts/playhouse', '/charts/playhouse/design']) assert.equal(await isOffered(person, path), false, path);
+  for (const path of [`/events/${event_id}/orders`, '/venues/playhouse', '/venues/new/venue', '/charts/playhouse', '/charts/playhouse/design']) assert.equal(await isOffered(person, path), false, path);
   for (const { call, refusedAs = [403, 404] } of all.filter(({ call: [, path] }) => !path.startsWith('/v1/till'))) {
     const status = await statusOf(person, call);
     assert.ok(refusedAs.includes(status), `${call[0]} ${call[1]} got ${status}`);

@@ -95,10 +95,11 @@ test('a link replaces a session only after a click', async (t) => {
 
 test('an admin signs a door phone in with a QR code, and revokes it', async (t) => {
   const server = await Server.start(t);
+  await server.call('PUT', '/v1/venues/playhouse', { name: 'Playhouse' });
   const admin = await Person.arrive(t, server, { name: 'Grace' });
   await admin.inspectLoadingAndFailed('sessions', '/operations/sessions', /\/v1\/sessions$/);
   await admin.press('New sign-in link');
-  await admin.fill({ Name: MARKUP, Role: 'Door', Venues: 'playhouse', 'Stays signed in for': '7 days' });
+  await admin.fill({ Name: MARKUP, Role: 'Door', 'All venues': false, Playhouse: true, 'Stays signed in for': '7 days' });
   await admin.inspect('sessions-new-link');
   await admin.press('Create link');
   const code = admin.page.getByRole('img', { name: 'The link as a QR code' });

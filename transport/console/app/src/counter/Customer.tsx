@@ -25,6 +25,14 @@ export function orderDetails({ name, email, names, accepted }: Details, { checko
   };
 }
 
+/**
+ * Returns what a sale at the counter needs. The server requires the event's checkout settings only of buyers, so the counter applies
+ * them itself. But what guests must give in order to get their tickets online would only hold up the line.
+ */
+export function neededAtCounter({ checkout = {}, guest_checkout }: Api['Event']): Api['CheckoutSettings'] {
+  return guest_checkout ? { ticket_names: checkout.ticket_names } : checkout;
+}
+
 interface Props {
   event: Api['Event'];
   chart: NamedChart;
@@ -33,9 +41,10 @@ interface Props {
   onChange: (details: Details) => void;
 }
 
-/** Who buys. The server requires these fields only of buyers, so the counter applies the event's checkout settings itself. */
+/** Who buys. */
 export function Customer({ event, chart, hold, value, onChange }: Props) {
   const asked = event.checkout ?? {};
+  const needed = neededAtCounter(event);
   const need = (setting?: string) => (setting === 'required' ? { required: true, pattern: '.*\\S.*' } : { placeholder: t('Optional') });
   const places = !asked.ticket_names ? [] : [
     ...hold.seat_ids.map((id) => [id, chart.label(id)]),
@@ -45,13 +54,13 @@ export function Customer({ event, chart, hold, value, onChange }: Props) {
     <>
       <div class="fields">
         <div class="counter-keyed">
-          <TextField label={t('Name')} name="buyer_name" maxLength={128} {...need(asked.name)} value={value.name} onChange={(name) => onChange({ ...value, name })} />
+          <TextField label={t('Name')} name="buyer_name" maxLength={128} {...need(needed.name)} value={value.name} onChange={(name) => onChange({ ...value, name })} />
           <Key name="D" />
         </div>
-        <TextField label={t('E-mail')} name="email" type="email" maxLength={254} {...need(asked.email)} value={value.email} onChange={(email) => onChange({ ...value, email })} />
+        <TextField label={t('E-mail')} name="email" type="email" maxLength={254} {...need(needed.email)} value={value.email} onChange={(email) => onChange({ ...value, email })} />
         {places.map(([id, place]) => (
           <TextField
-            key={id} label={t('Name for {place}', { place })} name={`names.${id}`} maxLength={128} {...need(asked.ticket_names)}
+            key={id} label={t('Name for {place}', { place })} name={`names.${id}`} maxLength={128} {...need(needed.ticket_names)}
             value={Object.hasOwn(value.names, id) ? value.names[id] : ''} onChange={(name) => onChange({ ...value, names: { ...value.names, [id]: name } })}
           />
         ))}

@@ -6,7 +6,7 @@ import { formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { AmountField, askToDiscard, Badge, Button, Card, Notice, Problem, TextField, useEdits } from '../ui';
 import { Bill } from './Bill';
-import { Customer, NO_DETAILS, orderDetails } from './Customer';
+import { Customer, neededAtCounter, NO_DETAILS, orderDetails } from './Customer';
 import { hasCode } from './holding';
 import { PaymentChoice, paymentOf, type Tender } from './payment';
 import type { Sale } from './sale';
@@ -56,7 +56,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
     if (due && !chosen) return ['', t('Choose how the customer pays.')];
     if (due && chosen === 'cash' && received === undefined) return ['received', t('Enter the cash that you have received.')];
     if (due && chosen === 'cash' && received! < due.amount) return ['received', t('That is {amount} too little.', { amount: formatMoney({ ...due, amount: due.amount - received! }) })];
-    return event.checkout?.terms_url && !details.accepted ? ['accepted_terms', t('The customer must accept the terms.')] : undefined;
+    return neededAtCounter(event).terms_url && !details.accepted ? ['accepted_terms', t('The customer must accept the terms.')] : undefined;
   }
   const [field, lack] = missing() ?? [];
 

@@ -1,5 +1,9 @@
+import { Mail } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import type { Api } from '../api/types';
+import { SendDialog } from '../mail/SendDialog';
+import { useMailEnabled } from '../mail/sending';
 import type { NamedChart } from '../map/seats';
 import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
@@ -24,9 +28,17 @@ interface Props {
 export function Sold({ event, chart, sale, booking, received }: Props) {
   const [, navigate] = useLocation();
   const { booking_id, amount, tickets = [] } = booking;
-  const keys = { P: () => document.getElementById('counter-print')?.click(), N: () => sale.next(), O: () => navigate(orderPath(booking_id)) };
+  const mail = useMailEnabled();
+  const [email, setEmail] = useState(booking.email);
+  const [mailed, setMailed] = useState(event.mail_to === 'everyone');
+  const [mailing, setMailing] = useState(false);
+  function sent(changed: Api['Booking']) {
+    setEmail(changed.email);
+    setMailed(true);
+  }
+  const keys = { M: () => setMailing(Boolean(mail)), P: () => document.getElementById('counter-print')?.click(), N: () => sale.next(), O: () => navigate(orderPath(booking_id)) };
   return (
-    <Step keys={keys} start=".counter-result">
+    <Step keys={mailing ? {} : keys} start=".counter-result">
       <div class="counter-columns">
         <Card title={plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
           <div class="counter-result" tabIndex={-1} role="status">
@@ -37,12 +49,14 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
           </div>
           <div class="toolbar">
             <PrintButton id="counter-print" kind="primary" bookingId={booking_id} aria-keyshortcuts="P"><Key name="P" /></PrintButton>
+            {mail && <Button icon={Mail} aria-keyshortcuts="M" onClick={keys.M}>{t('E-mail tickets')}<Key name="M" /></Button>}
             <Button aria-keyshortcuts="N" onClick={keys.N}>{t('Next customer')}<Key name="N" /></Button>
             <div class="counter-paper"><PaperField /></div>
           </div>
         </Card>
         <Card title={t('Order {code}', { code: booking.code ?? '' })}>
           {booking.buyer_name && <p>{booking.buyer_name}</p>}
+          {mail && mailed && email && <p class="muted orders-text">{t('The tickets are being e-mailed to {address}.', { address: email })}</p>}
           <table class="counter-bill" aria-label={t('Tickets')}>
             <tbody>
               {tickets.map((ticket) => (
@@ -56,6 +70,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
           <div class="row"><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></div>
         </Card>
       </div>
+      {mailing && <SendDialog order={{ booking: { ...booking, email } }} onDone={sent} onClose={() => setMailing(false)} />}
     </Step>
   );
 }

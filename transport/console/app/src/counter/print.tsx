@@ -7,6 +7,8 @@ import { loadChart, type NamedChart } from '../map/seats';
 import { eventName, eventStart, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { ActionButton } from '../ui';
+import { readVenue, type Profile } from '../venues/known';
+import { loadLogo } from '../venues/logo';
 import { placeName, typeName } from './names';
 import { printOnly } from './sheet';
 
@@ -14,34 +16,49 @@ interface Printable {
   ticket: Api['SignedTicket'];
   event: Api['Event'];
   chart: NamedChart;
+  venue: Profile & { logo?: string };
   code: ReturnType<typeof readCode>;
 }
 
 /** How many QR codes are requested at once. A coach party has a hundred. */
 const AT_ONCE = 6;
 
+/** A ticket is valid without these, so a failure must not stop the printing. */
+async function loadVenue(venue_id: string): Promise<Printable['venue']> {
+  const profile = await readVenue(venue_id).catch(() => ({ venue_id }));
+  return { ...profile, logo: await loadLogo(profile).catch(() => undefined) };
+}
+
+async function loadEvent(event_id: string) {
+  const [event, venue] = await Promise.all([call('GET', '/v1/events/{event_id}', { path: { event_id } }), loadVenue(event_id.split(':')[0])]);
+  return { event, venue };
+}
+
 async function loadTickets(booking_id: string): Promise<Printable[]> {
   const { items } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
-  const events = new Map<string, Promise<Api['Event']>>();
+  const events = new Map<string, ReturnType<typeof loadEvent>>();
   async function load(ticket: Api['SignedTicket']): Promise<Printable> {
     const { event_id } = ticket;
-    if (!events.has(event_id)) events.set(event_id, call('GET', '/v1/events/{event_id}', { path: { event_id } }));
-    const [event, image] = await Promise.all([events.get(event_id)!, send('GET', '/v1/tickets/{ticket}/code', { path: { ticket: ticket.ticket_id }, query: { format: 'svg' } })]);
-    return { ticket, event, chart: await loadChart(event), code: readCode(await image.text()) };
+    if (!events.has(event_id)) events.set(event_id, loadEvent(event_id));
+    const [{ event, venue }, image] = await Promise.all([events.get(event_id)!, send('GET', '/v1/tickets/{ticket}/code', { path: { ticket: ticket.ticket_id }, query: { format: 'svg' } })]);
+    return { ticket, event, venue, chart: await loadChart(event), code: readCode(await image.text()) };
   }
   const all: Printable[] = [];
   for (let i = 0; i < items.length; i += AT_ONCE) all.push(...await Promise.all(items.slice(i, i + AT_ONCE).map(load)));
   return all;
 }
 
-function Ticket({ ticket, event, chart, code, number, count }: Printable & { number: number; count: number }) {
+function Ticket({ ticket, event, venue, chart, code, number, count }: Printable & { number: number; count: number }) {
   const details = [typeName(event, ticket.ticket_type), ticket.price && formatMoney(ticket.price)];
   return (
     <article class="print-ticket">
       <div>
         <h2>{eventName(event)}</h2>
         <p>{eventStart(event)}</p>
-        <p>{chart.chart.name || event.venue_id}</p>
+        <div class="print-venue">
+          {venue.logo && <img src={venue.logo} alt="" />}
+          <p>{venue.name || chart.chart.name || event.venue_id}<small>{venue.address?.replaceAll('\n', ', ')}</small></p>
+        </div>
         <p class="print-place">{placeName(chart, ticket)}</p>
         {ticket.name && <p>{ticket.name}</p>}
         <p>{details.filter(Boolean).join(' · ')}</p>

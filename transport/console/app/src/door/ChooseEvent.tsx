@@ -10,6 +10,7 @@ import { doorPath } from '../shell/paths';
 import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Card, Empty, Loaded, Notice, Page, SearchField, TextField } from '../ui';
+import { venueName } from '../venues/known';
 import { dayOf, HOUR } from './day';
 import { isPending } from './model';
 import { mayScanFor, scans } from './queue';
@@ -40,7 +41,7 @@ function Events({ title, events, onRemove }: { title: string; events: Event[]; o
           <li key={event.event_id}>
             <div>
               <Link href={doorPath(event.event_id)}>{eventName(event)}</Link>
-              <small class="muted">{eventStart(event)} · {event.venue_id}</small>
+              <small class="muted">{eventStart(event)} · {venueName(event.venue_id)}</small>
             </div>
             {onRemove && <ActionButton kind="quiet" icon={Trash2} aria-label={t('Remove the list of {event} from this phone', { event: eventName(event) })} action={() => onRemove(event)} />}
             <ChevronRight size={18} aria-hidden />

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { WhoIsTold } from '../mail/WhoIsTold';
 import { may } from '../session/caller';
 import { owedOrdersPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
@@ -31,6 +32,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
           <>
             {first && <CheckField label={t('Cancel and refund all orders')} value={refund} onChange={setRefund} />}
             {refund ? <Consequences {...cancellation!} /> : <Notice tone="warn">{plural('{n} order stays as it is. You can refund it later.', '{n} orders stay as they are. You can refund them later.', cancellation!.bookings)}</Notice>}
+            {first && <WhoIsTold event={event} />}
           </>
         )}
       </Loaded>

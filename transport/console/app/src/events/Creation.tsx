@@ -34,7 +34,8 @@ export function useCreation(venue: string) {
 
   async function create(slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
     for (const slot of slots.filter((one) => !resultOf(one)?.event)) {
-      const result: Result = await createInSlot(specOf(slot), `${formKey}-${idOf(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
+      const spec = specOf(slot);
+      const result: Result = await createInSlot(spec, `${formKey}-${spec.venue_id}:${slotKey(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
       results.set(idOf(slot), result);
       setRound((n) => n + 1);
       if (result.error && (slots.length === 1 || !concernsDate(result.error))) throw result.error;

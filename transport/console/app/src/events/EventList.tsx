@@ -10,9 +10,10 @@ import { eventPath } from '../shell/paths';
 import { eventName, eventStart, formatPercent } from '../text/format';
 import { t } from '../text/t';
 import { Button, Empty, LinkButton, Loaded, Meter, Notice, Page, PagedTable, SearchField, SelectField, type Column } from '../ui';
+import { useVenues, venueName } from '../venues/known';
 import { placesOf, soldShare } from './counts';
 import { EventStatus } from './EventStatus';
-import { listEvents, useVenues, type Period } from './lists';
+import { listEvents, type Period } from './lists';
 
 const UNFILTERED = { search: '', venue: '', period: 'upcoming' as Period, status: '' as '' | 'open' | 'unpublished' | 'cancelled' | 'ended' };
 
@@ -30,7 +31,7 @@ export function EventList() {
   const columns: (Column<Api['Event']> | false)[] = [
     { title: t('Event'), cell: (event) => <Link href={eventPath(event.event_id)}>{eventName(event)}</Link> },
     { title: t('Begins'), cell: eventStart },
-    several && { title: t('Venue'), minor: true, cell: (event) => event.venue_id },
+    several && { title: t('Venue'), minor: true, cell: (event) => venueName(event.venue_id) },
     { title: t('Status'), cell: (event) => <EventStatus event={event} /> },
     { title: t('Sold'), end: true, minor: true, cell: (event) => <Sold event={event} /> },
   ];
@@ -38,7 +39,7 @@ export function EventList() {
     <Page title={t('Events')} actions={may('make') && <LinkButton kind="primary" icon={Plus} href="/events/new">{t('New event')}</LinkButton>}>
       <div class="toolbar">
         <SearchField label={t('Search events')} value={search} onChange={(text) => filter({ search: text })} />
-        {several && <SelectField label={t('Venue')} hideLabel value={venue} onChange={(id) => filter({ venue: id })} options={[['', t('All venues')], ...venues.map((id): [string, string] => [id, id])]} />}
+        {several && <SelectField label={t('Venue')} hideLabel value={venue} onChange={(id) => filter({ venue: id })} options={[['', t('All venues')], ...venues]} />}
         <SelectField<Period> label={t('Dates')} hideLabel value={period} onChange={(one) => filter({ period: one })} options={[['upcoming', t('Upcoming')], ['past', t('Past')], ['all', t('All dates')]]} />
         <SelectField
           label={t('Status')} hideLabel value={status} onChange={(one) => filter({ status: one, period: one === 'ended' ? 'past' : period })}

@@ -1,10 +1,9 @@
 import type { Api } from '../api/types';
 import { eventName, eventStart } from '../text/format';
 import { t } from '../text/t';
+import { venueName } from '../venues/known';
 import { listEvents } from './lists';
 import { Picker, type PickerProps } from './Picker';
-
-export { useVenues } from './lists';
 
 interface Props extends PickerProps<Api['Event']> {
   /** Offers only the events of this venue. */
@@ -30,7 +29,7 @@ export function EventPicker({ venueId, upcoming, ...picker }: Props) {
       search={search}
       inputs={[venueId, upcoming]}
       text={(event) => `${eventName(event)} · ${eventStart(event)}`}
-      option={(event) => [eventName(event), [eventStart(event), event.venue_id, event.status === 'cancelled' && t('Cancelled')].filter(Boolean).join(' · ')]}
+      option={(event) => [eventName(event), [eventStart(event), venueName(event.venue_id), event.status === 'cancelled' && t('Cancelled')].filter(Boolean).join(' · ')]}
     />
   );
 }

@@ -6,28 +6,33 @@ import { useLoad } from '../api/load';
 import { findChart } from '../charts/lists';
 import { NewChartLinks } from '../charts/NewChartLinks';
 import { useChart } from '../map/seats';
-import { caller } from '../session/caller';
+import { caller, hasWholeVenues } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName } from '../text/format';
 import { plural, t } from '../text/t';
 import { Card, Empty, Form, InputError, Loaded, Notice, Page, toast } from '../ui';
+import { findOrCreateVenue } from '../venues/create';
+import { listVenues } from '../venues/known';
+import { meantBy, type Named } from '../venues/naming';
 import { SlotTable, useCreation } from './Creation';
 import { MAX_SLOTS } from './dates';
 import { DatesField, newDates, slotsOf } from './DatesField';
 import { TimeZoneField } from './fields';
+import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { copyOf, newPlan, specOf, type Plan } from './plan';
-import { BasicFields, PriceFields, RoomFields, SaleFields } from './PlanFields';
+import { BasicFields, editingOf, PriceFields, RoomFields, SaleFields } from './PlanFields';
+import { labelOf, VenueField, venueOfChart } from './VenueField';
 import { warningText } from './Warnings';
 
 /** `?copy=` names an event to copy, and `?chart=` the chart to begin with. */
 export function NewEvent() {
   const search = useSearch();
   const query = new URLSearchParams(search);
-  const load = useLoad((signal) => firstPlan(query.get('copy'), query.get('chart'), signal), [search]);
+  const load = useLoad((signal) => startOf(query.get('copy'), query.get('chart'), signal), [search]);
   return (
     <Page title={query.has('copy') ? t('Copy an event') : t('New event')}>
       <Loaded load={load}>
-        {(plan) => plan ? <PlanForm key={search} first={plan} /> : (
+        {(start) => start ? <PlanForm key={search} {...start} /> : (
           <Empty icon={LayoutGrid} title={t('An event needs a chart')}>
             <p>{t('A chart has the seats and standing areas of your venue. A draft counts once it is published.')}</p>
             <NewChartLinks />
@@ -38,26 +43,40 @@ export function NewEvent() {
   );
 }
 
-/** Returns what the form begins with, or null if there is no chart to choose. */
-async function firstPlan(copy: string | null, chartId: string | null, signal: AbortSignal): Promise<Plan | null> {
-  if (copy) {
-    const source = await call('GET', '/v1/events/{event_id}', { path: { event_id: copy }, signal });
-    return copyOf(source, (await findChart(source.chart_id, signal)) ?? { chart_id: source.chart_id, sha256: source.chart_sha256 }); // the chart may be another venue's
-  }
-  const [charts, venues] = await Promise.all([call('GET', '/v1/charts', { query: { limit: 1 }, signal }), call('GET', '/v1/venues', { query: { limit: 1 }, signal })]);
-  if (charts.items.length === 0) return null;
-  const chart = chartId ? await findChart(chartId, signal) : charts.next ? undefined : charts.items[0];
-  const onlyVenue = venues.next ? undefined : venues.items[0]?.venue_id;
-  const guess = caller.value?.venues?.length ? '' : (chart?.chart_id.split('.')[0] ?? '');
-  return newPlan(onlyVenue ?? guess, Intl.DateTimeFormat().resolvedOptions().timeZone, chart);
+interface Start {
+  first: Plan;
+  venues: Named[];
+  /** The label of the venue that the copied event or the first chart belongs to. */
+  firstVenue: string;
 }
 
-function PlanForm({ first }: { first: Plan }) {
+/** Returns what the form begins with, or null if there is no chart to choose. */
+async function startOf(copy: string | null, chartId: string | null, signal: AbortSignal): Promise<Start | null> {
+  const listed = hasWholeVenues() ? listVenues(signal) : (caller.value?.venues ?? []).map((venue_id) => ({ venue_id }));
+  if (copy) {
+    const [source, venues] = await Promise.all([call('GET', '/v1/events/{event_id}', { path: { event_id: copy }, signal }), listed]);
+    const first = copyOf(source, (await findChart(source.chart_id, signal)) ?? { chart_id: source.chart_id, sha256: source.chart_sha256 }); // the chart may be another venue's
+    return { first, venues, firstVenue: labelOf(source.venue_id, venues) };
+  }
+  const [charts, venues] = await Promise.all([call('GET', '/v1/charts', { query: { limit: 1 }, signal }), listed]);
+  if (charts.items.length === 0) return null;
+  const chart = chartId ? await findChart(chartId, signal) : charts.next ? undefined : charts.items[0];
+  return { first: newPlan(Intl.DateTimeFormat().resolvedOptions().timeZone, chart), venues, firstVenue: await venueOfChart(chart?.chart_id, venues, signal) };
+}
+
+function PlanForm({ first, venues, firstVenue }: Start) {
   const [plan, setPlan] = useState(first);
+  const [typedVenue, setTypedVenue] = useState<string>();
+  const chartId = plan.chart?.chart_id;
+  const keepsVenue = Boolean(first.source) || chartId === first.chart?.chart_id;
+  const suggested = useLoad(async (signal) => (keepsVenue ? '' : venueOfChart(chartId, venues, signal)), [chartId]);
+  const venue = typedVenue ?? (keepsVenue ? firstVenue : (suggested.value ?? ''));
+  const meant = meantBy(venue, venues);
+  const venueId = meant.length === 1 ? meant[0] : undefined;
   const [dates, setDates] = useState(newDates(first.source?.show_time));
   const [, navigate] = useLocation();
   const chart = useChart(plan.chart && { chart_id: plan.chart.chart_id, chart_sha256: plan.chart.sha256 });
-  const { create, resultOf } = useCreation(plan.venue);
+  const { create, resultOf } = useCreation(venueId ?? venue);
   const change = (more: Partial<Plan>) => setPlan({ ...plan, ...more });
   const slots = slotsOf(dates);
   const left = slots.filter((slot) => !resultOf(slot)?.event).length;
@@ -68,7 +87,8 @@ function PlanForm({ first }: { first: Plan }) {
     if (slots.length > MAX_SLOTS) throw new InputError('', t('Create at most {n} events at once.', { n: MAX_SLOTS }));
     if (!chart.value) throw new InputError('chart_id', t('The chart is still loading.'));
     const categories = chart.value.chart.categories.map((category) => category.name);
-    await create(slots, (slot) => specOf(plan, categories, slot));
+    const id = venueId ?? await findOrCreateVenue(venue);
+    await create(slots, (slot) => specOf(plan, id, categories, slot));
     const event = resultOf(slots[0])?.event;
     if (many || !event) return;
     toast(t('The event is created.'));
@@ -80,7 +100,10 @@ function PlanForm({ first }: { first: Plan }) {
       {first.source && <Notice>{t('The copy gets the prices, ticket types, fees and settings of {name}. It gets no orders, vouchers, blocks or channel seats.', { name: eventName(first.source) })}</Notice>}
       <div class="columns">
         <div class="stack">
-          <Card title={t('Event')}><BasicFields {...{ plan, change }} /></Card>
+          <Card title={t('Event')}>
+            <BasicFields {...{ plan, change }} />
+            <VenueField venues={venues} value={venue} onChange={setTypedVenue} />
+          </Card>
           <Card title={t('When')}>
             <DatesField value={dates} onChange={setDates} />
             <TimeZoneField value={plan.timezone} onChange={(timezone) => change({ timezone })} />
@@ -95,6 +118,10 @@ function PlanForm({ first }: { first: Plan }) {
             <RoomFields {...{ plan, change }} />
           </Card>
         </div>
+      </div>
+      <div class="columns">
+        <OnlineCard {...editingOf({ plan, change })} venueId={venueId} hasRoom={Boolean(plan.room)} />
+        <CheckoutCard {...editingOf({ plan, change })} />
       </div>
       {many && slots.length > 0 && (
         <Card title={slots.length > MAX_SLOTS ? t('More than {n} dates', { n: MAX_SLOTS }) : plural('{n} date', '{n} dates', slots.length)}>

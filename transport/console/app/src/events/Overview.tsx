@@ -1,15 +1,15 @@
 // An event's Overview tab: its sales, the settings of the sale, and actions such as publishing, postponing and cancelling.
-import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Globe, Link2, Trash2, XCircle } from 'lucide-preact';
+import { CalendarClock, Copy, Eye, EyeOff, Globe, Trash2, XCircle } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import type { Attempt } from '../api/action';
-import { BASE } from '../api/base';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { may } from '../session/caller';
 import { ChartName } from '../shell/names';
 import { eventPath, owedOrdersPath } from '../shell/paths';
+import { PublicLink } from '../shell/PublicLink';
 import type { EventTabProps } from '../shell/screens';
 import { eventStart, formatDateTime, formatMoney, formatNumber, formatPercent } from '../text/format';
 import { plural, t } from '../text/t';
@@ -19,6 +19,7 @@ import { placesOf, soldShare } from './counts';
 import { DeleteDialog, PostponeDialog, TimeZoneDialog } from './dialogs';
 import { saveChange } from './draft';
 import { editable } from './editable';
+import { NobodyCanBuy } from './NobodyCanBuy';
 import './events.css';
 
 export function Overview(tab: EventTabProps) {
@@ -34,7 +35,7 @@ export function Overview(tab: EventTabProps) {
       )}
       <Figures event={event} />
       <div class="columns">
-        <Sale event={event} />
+        <Sale {...tab} />
         {may('make') && <Manage {...tab} />}
       </div>
     </div>
@@ -74,11 +75,10 @@ function Refunds({ event, total: { refunded, owed } }: { event: Api['Event']; to
   );
 }
 
-function Sale({ event }: { event: Api['Event'] }) {
-  const address = `${location.origin}${BASE}/?event=${encodeURIComponent(event.event_id).replaceAll('%3A', ':')}`;
+function Sale(tab: EventTabProps) {
+  const { event } = tab;
   const prices = Object.values(event.prices ?? {}).sort((a, b) => a.amount - b.amount).map(formatMoney);
   const limit = event.limits?.per_holder;
-  const copy = () => navigator.clipboard.writeText(address).then(() => toast(t('The link is copied.')));
   return (
     <Card title={t('Sale')}>
       <Facts
@@ -87,17 +87,14 @@ function Sale({ event }: { event: Api['Event'] }) {
           [t('Sale begins'), formatDateTime(event.onsale_at ?? event.created_at, event.timezone)],
           [t('Sale ends'), event.offsale_at ? formatDateTime(event.offsale_at, event.timezone) : t('Never')],
           [t('Prices'), prices.length === 0 ? t('Free') : [...new Set([prices[0], prices.at(-1)])].join(' – ')],
+          [t('Online'), event.guest_checkout && (event.confirm_email ? t('Guests can buy, with a confirmed e-mail address') : t('Guests can buy'))],
           [t('Limit'), limit && plural('{n} ticket per buyer', '{n} tickets per buyer', limit)],
           [t('Waiting room'), event.waiting_room ? <Link href={eventPath(event.event_id, 'onsale')}>{t('Watch the on-sale')}</Link> : t('None')],
           [t('Chart'), <ChartName key="chart" id={event.chart_id} />],
         ]}
       />
-      {!event.unpublished && (
-        <div class="row">
-          <a class="button plain" href={address} target="_blank" rel="noreferrer"><ExternalLink size={16} aria-hidden />{t('Open the buyers’ page')}</a>
-          {isSecureContext && <ActionButton icon={Link2} action={copy}>{t('Copy its link')}</ActionButton>}
-        </div>
-      )}
+      <NobodyCanBuy {...tab} />
+      {!event.unpublished && <PublicLink query={{ event: event.event_id }}>{t('Open the buyers’ page')}</PublicLink>}
     </Card>
   );
 }

@@ -5,12 +5,10 @@ import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
 import { DRAW_PATH } from '../charts/lists';
 import type { Chart } from '../map/seats';
-import { caller } from '../session/caller';
 import { t } from '../text/t';
-import { CheckField, NumberField, SelectField, TextField, useId } from '../ui';
+import { CheckField, NumberField, SelectField, TextField } from '../ui';
 import { currencyIn, inCurrency, type Editing } from './editable';
 import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
-import { useVenues } from './lists';
 import { entry, withEntry } from './patch';
 import type { Plan } from './plan';
 
@@ -19,22 +17,14 @@ interface Props {
   change: (more: Partial<Plan>) => void;
 }
 
-const editingOf = ({ plan, change }: Props): Editing => ({ value: plan.settings, set: (more) => change({ settings: { ...plan.settings, ...more } }) });
+export const editingOf = ({ plan, change }: Props): Editing => ({ value: plan.settings, set: (more) => change({ settings: { ...plan.settings, ...more } }) });
 
 export function BasicFields({ plan, change }: Props) {
   const { value, set } = editingOf({ plan, change });
-  const own = caller.value?.venues ?? [];
-  const known = useVenues().value ?? [];
-  const list = useId();
-  const venue = { label: t('Venue'), name: 'venue_id', required: true, value: plan.venue, onChange: (id: string) => change({ venue: id }) };
   return (
     <>
       <TextField label={t('Name')} name="name" required maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name })} />
       <ChartPicker label={t('Chart')} name="chart_id" hint={<Link href={DRAW_PATH}>{t('Draw a new chart')}</Link>} required value={plan.chart} onChange={(chart) => change({ chart })} />
-      {own.length > 0
-        ? <SelectField {...venue} options={[['', t('Choose…')], ...own.map((id): [string, string] => [id, id])]} />
-        : <TextField {...venue} list={list} pattern="[A-Za-z0-9._\-]+" maxLength={64} hint={t('A short name without spaces, such as town-hall. Keys and reports go by it.')} />}
-      <datalist id={list}>{known.map((id) => <option key={id} value={id} />)}</datalist>
     </>
   );
 }

@@ -13,6 +13,7 @@ import { SettingsForm } from './draft';
 import type { Editing } from './editable';
 import { DateFields, LimitFields, SaleBeginsField, SaleEndsField } from './fields';
 import { MoveDialog } from './MoveDialog';
+import { CheckoutCard, OnlineCard } from './OnlineFields';
 import './events.css';
 
 export function Settings(tab: EventTabProps) {
@@ -29,9 +30,12 @@ export function Settings(tab: EventTabProps) {
                 <DateFields {...editing} />
                 <small class="muted">{t('All times are those of {zone}. Tickets stay valid if the date changes.', { zone: event.timezone.replaceAll('_', ' ') })}</small>
               </Card>
-              <Checkout {...editing} />
+              <OnlineCard {...editing} venueId={event.venue_id} hasRoom={Boolean(event.waiting_room)} hasOrders={placesOf(event).sold > 0} />
             </div>
-            <Sale {...editing} />
+            <div class="stack">
+              <Sale {...editing} />
+              <CheckoutCard {...editing} />
+            </div>
           </div>
         )}
       </SettingsForm>
@@ -67,28 +71,6 @@ function Sale({ value, set }: Editing) {
         options={[['', t('Tickets stay valid')], ['open', t('Cancel the order at once')], ['lost', t('Cancel it if the dispute is lost')]]}
       />
       <CheckField label={t('Keep the basket after a declined card')} value={Boolean(value.keep_after_decline)} onChange={(on) => set({ keep_after_decline: on || undefined })} />
-    </Card>
-  );
-}
-
-function Checkout({ value: { checkout }, set }: Editing) {
-  const ask = (key: 'email' | 'name' | 'ticket_names', label: string) => (
-    <SelectField<'' | 'optional' | 'required'>
-      label={label} name={`checkout.${key}`} value={checkout[key] ?? ''} onChange={(how) => set({ checkout: { ...checkout, [key]: how || undefined } })}
-      options={[['', t('Not asked')], ['optional', t('Optional')], ['required', t('Required')]]}
-    />
-  );
-  return (
-    <Card title={t('What buyers are asked')}>
-      <div class="fields events-narrow">
-        {ask('email', t('E-mail address'))}
-        {ask('name', t('Buyer’s name'))}
-        {ask('ticket_names', t('Names on tickets'))}
-      </div>
-      <TextField
-        label={t('Link to your terms')} name="checkout.terms_url" hint={t('If there is one, buyers must accept them.')} maxLength={512} placeholder="https://"
-        value={checkout.terms_url ?? ''} onChange={(url) => set({ checkout: { ...checkout, terms_url: url.trim() || undefined } })}
-      />
     </Card>
   );
 }

@@ -4,6 +4,7 @@ import { useLocation } from 'wouter-preact';
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
+import { WhoIsTold } from '../mail/WhoIsTold';
 import type { EventTabProps } from '../shell/screens';
 import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
@@ -36,7 +37,8 @@ export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: (
         <SettingsForm {...tab} submit={t('Postpone')} onSaved={(found) => (found.length > 0 ? setWarnings(found) : onClose())}>
           {(editing) => (
             <>
-              {sold > 0 && <p>{plural('{n} ticket stays valid for the new date. Usher does not tell its buyer.', '{n} tickets stay valid for the new date. Usher does not tell their buyers.', sold)}</p>}
+              {sold > 0 && <p>{plural('{n} ticket stays valid for the new date.', '{n} tickets stay valid for the new date.', sold)}</p>}
+              {sold > 0 && <WhoIsTold event={tab.event} />}
               <DateFields {...editing} />
               {!endsWithDay(tab.event) && <SaleEndsField {...editing} />}
             </>

@@ -7,10 +7,10 @@ import { entry, isMoney, mapValues, withEntry } from './patch';
 /** Times are local, and maps are never absent, so that emptying one patches only the entries that the form has seen. */
 export function editable(event: Partial<Api['Event']>) {
   const local = (moment?: string) => moment && localTimeOf(moment, event.timezone);
-  const { name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished } = event;
+  const { name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to } = event;
   const { prices = {}, ticket_types = {}, channel_prices = {}, seat_prices = {}, fees = {}, ticket_rules = {}, reserved_types = {}, ticket_type_info = {}, limits = {}, checkout = {} } = event;
   return {
-    name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished,
+    name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to,
     prices, ticket_types, channel_prices, seat_prices, fees, ticket_rules, reserved_types, ticket_type_info, limits, checkout,
     onsale_at: local(event.onsale_at), offsale_at: local(event.offsale_at),
   };
@@ -22,6 +22,20 @@ export type Editable = ReturnType<typeof editable>;
 export interface Editing {
   value: Editable;
   set: (change: Partial<Editable>) => void;
+}
+
+/**
+ * Switches guest checkout on, with the settings that suit it. `terms` are the venue's. Who gets mail stays as it is once there are
+ * orders, since `everyone` would write to all earlier buyers.
+ */
+export function forGuests(settings: Editable, terms: string | undefined, hasOrders: boolean): Editable {
+  const { checkout, mail_to } = settings;
+  return {
+    ...settings,
+    guest_checkout: true,
+    mail_to: mail_to ?? (hasOrders ? undefined : 'everyone'),
+    checkout: { ...checkout, email: 'required', name: 'required', terms_url: checkout.terms_url ?? (terms || undefined) },
+  };
 }
 
 /** Returns the currency of the first money in a value. An event has only one. */

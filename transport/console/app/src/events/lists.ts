@@ -1,23 +1,8 @@
-// Lists the caller's venues and events.
+// Lists the caller's events.
 import { call } from '../api/client';
-import { useLoad, type Load } from '../api/load';
 import type { Query } from '../api/types';
 import { localTimeOf } from '../text/format';
 import { addDays } from './dates';
-
-/** The ids of the caller's venues, sorted: those of the key or, if it has all, those with an event. */
-export function useVenues(): Load<string[]> {
-  return useLoad(async (signal) => {
-    const venues: string[] = [];
-    let after: string | undefined;
-    do {
-      const page = await call('GET', '/v1/venues', { query: { after, limit: 1000 }, signal });
-      venues.push(...page.items.map((venue) => venue.venue_id));
-      after = page.next;
-    } while (after);
-    return venues;
-  }, []);
-}
 
 export type Period = 'upcoming' | 'past' | 'all';
 

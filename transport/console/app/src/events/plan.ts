@@ -7,7 +7,6 @@ import { diff, isEmpty } from './patch';
 export type ChosenChart = Pick<Api['ListedChart'], 'chart_id' | 'sha256' | 'name'>;
 
 export interface Plan {
-  venue: string;
   timezone: string;
   chart?: ChosenChart;
   settings: Editable;
@@ -19,8 +18,8 @@ export interface Plan {
   source?: Api['Event'];
 }
 
-export function newPlan(venue: string, timezone: string, chart?: ChosenChart): Plan {
-  return { venue, timezone, chart, settings: editable({}), saleEnd: 'day', minutes: 0 };
+export function newPlan(timezone: string, chart?: ChosenChart): Plan {
+  return { timezone, chart, settings: editable({ checkout: { email: 'optional', name: 'optional' } }), saleEnd: 'day', minutes: 0 };
 }
 
 /** Copies an event's settings, except for its dates. A sale that ends on the event's day ends as long before each copy. */
@@ -29,7 +28,7 @@ export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   const minutes = Math.round((Date.parse(source.starts_at) - Date.parse(source.offsale_at ?? '')) / 60_000);
   const relative = minutes >= 0 && minutes <= 24 * 60 && settings.offsale_at !== `${addDays(source.event_date, 1)}T00:00`;
   return {
-    ...newPlan(source.venue_id, source.timezone, chart),
+    ...newPlan(source.timezone, chart),
     ...(relative && { saleEnd: 'before', minutes }),
     settings: { ...settings, onsale_at: undefined, offsale_at: undefined },
     room: source.waiting_room,
@@ -37,7 +36,7 @@ export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   };
 }
 
-export function specOf({ venue, timezone, chart, settings, saleEnd, minutes = 0, room, source }: Plan, categories: string[], slot: Slot): Api['EventSpec'] {
+export function specOf({ timezone, chart, settings, saleEnd, minutes = 0, room, source }: Plan, venue: string, categories: string[], slot: Slot): Api['EventSpec'] {
   const known = onlyCategories(settings, categories);
   if (chart?.chart_id !== source?.chart_id) known.seat_prices = {};
   const given = Object.entries(diff({}, known)).filter(([, value]) => typeof value !== 'object' || !isEmpty(value ?? undefined)); // the API rejects empty limits

@@ -4,7 +4,8 @@ import { call } from '../api/client';
 import { useLoad, usePages, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { EventPicker } from '../events/EventPicker';
-import { ChartName, EventName, OrderLink } from '../shell/names';
+import { sellerName } from '../orders/words';
+import { ChartName, EventName, OrderLink, StaffName, VenueName } from '../shell/names';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Details, Empty, PagedTable, SearchField, SelectField, TextField } from '../ui';
@@ -60,11 +61,11 @@ export function Audit() {
   );
 }
 
-const whoOf = (entry: Entry) => entry.name ?? t('Not signed in');
+const whoOf = (entry: Entry) => sellerName(entry.name) || t('Not signed in');
 
 function Action({ entry, keys }: { entry: Entry; keys?: Api['Key'][] }) {
   const { kind, id } = subjectOf(entry);
-  const Name = kind && { events: EventName, bookings: OrderLink, charts: ChartName }[kind];
+  const Name = kind && { events: EventName, bookings: OrderLink, charts: ChartName, venues: VenueName, staff: StaffName }[kind];
   return (
     <div class="operations-action">
       <small class="muted operations-phone">{whoOf(entry)} · {formatDateTime(entry.at)}</small>

@@ -1,7 +1,10 @@
 import { CircleCheck, CircleHelp, RefreshCw, TriangleAlert } from 'lucide-preact';
+import { Link } from 'wouter-preact';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { EventName } from '../shell/names';
+import { eventPath } from '../shell/paths';
 import { inStaffWords } from '../text/server';
 import { plural, t } from '../text/t';
 import { Button, Card, Details, Loaded, Notice } from '../ui';
@@ -35,6 +38,18 @@ export function Checks() {
 /** Rewords a finding for staff. A flag such as --some-flag becomes “some flag”. */
 const findingText = ({ text }: Api['Finding']) => inStaffWords(text.replace(/--([a-z][a-z-]*)/g, (_, flag: string) => `“${flag.replaceAll('-', ' ')}”`));
 
+/** A finding that ends with a list of events' ids gets their names, as links. */
+function FindingText({ finding }: { finding: Api['Finding'] }) {
+  const [, text, list] = /^(.*:) ((?:[\w.-]+:\d{4}-[\d:_-]+(?:, )?)+(?:\d+ more)?)\.$/.exec(finding.text) ?? [];
+  if (!list) return <p>{findingText(finding)}</p>;
+  return (
+    <>
+      <p>{findingText({ ...finding, text })}</p>
+      {list.split(', ').map((id) => <p key={id}>{id.includes(':') ? <Link href={eventPath(id)}><EventName id={id} /></Link> : id}</p>)}
+    </>
+  );
+}
+
 function Findings({ title, findings }: { title: string; findings: Api['Finding'][] }) {
   if (findings.length === 0) return null;
   return (
@@ -46,7 +61,7 @@ function Findings({ title, findings }: { title: string; findings: Api['Finding']
             <li key={i} data-state={finding.state} data-required={Boolean(finding.required)}>
               <Icon size={18} aria-hidden />
               <div>
-                <p>{findingText(finding)}</p>
+                <FindingText finding={finding} />
                 <Details items={[[t('Finding'), findingText(finding) !== finding.text && finding.text], [t('What to do'), finding.do]]} />
               </div>
             </li>

@@ -3,11 +3,15 @@ import { useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { SalesThatWouldStop } from '../events/NobodyCanBuy';
 import { caller } from '../session/caller';
 import { roles } from '../session/roles';
+import { options, refresh, signIn } from '../session/state';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Button, CheckField, Confirm, Details, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
+import { scopeText } from '../venues/known';
+import { ScopeField, venuesOf, type Scope } from '../venues/ScopeField';
 import { Secrets } from './Secrets';
 
 type Key = Api['Key'];
@@ -21,15 +25,19 @@ export function Keys() {
   const [creating, setCreating] = useState(false);
   const [created, setCreated] = useState<Api['NewKey']>();
   const [revoking, setRevoking] = useState<Key>();
+  const first = load.value?.items.length === 0;
 
   async function revoke(key: Key, reason: string) {
     await call('DELETE', '/v1/keys/{key_id}', { path: { key_id: key.key_id }, reason });
     toast(t('The key is revoked.'));
     load.reload();
   }
-  function closeSecrets() {
+  /** The first key locks out a caller without a session. Any earlier call would therefore replace the secret by the sign-in screen. */
+  async function closeSecrets() {
     setCreated(undefined);
-    load.reload(); // only now: the first key locks out a caller without one, so an earlier reload would hide the secret
+    if (first && created?.role === 'admin' && !caller.value?.session_id && options.value?.sessions) return signIn({ key: created.secret }).catch(refresh);
+    if (first) await refresh();
+    load.reload();
   }
   return (
     <>
@@ -47,7 +55,7 @@ export function Keys() {
             columns={[
               { title: t('Name'), cell: (key) => <>{key.name} <KeyStatus status={key.status} /><Details items={[[t('Key id'), key.key_id]]} /></> },
               { title: t('Role'), cell: (key) => keyRoles()[key.role].name },
-              { title: t('Venues'), minor: true, cell: (key) => key.venues.join(', ') || t('All') },
+              { title: t('Venues'), minor: true, cell: (key) => scopeText(key.venues) },
               { title: t('Last used on this node'), minor: true, cell: (key) => key.last_used_at && formatDateTime(key.last_used_at) },
               { title: t('Expires'), minor: true, cell: (key) => (key.expires_at ? formatDateTime(key.expires_at) : t('Never')) },
               { title: t('Actions'), end: true, cell: (key) => key.status === 'active' && <Button onClick={() => setRevoking(key)}>{t('Revoke')}</Button> },
@@ -55,7 +63,7 @@ export function Keys() {
           />
         )}
       </Loaded>
-      {creating && <NewKey first={load.value?.items.length === 0} onCreated={setCreated} onClose={() => setCreating(false)} />}
+      {creating && load.value && <NewKey first={first} onCreated={setCreated} onClose={() => setCreating(false)} />}
       {created && <Secrets title={t('Key for {name}', { name: created.name })} secrets={[[t('Secret'), created.secret], [t('Signing key for buyer tokens'), created.signing_key]]} onClose={closeSecrets} />}
       {revoking && (
         <Confirm title={t('Revoke the key of {name}', { name: revoking.name })} confirm={t('Revoke key')} onConfirm={({ reason }) => revoke(revoking, reason)} onClose={() => setRevoking(undefined)}>
@@ -74,23 +82,24 @@ function KeyStatus({ status }: { status: Key['status'] }) {
 function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key: Api['NewKey']) => void; onClose: () => void }) {
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>(first ? 'admin' : 'box-office');
-  const [venues, setVenues] = useState('');
+  const [scope, setScope] = useState<Scope>('all');
   const [lastDay, setLastDay] = useState('');
   const hasVenues = role !== 'admin' && role !== 'gateway';
-  const options = Object.entries(keyRoles()).map(([id, one]): [Role, string] => [id as Role, one.name]);
+  const choices = Object.entries(keyRoles()).map(([id, one]): [Role, string] => [id as Role, one.name]);
 
   async function create() {
-    const body = { name, role, venues: hasVenues ? venues.split(/[\s,;]+/).filter(Boolean) : undefined, expires_at: lastDay || undefined };
+    const body = { name, role, venues: hasVenues ? venuesOf(scope) : undefined, expires_at: lastDay || undefined };
     onCreated(await call('POST', '/v1/keys', { body, attempts: 1 })); // a retry would make a second key
     onClose();
   }
   return (
     <Dialog title={t('New key')} onClose={onClose}>
       <Form submit={t('Create key')} onSubmit={create}>
-        {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself.')}</Notice>}
+        {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself, and you stay signed in.')}</Notice>}
+        {first && <SalesThatWouldStop />}
         <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
-        <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={options} value={role} onChange={setRole} />
-        {hasVenues && <TextField label={t('Venues')} name="venues" hint={t('Their short names, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
+        <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={choices} value={role} onChange={setRole} />
+        {hasVenues && <ScopeField value={scope} onChange={setScope} />}
         <TextField label={t('Last valid day')} name="expires_at" type="date" hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
       </Form>
     </Dialog>

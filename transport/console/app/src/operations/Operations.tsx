@@ -1,6 +1,7 @@
 import type { ComponentType } from 'preact';
 import { useLocation } from 'wouter-preact';
 import { Sessions } from '../session/Sessions';
+import { Staff } from '../session/Staff';
 import { NotOffered } from '../shell/NotFound';
 import { t } from '../text/t';
 import { Page, Tabs } from '../ui';
@@ -22,6 +23,7 @@ export function Operations() {
     ['/operations/payments', t('Payments'), Payments],
     ['/operations/webhooks', t('Webhooks'), Webhooks],
     ['/operations/keys', t('Keys'), Keys],
+    ['/operations/staff', t('Staff'), Staff],
     ['/operations/sessions', t('Sessions'), Sessions],
     ['/operations/audit', t('Audit log'), Audit],
   ];

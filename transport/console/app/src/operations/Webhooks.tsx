@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { call } from '../api/client';
-import { useVenues } from '../events/lists';
 import { t } from '../text/t';
 import { Loaded, SelectField } from '../ui';
+import { useVenues } from '../venues/known';
 import { DeadLetters } from './DeadLetters';
 import { VenueWebhooks } from './VenueWebhooks';
 
@@ -15,9 +15,9 @@ export function Webhooks() {
         {(all) => all.length > 0 && (
           <>
             <div class="toolbar">
-              <SelectField label={t('Venue')} options={all.map((venue) => [venue, venue])} value={chosen || all[0]} onChange={setChosen} />
+              <SelectField label={t('Venue')} options={all} value={chosen || all[0][0]} onChange={setChosen} />
             </div>
-            <VenueWebhooks key={chosen} venueId={chosen || all[0]} />
+            <VenueWebhooks key={chosen} venueId={chosen || all[0][0]} />
           </>
         )}
       </Loaded>

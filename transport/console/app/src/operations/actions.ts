@@ -49,11 +49,17 @@ const sentences = (): Record<string, string> => ({
   'POST /v1/bookings/{booking_id}/disputes': t('Recorded a chargeback'),
   'POST /v1/bookings/{booking_id}/resale': t('Listed tickets for resale'),
   'DELETE /v1/bookings/{booking_id}/resale': t('Withdrew tickets from resale'),
+  'POST /v1/bookings/{booking_id}/mail': t('E-mailed tickets'),
+  'POST /v1/mail/retry': t('Retried undelivered mail'),
   'POST /v1/till/closings': t('Closed a till'),
   'POST /v1/checkins': t('Scanned a ticket'),
   'DELETE /v1/checkins/{checkin_id}': t('Undid a scan'),
   'POST /v1/erasures': t('Erased a person’s data'),
 
+  'PUT /v1/venues/{venue_id}': t('Saved a venue'),
+  'PUT /v1/venues/{venue_id}/logo': t('Changed the logo of a venue'),
+  'DELETE /v1/venues/{venue_id}/logo': t('Removed the logo of a venue'),
+  'POST /v1/venues/{venue_id}/order-links': t('Sent a buyer the links to their orders'),
   'POST /v1/venues/{venue_id}/webhooks': t('Added a webhook'),
   'PATCH /v1/venues/{venue_id}/webhooks/{webhook_id}': t('Changed a webhook'),
   'DELETE /v1/venues/{venue_id}/webhooks/{webhook_id}': t('Deleted a webhook'),
@@ -69,6 +75,11 @@ const sentences = (): Record<string, string> => ({
   'DELETE /v1/sign-in': t('Signed out'),
   'POST /v1/sessions': t('Created a sign-in link'),
   'DELETE /v1/sessions/{session_id}': t('Revoked a session'),
+  'POST /v1/sign-in/mail': t('Asked for a sign-in link'),
+  'POST /v1/staff': t('Added a member of staff'),
+  'PATCH /v1/staff/{staff_id}': t('Changed a member of staff'),
+  'DELETE /v1/staff/{staff_id}': t('Removed a member of staff'),
+  'POST /v1/guests/secret/rotate': t('Rotated the secret that signs guests in'),
 
   // The operations listener. Some of these are below /v1/admin too.
   'GET /backup': t('Downloaded a backup'),
@@ -94,6 +105,6 @@ export function actionText(action: string): string | undefined {
 
 /** Returns what an entry is about: what its path names, or else what it has created. */
 export function subjectOf({ action, made = '' }: { action: string; made?: string }): { kind?: string; id: string } {
-  const [, kind, id = ''] = /\/(events|bookings(?=\/book_)|charts|keys|venues|nodes)\/([^/? ]+)/.exec(`${action.split('?')[0]} ${made}`) ?? [];
+  const [, kind, id = ''] = /\/(events|bookings(?=\/book_)|charts|keys|staff|venues|nodes)\/([^/? ]+)/.exec(`${action.split('?')[0]} ${made}`) ?? [];
   return { kind, id: id.replace(/%3A/gi, ':') };
 }

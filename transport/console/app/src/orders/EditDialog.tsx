@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
+import { useMailEnabled } from '../mail/sending';
 import { t } from '../text/t';
 import { Dialog, Form, TextField, toast } from '../ui';
 import { detailName } from './cards';
@@ -25,6 +26,7 @@ function useTexts(entries: [string, unknown][]) {
 
 export function EditDialog({ order, onDone, onClose }: ChangeProps) {
   const { booking, tickets } = order;
+  const mail = useMailEnabled();
   const buyer = useTexts([['buyer_name', booking.buyer_name], ['email', booking.email], ['order_reference', booking.order_reference]]);
   const names = useTexts(tickets.map((ticket) => [ticket.ticket_id, ticket.name]));
   const details = useTexts(Object.entries({ note: '', ...booking.metadata }));
@@ -41,7 +43,7 @@ export function EditDialog({ order, onDone, onClose }: ChangeProps) {
     <Dialog title={t('Edit the order')} onClose={onClose}>
       <Form submit={t('Save')} onSubmit={save} onCancel={onClose}>
         <TextField label={t('Name')} name="buyer_name" maxLength={128} {...buyer.field('buyer_name')} />
-        <TextField label={t('E-mail')} name="email" inputMode="email" maxLength={254} {...buyer.field('email')} />
+        <TextField label={t('E-mail')} name="email" inputMode="email" maxLength={254} hint={mail && t('A buyer who gets mail is sent the tickets at the new address.')} {...buyer.field('email')} />
         <TextField label={t('Order number')} name="order_reference" maxLength={128} hint={booking.imported && t('An import knows this order by its number.')} {...buyer.field('order_reference')} />
         {details.keys.map((key) => <TextField key={key} label={detailName(key)} name={`metadata.${key}`} maxLength={512} hint={key === 'note' && t('The buyer can see it.')} {...details.field(key)} />)}
         {tickets.length > 0 && (

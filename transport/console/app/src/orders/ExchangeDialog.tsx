@@ -7,12 +7,13 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { EventPicker } from '../events/EventPicker';
+import { useMailEnabled } from '../mail/sending';
 import { useChart } from '../map/seats';
 import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { Confirm, Facts, Loaded, Notice, toast } from '../ui';
-import { cancellationOf, claimOf, exchange, setsOff, type Line, type Progress } from './exchange';
+import { cancellationOf, claimOf, exchange, keepInformed, setsOff, type Line, type Progress } from './exchange';
 import { explainTaken, useTender } from './MoveDialog';
 import { explainConflict, type ChangeProps, type Order } from './order';
 import { refundRoute } from './RefundDialog';
@@ -28,6 +29,7 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   const [progress, setProgress] = useState<Progress>({});
   const chart = useChart(event);
   const { tender, choice } = useTender();
+  const mail = useMailEnabled();
 
   function chooseEvent(chosen: Api['Event'] | undefined) {
     setEvent(chosen);
@@ -53,6 +55,7 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
       return explainTaken(chart.value!)(error);
     });
     source.keep();
+    if (mail !== false) await keepInformed(cancelled, sold).catch(() => toast(t('The new tickets may not have been e-mailed. Check the new order’s mail.'), 'bad'));
     toast(t('The new tickets are in order {code}.', { code: sold.code ?? '' }));
     if (cancelled.ledger?.owed) onDone(cancelled);
     else navigate(orderPath(sold.booking_id));

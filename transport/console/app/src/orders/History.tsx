@@ -6,7 +6,7 @@ import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Card, Loaded } from '../ui';
 import { placeIn, type Order } from './order';
-import { methodName } from './words';
+import { methodName, sellerName } from './words';
 
 type Item = Api['HistoryItem'];
 
@@ -55,7 +55,7 @@ export function History({ order }: { order: Order }) {
                 <li key={i}>
                   <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
                   <div>
-                    <p><strong>{titleOf(item)}</strong> {item.by && <span class="muted">{t('by {name}', { name: item.by })}</span>}</p>
+                    <p><strong>{titleOf(item)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
                     {[moneyOf(item), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
                     {item.reason && <p><q>{item.reason}</q></p>}
                   </div>

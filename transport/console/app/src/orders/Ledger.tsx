@@ -4,7 +4,7 @@ import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Card, Table } from '../ui';
 import { eventIn, type Order } from './order';
-import { methodName, money } from './words';
+import { methodName, money, sellerName } from './words';
 
 type Entry = Api['LedgerEntry'];
 
@@ -38,7 +38,7 @@ export function Ledger({ order, actions }: { order: Order; actions?: ComponentCh
         columns={[
           { title: t('Entry'), total: t('Net'), cell: (entry) => <span class="orders-text">{entryName(entry)} <EntryState entry={entry} /><small class="orders-line">{about(entry)}</small><small class="orders-line orders-phone">{methodOf(entry)}</small></span> },
           { title: t('Method'), minor: true, cell: methodOf },
-          { title: t('By'), minor: true, cell: (entry) => (entry.type === 'payment' ? entry.seller : entry.paid_out_by) },
+          { title: t('By'), minor: true, cell: (entry) => (entry.type === 'payment' ? sellerName(entry.seller) : entry.paid_out_by) },
           { title: t('Amount'), end: true, total: money(ledger.net, ledger.currency), cell: (entry) => amountOf(entry, ledger.currency) },
         ]}
       />

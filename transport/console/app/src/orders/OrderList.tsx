@@ -5,12 +5,13 @@ import { Link, useLocation } from 'wouter-preact';
 import { call, saveAs, send } from '../api/client';
 import { usePages, useSettled } from '../api/load';
 import type { Api, Query } from '../api/types';
+import { UndeliveredNotice } from '../mail/Undelivered';
 import { useEvent } from '../shell/names';
 import { orderPath } from '../shell/paths';
 import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
-import { buyerOf, eventIdsOf, OrderStatus, shortPlaces } from './words';
+import { buyerOf, eventIdsOf, isGuest, OrderStatus, shortPlaces } from './words';
 
 const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
 
@@ -71,6 +72,7 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
     : <Empty icon={ReceiptText} title={t('No orders yet')}><p>{t('Orders appear here as soon as they are paid.')}</p></Empty>;
   return (
     <div class="stack orders-list">
+      <UndeliveredNotice />
       <div class="toolbar">
         <SearchField
           label={t('Search orders')} inputRef={box} maxLength={2000} value={search.text} onChange={(typed) => change({ text: typed })}
@@ -112,7 +114,7 @@ function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
 function BuyerOf({ booking, children }: { booking: Api['Booking']; children: ComponentChildren }) {
   return (
     <span class="orders-text orders-buyer">
-      {buyerOf(booking) || (!booking.email && <span class="muted">{t('No name')}</span>)}
+      {buyerOf(booking) || (!booking.email && <span class="muted">{isGuest(booking.holder_id) ? t('Guest') : t('No name')}</span>)}
       <small class="orders-line">{booking.email}</small>
       <span class="orders-phone">{children}<OrderStatus booking={booking} /></span>
     </span>

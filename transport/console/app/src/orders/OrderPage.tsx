@@ -5,6 +5,8 @@ import { Link } from 'wouter-preact';
 import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { PrintButton } from '../counter/print';
+import { OrderMail } from '../mail/OrderMail';
+import { SendDialog } from '../mail/SendDialog';
 import { may } from '../session/caller';
 import { NotFound } from '../shell/NotFound';
 import { eventPath } from '../shell/paths';
@@ -70,6 +72,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
         </div>
         <div class="stack orders-main">
           <Tickets order={order} />
+          <OrderMail order={order} sender={opener(SendDialog)} />
           <Resale order={order} />
           <Ledger order={order} actions={may('run') && <Corrections order={order} opener={opener} />} />
           <History order={order} />

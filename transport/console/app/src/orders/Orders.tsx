@@ -1,5 +1,6 @@
 import { Upload } from 'lucide-preact';
 import { Route, Switch } from 'wouter-preact';
+import { Undelivered, UNDELIVERED_PATH } from '../mail/Undelivered';
 import { may } from '../session/caller';
 import { NotFound } from '../shell/NotFound';
 import { t } from '../text/t';
@@ -18,6 +19,7 @@ export function Orders() {
         </Page>
       </Route>
       <Route path="/orders/import">{may('run') ? <Page title={t('Import orders')}><Import /></Page> : <NotFound />}</Route>
+      <Route path={UNDELIVERED_PATH}><Undelivered /></Route>
       <Route path="/orders/:id">{({ id }) => <OrderPage key={id} bookingId={id} />}</Route>
       <Route><NotFound /></Route>
     </Switch>

@@ -5,7 +5,7 @@ import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Card, Details, Facts, Table } from '../ui';
 import { eventIn, placeIn, type Order } from './order';
-import { methodName, money, reasonText, refundsIn } from './words';
+import { isGuest, methodName, money, reasonText, refundsIn, sellerName } from './words';
 
 export function Tickets({ order }: { order: Order }) {
   const partOf = (ticket: Api['Ticket']) => order.parts.get(ticket.event_id) ?? order;
@@ -36,7 +36,7 @@ export function Buyer({ order: { booking, event } }: { order: Order }) {
       {!buyer_name && !email && <p class="muted">{t('No name or e-mail address is stored.')}</p>}
       <Facts
         items={[
-          [t('Name'), buyer_name], [t('E-mail'), email], [t('Order number'), order_reference],
+          [t('Name'), buyer_name], [t('E-mail'), email], [t('Bought as'), isGuest(booking.holder_id) && t('Guest')], [t('Order number'), order_reference],
           [t('Terms accepted'), terms_accepted_at && formatDateTime(terms_accepted_at, event.timezone)],
         ]}
       />
@@ -57,7 +57,7 @@ export function Payment({ order: { booking, event } }: { order: Order }) {
     <Card title={t('Payment')}>
       <Facts
         items={[
-          [t('Ordered'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), booking.seller], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
+          [t('Ordered'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), sellerName(booking.seller)], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
           [t('Status'), ledger?.owed ? t('To pay out') : booking.payment_status && states[booking.payment_status]],
           [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(refundsIn(booking, 'succeeded'))],
           [t('Being refunded'), unlessZero(refundsIn(booking, 'pending'))], [t('Still to pay out'), unlessZero(ledger?.owed)],

@@ -3,6 +3,7 @@ import { isFinal, type Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { paymentOf, tillName, type Tender } from '../counter/payment';
+import { readMail, sendUnlessAutomatic } from '../mail/sending';
 import { t } from '../text/t';
 import { explainConflict, type Order } from './order';
 import type { Place } from './places';
@@ -93,6 +94,11 @@ export async function exchange(wanted: Exchange & Attempt, done: Progress): Prom
   return { sold, cancelled };
 }
 
+/** A buyer who is told that the old tickets are cancelled must get the new ones, whoever else gets mail about their event. */
+export async function keepInformed(old: Api['Booking'], sold: Api['Booking']): Promise<void> {
+  if (sold.email && (await readMail(old.booking_id)).length > 0) await sendUnlessAutomatic(sold.booking_id, `${sold.booking_id}-mail`);
+}
+
 async function holdFor({ order, eventId, lines, channel, idempotencyKey }: Exchange & Attempt): Promise<Api['Hold']> {
   const { booking_id, holder_id } = order.booking;
   await call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id }, body: cancellationOf(order, lines) }); // nothing is sold for an order that has changed
@@ -100,8 +106,8 @@ async function holdFor({ order, eventId, lines, channel, idempotencyKey }: Excha
 }
 
 async function book({ order, lines, price, tender, reason }: Exchange, hold: Api['Hold']): Promise<Api['Booking']> {
-  const { code, buyer_name, email, order_reference, metadata } = order.booking;
-  const details = { buyer_name, email, order_reference, names: namesFor(hold, lines), metadata: { ...metadata, exchanged_from: code } };
+  const { code, buyer_name, email, language, order_reference, metadata } = order.booking;
+  const details = { buyer_name, email, language, order_reference, names: namesFor(hold, lines), metadata: { ...metadata, exchanged_from: code } };
   const body = { hold_id: hold.hold_id, payment: paymentOf(tender, price), seller: tillName(), ...details };
   const sold = await call('POST', '/v1/bookings', { body, reason, idempotencyKey: `${hold.hold_id}-book` });
   if ('booked_at' in sold) return sold;

@@ -11,6 +11,11 @@ export const eventIdsOf = (booking: Api['Booking']) => booking.items?.map((item)
 
 export const buyerOf = (booking: Api['Booking']) => booking.buyer_name || Object.values(booking.names ?? {})[0] || '';
 
+export const isGuest = (holderId = '') => holderId.startsWith('usher-guest-');
+
+/** The server records what guests do under the name "guests". */
+export const sellerName = (name = '') => (name === 'guests' ? t('Guest checkout') : name);
+
 export function methodName(method = ''): string {
   const names: Record<string, string> = { external: t('Collected by the shop'), imported: t('Paid in another system'), sandbox: t('Test payment'), stripe: t('Card, online') };
   return Object.hasOwn(names, method) ? names[method] : tenderName(method);

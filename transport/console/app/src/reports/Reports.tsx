@@ -1,9 +1,9 @@
 import { ChartColumn } from 'lucide-preact';
 import { call, send } from '../api/client';
 import { useSettled } from '../api/load';
-import { useVenues } from '../events/lists';
 import { t } from '../text/t';
 import { Empty, Loaded, Notice, Page, SelectField, TextField } from '../ui';
+import { useVenues } from '../venues/known';
 import { useChoice, useParameter } from './choice';
 import { queryOf, VENUE_KEYS } from './keys';
 import { Sales } from './Sales';
@@ -22,8 +22,8 @@ export function Reports() {
 /** While a year is typed, a date field has values such as 0020-05-01. */
 const completeDate = (date: string) => (/^[1-9]\d{3}-\d\d-\d\d$/.test(date) ? date : '');
 
-function VenueReport({ venues }: { venues: string[] }) {
-  const [venue, setVenue] = useChoice('venue', venues);
+function VenueReport({ venues }: { venues: [id: string, label: string][] }) {
+  const [venue, setVenue] = useChoice('venue', venues.map(([id]) => id));
   const [from, setFrom] = useParameter('from');
   const [to, setTo] = useParameter('to');
   const path = { venue_id: venue };
@@ -31,7 +31,7 @@ function VenueReport({ venues }: { venues: string[] }) {
   return (
     <>
       <div class="toolbar report-filters">
-        <SelectField label={t('Venue')} value={venue} onChange={setVenue} options={venues.map((id) => [id, id])} />
+        <SelectField label={t('Venue')} value={venue} onChange={setVenue} options={venues} />
         <TextField type="date" label={t('Events from')} value={from} onChange={setFrom} max="9999-12-31" />
         <TextField type="date" label={t('Events until')} value={to} onChange={setTo} max="9999-12-31" />
       </div>

@@ -1,6 +1,6 @@
 // The keys that a sales report can be grouped by, and the names of its rows.
 import type { Api, Query } from '../api/types';
-import { methodName } from '../orders/words';
+import { methodName, sellerName } from '../orders/words';
 import { formatDay, formatTime } from '../text/format';
 import { t } from '../text/t';
 import { EVENT_NAME } from './bars';
@@ -46,5 +46,6 @@ export function eventOf({ name }: Pick<Item, 'name'>): { title: string; when?: s
 export function itemName(by: By, { key, name }: Pick<Item, 'key' | 'name'>): string {
   if (key === '') return name || keyNames()[by][1];
   if (by === 'day') return formatDay(key);
+  if (by === 'seller') return sellerName(name);
   return by === 'payment_method' ? methodName(key) : name;
 }

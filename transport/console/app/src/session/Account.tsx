@@ -1,6 +1,7 @@
 import { LogIn, LogOut } from 'lucide-preact';
 import { t } from '../text/t';
 import { ActionButton, Button, LinkButton, mayDiscard, Notice } from '../ui';
+import { venueName } from '../venues/known';
 import { caller } from './caller';
 import { roleName } from './roles';
 import { options, prompt, signOut } from './state';
@@ -14,7 +15,7 @@ export function Account() {
       {who?.role && (
         <div class="session-account">
           <strong>{who.name}</strong>
-          <small class="muted">{[roleName(who.role), who.venues?.join(', ')].filter(Boolean).join(' · ')}</small>
+          <small class="muted">{[roleName(who.role), who.venues?.map(venueName).join(', ')].filter(Boolean).join(' · ')}</small>
         </div>
       )}
       {who?.session_id && <ActionButton kind="quiet" icon={LogOut} action={leave}>{t('Sign out')}</ActionButton>}

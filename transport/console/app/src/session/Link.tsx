@@ -6,29 +6,27 @@ import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Dialog, Form, Notice, SelectField, TextField } from '../ui';
-import { roleName, roles, type Role } from './roles';
+import { accessBody, AccessFields, type Access } from './AccessFields';
+import { roleName } from './roles';
 
 const HOUR = 3600;
 
 export function NewLink({ onCreated, onClose }: { onCreated: (link: Api['SignInLink']) => void; onClose: () => void }) {
   const [name, setName] = useState('');
-  const [role, setRole] = useState<Role>('door');
-  const [venues, setVenues] = useState('');
+  const [access, setAccess] = useState<Access>({ role: 'door', scope: 'all' });
   const [validity, setValidity] = useState('600');
   const [length, setLength] = useState('');
   const hours = (n: number): [string, string] => [String(n * HOUR), plural('{n} hour', '{n} hours', n)];
   const days = (n: number): [string, string] => [String(n * 24 * HOUR), plural('{n} day', '{n} days', n)];
 
   async function create() {
-    const scope = role === 'admin' ? [] : venues.split(/[\s,;]+/).filter(Boolean);
-    onCreated(await call('POST', '/v1/sessions', { body: { name, role, venues: scope, valid_seconds: Number(validity), session_seconds: Number(length) || undefined } }));
+    onCreated(await call('POST', '/v1/sessions', { body: { name, ...accessBody(access), valid_seconds: Number(validity), session_seconds: Number(length) || undefined } }));
   }
   return (
     <Dialog title={t('New sign-in link')} onClose={onClose}>
       <Form submit={t('Create link')} onSubmit={create}>
         <TextField label={t('Name')} name="name" hint={t('The person, or a device such as “North gate”. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
-        <SelectField<Role> label={t('Role')} name="role" hint={roles()[role].hint} options={Object.entries(roles()).map(([id, one]) => [id as Role, one.name])} value={role} onChange={setRole} />
-        {role !== 'admin' && <TextField label={t('Venues')} name="venues" hint={t('Their short names, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
+        <AccessFields value={access} onChange={setAccess} />
         <div class="fields">
           <SelectField label={t('Link works for')} options={[['600', plural('{n} minute', '{n} minutes', 10)], hours(1), hours(24)]} value={validity} onChange={setValidity} />
           <SelectField label={t('Stays signed in for')} options={[['', t('The usual time')], hours(4), days(1), days(7), days(30)]} value={length} onChange={setLength} />

@@ -6,6 +6,7 @@ import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Button, Confirm, Details, Empty, Loaded, Notice, SearchField, Table, toast } from '../ui';
+import { scopeText } from '../venues/known';
 import { caller } from './caller';
 import { NewLink, ShownLink } from './Link';
 import { roleName } from './roles';
@@ -28,7 +29,7 @@ function SessionList() {
   const load = useLoad((signal) => call('GET', '/v1/sessions', { signal }), [], { every: 5000 });
   const methods = { link: t('Link'), key: t('Key'), oidc: options.value?.provider ?? t('Identity provider') };
   const wanted = search.trim().toLowerCase();
-  const matches = (session: Session) => [session.name, roleName(session.role), ...session.venues].some((text) => text.toLowerCase().includes(wanted));
+  const matches = (session: Session) => [session.name, roleName(session.role), ...session.venues, scopeText(session.venues)].some((text) => text.toLowerCase().includes(wanted));
 
   function created(made: Api['SignInLink']) {
     setCreating(false);
@@ -51,7 +52,7 @@ function SessionList() {
             columns={[
               { title: t('Name'), cell: (session) => <><Name session={session} /><Details items={[[t('Session id'), session.session_id]]} /></> },
               { title: t('Role'), cell: (session) => roleName(session.role) },
-              { title: t('Venues'), minor: true, cell: (session) => session.venues.join(', ') || t('All') },
+              { title: t('Venues'), minor: true, cell: (session) => scopeText(session.venues) },
               { title: t('Signed in with'), minor: true, cell: (session) => methods[session.method] },
               { title: t('Created'), minor: true, cell: (session) => formatDateTime(session.created_at) },
               { title: t('Ends'), minor: true, cell: (session) => formatDateTime(session.expires_at) },

@@ -2,10 +2,10 @@ import { LogIn } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { BASE } from '../api/base';
-import { UsherError } from '../api/client';
+import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { t } from '../text/t';
-import { Button, explain, Form, Notice, TextField, useTitle } from '../ui';
+import { Button, EditsContext, explain, Form, Notice, TextField, useTitle } from '../ui';
 import { goToProvider } from './arrival';
 import { caller } from './caller';
 import { prompt, refresh, signIn, type Prompt } from './state';
@@ -69,9 +69,30 @@ function SignInMethods({ options }: { options: Api['SignInOptions'] }) {
   return (
     <>
       {options.keyless === 'nothing' && <Notice>{t('This server is closed until it has its first key. An admin can create that here, after signing in with a link.')}</Notice>}
-      {options.keyless !== 'nothing' && (options.provider ? <details><summary>{t('Use a key instead')}</summary><KeyForm /></details> : <KeyForm autoFocus />)}
+      {options.mail && <MailForm />}
+      {options.keyless !== 'nothing' && (options.provider || options.mail ? <details><summary>{t('Use a key instead')}</summary><KeyForm /></details> : <KeyForm autoFocus />)}
       <p class="muted">{before}<code class="nowrap">{COMMAND}</code>{after}</p>
     </>
+  );
+}
+
+function MailForm() {
+  const [email, setEmail] = useState('');
+  const [sentTo, setSentTo] = useState('');
+  async function submit() {
+    setSentTo('');
+    await call('POST', '/v1/sign-in/mail', { body: { email: email.trim(), language: navigator.language }, attempts: 1 }).catch((error: unknown) => {
+      throw error instanceof UsherError && error.code === 'rate_limited' ? new Error(t('Too many links were requested. Use the newest one in your mailbox, or try again later.'), { cause: error }) : error;
+    });
+    setSentTo(email.trim());
+  }
+  return (
+    <Form submit={t('E-mail me a link')} onSubmit={submit}>
+      <EditsContext.Provider value={null}>
+        <TextField label={t('E-mail')} name="email" inputMode="email" autocomplete="email" required maxLength={254} value={email} onChange={setEmail} />
+      </EditsContext.Provider>
+      {sentTo && <Notice tone="good">{t('If {address} is on the staff list, a link is on its way. Open it on the device that you want to sign in.', { address: sentTo })}</Notice>}
+    </Form>
   );
 }
 

@@ -7,6 +7,8 @@ interface Stored {
   session: Pick<Api['Session'], 'session_id' | 'key_id'>;
   /** Who was signed in last, so that the door can start without a network. */
   caller: Api['Caller'];
+  /** The names of venues, for the same reason. */
+  venues: [id: string, name: string][];
 }
 
 export const storageKey = (name: keyof Stored) => `usher-console-${name}${BASE}`;

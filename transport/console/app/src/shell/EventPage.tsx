@@ -6,6 +6,7 @@ import { worksFor } from '../session/caller';
 import { eventName, eventStart } from '../text/format';
 import { t } from '../text/t';
 import { Loaded, Page, Tabs } from '../ui';
+import { venueName } from '../venues/known';
 import { NotFound, NotOffered } from './NotFound';
 import { eventPath } from './paths';
 import { eventTabs } from './screens';
@@ -24,7 +25,7 @@ export function EventPage({ eventId, tab }: { eventId: string; tab: string }) {
   const tabs = eventTabs();
   const Screen = tabs.find((one) => one.tab === tab)?.Screen;
   return (
-    <Page title={event ? eventName(event) : t('Event')} subtitle={event && <><span>{eventStart(event)}</span><span aria-hidden>·</span><span>{event.venue_id}</span><EventStatus event={event} /></>}>
+    <Page title={event ? eventName(event) : t('Event')} subtitle={event && <><span>{eventStart(event)}</span><span aria-hidden>·</span><span>{venueName(event.venue_id)}</span><EventStatus event={event} /></>}>
       <Tabs label={t('Event')} tabs={tabs.map((one) => [eventPath(eventId, one.tab), one.label])} />
       <Loaded load={load}>{(loaded) => (Screen ? <Screen event={loaded} onChange={(changed) => (changed ? load.set(changed) : reload())} /> : <NotOffered />)}</Loaded>
     </Page>

@@ -5,6 +5,7 @@ import { useRecent } from '../api/recent';
 import { findChart } from '../charts/lists';
 import { eventName, eventStart, startInId } from '../text/format';
 import { t } from '../text/t';
+import { venueName } from '../venues/known';
 import { orderPath } from './paths';
 
 export const useEvent = (event_id: string) => useRecent(`event ${event_id}`, () => call('GET', '/v1/events/{event_id}', { path: { event_id } }));
@@ -23,4 +24,13 @@ export function OrderLink({ id }: { id: string }) {
 /** A chart's id is the short name that staff have given it. */
 export function ChartName({ id }: { id: string }) {
   return <>{useRecent(`chart ${id}`, () => findChart(id)).value?.name || id}</>;
+}
+
+export function VenueName({ id }: { id: string }) {
+  return <>{venueName(id)}</>;
+}
+
+/** The name of somebody who was removed is not stored. */
+export function StaffName({ id }: { id: string }) {
+  return <>{useRecent('staff', () => call('GET', '/v1/staff')).value?.items.find((member) => member.staff_id === id)?.name}</>;
 }

@@ -7,4 +7,5 @@ export const orderPath = (bookingId: string) => `/orders/${segment(bookingId)}`;
 export const owedOrdersPath = (eventId?: string) => `${eventId ? eventPath(eventId, 'orders') : '/orders'}?show=owed`;
 export const chartPath = (chartId: string) => `/charts/${segment(chartId)}`;
 export const designPath = (chartId: string) => `${chartPath(chartId)}/design`;
+export const venuePath = (venueId: string) => `/venues/${segment(venueId)}`;
 export const doorPath = (eventId: string) => `/door/${segment(eventId)}`;

@@ -1,5 +1,5 @@
 // Every screen, with the permission that it needs. What a person may not use is neither listed nor routed to.
-import { CalendarDays, ChartColumn, LayoutGrid, ReceiptText, ScanLine, Wallet, Wrench, type LucideIcon } from 'lucide-preact';
+import { CalendarDays, ChartColumn, Landmark, LayoutGrid, ReceiptText, ScanLine, Wallet, Wrench, type LucideIcon } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import type { Api } from '../api/types';
 import { Charts } from '../charts/Charts';
@@ -19,6 +19,7 @@ import { EventReport } from '../reports/EventReport';
 import { Reports } from '../reports/Reports';
 import { hasWholeVenues, may, type Permission } from '../session/caller';
 import { t } from '../text/t';
+import { Venues } from '../venues/Venues';
 
 /** An entry of the main navigation. Its screen gets every address that begins with `path`, and routes those below it itself. */
 interface Section {
@@ -39,6 +40,7 @@ export function sections(): Section[] {
     { path: '/reports', label: t('Reports'), icon: ChartColumn, needs: 'read', ofVenues: true, Screen: Reports },
     { path: '/door', label: t('Door'), icon: ScanLine, needs: 'check-in', Screen: Door },
     { path: '/charts', label: t('Charts'), icon: LayoutGrid, needs: 'make', ofVenues: true, Screen: Charts },
+    { path: '/venues', label: t('Venues'), icon: Landmark, needs: 'make', ofVenues: true, Screen: Venues },
     { path: '/operations', label: t('Operations'), icon: Wrench, needs: 'govern', Screen: Operations },
   ];
   return all.filter((section) => may(section.needs) && (!section.ofVenues || hasWholeVenues()));

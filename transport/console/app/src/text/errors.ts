@@ -68,6 +68,14 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'refund_too_high': return t('This is more than is left to refund.');
     case 'money_wanted': return t('This payment may still become an order, or it is disputed. Wait for the outcome.');
     case 'till_closed': return t('Somebody else has closed this till meanwhile.');
+    case 'staff_exists': return t('Somebody with this e-mail address is already on the staff list.');
+    case 'unknown_staff': return t('This person is no longer on the staff list.');
+    case 'too_many_staff': return t('The staff list is full. Remove people who have left.');
+    case 'mail_off': return t('This server sends no mail. Ask whoever runs it to set that up.');
+    case 'guest_checkout_off': return t('This event is not sold online to guests.');
+    case 'confirmation_required': return t('Guests must confirm their e-mail address for this event.');
+    case 'code_invalid': return t('This code is wrong, or has expired.');
+    case 'link_invalid': return t('This link no longer works.');
     case 'identity_provider_failed': return t('The identity provider cannot be used at the moment. Try again later, or ask an admin for a sign-in link.');
     default: return /^http_|^bad_answer$/.test(error.code) ? t('The server is not available at the moment. Try again shortly.') : undefined;
   }

@@ -57,7 +57,10 @@ export function localTimeOf(moment: Moment, timeZone?: string): string {
   return new Date(moment).toLocaleString('sv-SE', { timeZone }).slice(0, 16).replace(' ', 'T');
 }
 
-export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || t('Event at {venue}', { venue: event.event_id.split(':')[0] });
+/** The console replaces this. The designer's element, which shares this module, knows no venues. */
+export const lookUp = { venueName: (id: string) => id };
+
+export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || t('Event at {venue}', { venue: lookUp.venueName(event.event_id.split(':')[0]) });
 
 /** Returns when an event begins, in its own time zone. */
 export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'starts_at' | 'timezone'>): string {

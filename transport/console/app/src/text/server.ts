@@ -8,6 +8,7 @@ function fieldLabels(): Map<string, string> {
     event_date: t('Date'), show_time: t('Time'), onsale_at: t('Sale begins'), offsale_at: t('Sale ends'), hold_seconds: t('Minutes to pay'),
     per_holder: t('Most per buyer'), max_per_claim: t('Most per order'), min_per_claim: t('Fewest per order'), valid_until: t('Last day'),
     max_active: t('Most people inside'), new_per_minute: t('Admissions per minute'), order_reference: t('Order number'), display_name: t('Name'),
+    guest_checkout: t('Sell online to guests'), confirm_email: t('Guests must confirm their e-mail address'), mail_to: t('Who gets mail'),
   }));
 }
 
@@ -18,6 +19,7 @@ const QUOTED = /("(?:[^"\\]|\\.)*"|“[^”]*”)/;
 /** Advice that only the command line or the API can follow. It reaches from the last punctuation to the end of its sentence. */
 const ADVICE = /(?:^|[,;:.] )(?:(?![,;:.] ).)*?(?<!\S)(?:--[a-z]|\?\w+=|\/v1\/).*?(?=\. |\.?$)/g;
 const EVENT_ID = /(?:(?:the )?event )?[\w.-]+:\d{4}-\d\d-\d\d(?::\d\d:\d\d)?/g;
+const GUEST_ID = /(?:(?:the )?holder )?usher-guest-[\w-]+/g;
 const OTHER_ID = /:? ?\b(?:[a-z]{2,5}_(?=[a-z]*\d)[0-9a-z]{12,}|counter-[0-9a-f-]{20,})/g;
 
 /** Replaces the API's terms, field names and ids, and leaves out advice about flags. Quoted text stays as it is. */
@@ -27,6 +29,7 @@ export function inStaffWords(text: string): string {
   return text.split(QUOTED).map((part, i) => (i % 2 ? `"${quotes.push(part) - 1}"` : part)).join('')
     .replace(ADVICE, '').replace(/^\.\s*/, '')
     .replace(EVENT_ID, 'the event')
+    .replace(GUEST_ID, 'a guest')
     .replace(OTHER_ID, '')
     .replace(/\b[a-z]+(?:_[a-z]+)+\b/g, (name) => (labels.has(name) ? `“${labels.get(name)}”` : name.replace(/_id(s?)$/, '$1').replaceAll('_', ' ')))
     .replace(/(?<![\w-])[a-z]+(?![\w-])/g, (word) => TERMS.get(word) ?? word)

@@ -49,6 +49,11 @@ export class Camera {
     this.#printed.set(ticket, [...new Uint8Array(await response.arrayBuffer())]);
   }
 
+  /** Makes the camera see this picture of a ticket, and not one that the server draws. @param {string} ticket @param {Buffer} png */
+  usePicture(ticket, png) {
+    this.#printed.set(ticket, [...png]);
+  }
+
   /** Holds a ticket in front of the camera, until the next one or `clear`. @param {string} ticket */
   async show(ticket) {
     await this.print(ticket);

@@ -152,6 +152,14 @@ export class Person extends Visitor {
     assert.equal(await this.page.locator('b').filter({ hasText: /^x$/ }).count(), 0, `${name} shows a name as markup`);
   }
 
+  /** Inspects a desktop's screen, and checks that it also fits a phone. @param {string} name */
+  async inspectAlsoNarrow(name) {
+    await this.inspect(name);
+    await this.page.setViewportSize({ width: 390, height: 780 });
+    await this.fits(`${name}-390`);
+    await this.page.setViewportSize(DESKTOP.viewport);
+  }
+
   /** @param {'light'|'dark'} colorScheme */
   async #prefer(colorScheme) {
     await this.page.emulateMedia({ colorScheme });

@@ -44,3 +44,14 @@ export async function sell(server, claim, booking = {}) {
   const { hold_id } = await server.call('POST', '/v1/reservations', { holder_id: 'ada', ...claim });
   return server.call('POST', '/v1/bookings', { hold_id, payment: { method: 'sandbox' }, ...booking });
 }
+
+/** Buys a seat as a guest, and returns the booking. @param {import('./index.js').Server} server @param {string} seatId @param {object} details */
+export async function buyAsGuest(server, seatId, details, event_id = HAMLET) {
+  const { token, holder_id } = await server.call('POST', '/v1/guests', { event_id }, { Authorization: '' });
+  const guest = { Authorization: `Bearer ${token}` };
+  const { hold_id } = await server.call('POST', '/v1/reservations', { event_id, holder_id, seat_ids: [seatId] }, guest);
+  return server.call('POST', '/v1/bookings', { hold_id, payment: { method: 'sandbox' }, ...details }, guest);
+}
+
+/** An SVG file without a size of its own. */
+export const LOGO = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 120 60"><rect width="120" height="60" rx="8" fill="#8c1d2f"/><path d="M14 50V30a14 14 0 0 1 28 0v20zM46 50V24a14 14 0 0 1 28 0v26zM78 50V30a14 14 0 0 1 28 0v20z" fill="#f3d58a"/></svg>';

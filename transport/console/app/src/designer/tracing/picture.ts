@@ -43,7 +43,7 @@ export async function shrunk(url: string, bytes: number): Promise<string | undef
 }
 
 /** An image element runs none of an SVG file's scripts, and fetches nothing that it refers to. */
-async function decodeVector(file: File): Promise<HTMLImageElement> {
+export async function decodeVector(file: File): Promise<HTMLImageElement> {
   const image = new Image();
   image.src = URL.createObjectURL(new Blob([file], { type: 'image/svg+xml' }));
   await image.decode().finally(() => URL.revokeObjectURL(image.src));
@@ -68,7 +68,7 @@ async function encode(source: Source, bytes: number, enlarge = false): Promise<P
 }
 
 /** The ground is white, because black lines on nothing would vanish in a dark theme. */
-function painted(source: Source, factor: number): HTMLCanvasElement {
+export function painted(source: Source, factor: number): HTMLCanvasElement {
   const [width, height] = [source.width, source.height].map((length) => Math.max(1, Math.round(length * factor)));
   const canvas = Object.assign(document.createElement('canvas'), { width, height });
   const g = Object.assign(canvas.getContext('2d')!, { fillStyle: '#fff', imageSmoothingQuality: 'high' });

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { labelled, meantBy, newVenueId } from '../../src/venues/naming';
+
+test('any name gives a valid id that is not taken', () => {
+  assert.deepEqual([' Little  Theatre ', 'Großes Haus, Łódź', 'St Mary’s'].map((name) => newVenueId(name, [])), ['little-theatre', 'grosses-haus-lodz', 'st-marys']);
+  assert.equal(newVenueId('Town Hall', ['Town-Hall', 'town-hall-2.studio']), 'town-hall-3');
+  assert.equal(new Set(['Юність', 'Опера', '国家大剧院', 'Зал 1', 'Клуб 1', '🎭'].map((name) => newVenueId(name, []))).size, 6);
+  fc.assert(fc.property(fc.string({ unit: 'grapheme', maxLength: 120, size: 'max' }), (name) => {
+    const first = newVenueId(name, []);
+    const second = newVenueId(name, [first]);
+    return first !== second && [first, second].every((id) => /^[a-z0-9][a-z0-9-]{0,63}$/.test(id));
+  }), { seed: 1 });
+});
+
+test('a venue is found by its name or its id, and namesakes are told apart', () => {
+  const venues = [{ venue_id: 'a', name: 'Town Hall' }, { venue_id: 'b', name: 'Town hall' }, { venue_id: 'globe', name: 'St Mary’s' }, { venue_id: 'club' }];
+  assert.deepEqual([" st  mary's", 'globe', 'Globe', 'Club', 'Town Hall', ''].map((text) => meantBy(text, venues)), [['globe'], ['globe'], [], ['club'], ['a', 'b'], []]);
+  for (const [id, label] of labelled(venues)) assert.deepEqual(meantBy(label, venues), [id]);
+});
