@@ -27,3 +27,13 @@ test('a page that cannot show the service gets the refusal', async () => {
   const usher = new Usher({ base: 'http://x', fetch: async () => refusal({ kind: 'verifier', site_key: 'site' }) });
   await assert.rejects(usher.reserve(wish), { code: 'check_required', outcome: 'not_applied' });
 });
+
+test('every call that can be challenged sends the solution', async () => {
+  const fetch = async (_, { headers }) => (headers['Usher-Check'] ? new Response('{}') : refusal({ kind: 'verifier' }));
+  const usher = new Usher({ base: 'http://x', check: async () => 'human', fetch });
+  await usher.joinWaitlist('e', { quantity: 1 });
+  await usher.joinQueue('e', { holder_id: 'ann' });
+  await usher.quote(wish);
+  await usher.changeHold({ hold_id: 'hold_1' }, {});
+  await usher.sendCode({ event_id: 'e', email: 'ann@example.org' });
+});

@@ -12,6 +12,8 @@ import { deriveKey, solveChallenge } from '../altcha/altcha.js';
  */
 
 const HEADER = 'Usher-Check';
+/** The calls that can get `check_required`. */
+const CHECKED = /^POST .*\/(reservations|quotes|queue|waitlist|guests\/codes)$|^PATCH \/v1\/reservations\//;
 
 /** Solves the server's bot protection challenge, and caches the solution, which is valid for a few minutes. */
 export class Checks {
@@ -25,7 +27,7 @@ export class Checks {
 
   /** Returns the headers of a call. Only some calls need the solution. @param {string} method @param {string} path @returns {Record<string, string>} */
   headers(method, path) {
-    return this.proof && method === 'POST' && /\/(reservations|queue|guests\/codes)$/.test(path) ? { [HEADER]: this.proof } : {};
+    return this.proof && CHECKED.test(`${method} ${path}`) ? { [HEADER]: this.proof } : {};
   }
 
   /** Stores the replacement for the sent solution, if the response has one. @param {Response} response */
