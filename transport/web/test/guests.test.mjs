@@ -78,7 +78,7 @@ test('a renewal in flight does not undo a sign-out', async () => {
   const guest = await open();
   await guest.token();
   const renewal = guest.token();
-  guest.forget();
+  guest.kept.forget();
   await renewal;
   assert.equal(await holderAt(), 'guest-2');
 });
@@ -88,7 +88,7 @@ test('with full storage, a confirmation lasts as long as the page', async () => 
   const visitor = await open(STRICT);
   await visitor.confirm(PROOF);
   assert.equal(await holderAt(STRICT), PROOF.email);
-  visitor.forget();
+  visitor.kept.forget();
   assert.equal(await holderAt(STRICT), '');
 });
 

@@ -169,7 +169,7 @@ export class Visit extends Topics {
     this.checkout?.details.draft.clear();
     this.checkout?.choosing.clear();
     forgetOtherBuyer(this.store, this.event, '');
-    this.guest.forget();
+    this.guest.kept.forget();
     this.o.renew();
   }
 

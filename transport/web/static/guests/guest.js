@@ -75,12 +75,6 @@ export class Guest {
     this.kept.set('confirmed', { refresh_token, holder_id, email: proof.email });
   }
 
-  /** Forgets the guests of the venue, in all tabs. */
-  forget() {
-    this.kept.set('anonymous', null);
-    this.kept.set('confirmed', null);
-  }
-
   async #openOffer() {
     const granted = await this.usher.openLink(this.offer).catch((error) => (error.retryable ? Promise.reject(error) : null));
     if (granted?.entry_id && granted.event_id === this.event.event_id) return granted;

@@ -40,6 +40,12 @@ export class KeptGuests {
     thisTab.dispatchEvent(new Event('change'));
   }
 
+  /** Forgets the guests of the venue, in all tabs. */
+  forget() {
+    this.set('anonymous', null);
+    this.set('confirmed', null);
+  }
+
   /** @param {() => void} onChange  called when any tab may have changed a guest @param {AbortSignal} signal */
   watch(onChange, signal) {
     thisTab.addEventListener('change', onChange, { signal });

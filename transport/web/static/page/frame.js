@@ -18,7 +18,7 @@ export function addressOf(page) {
 
 /** @param {string} title */
 export function showTitle(title) {
-  $('event-name').textContent = title;
+  $('event-name').replaceChildren(h('bdi', {}, title));
   document.title = title === shown?.name ? title : `${title} · ${shown?.name ?? 'Usher'}`;
 }
 

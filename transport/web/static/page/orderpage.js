@@ -2,7 +2,9 @@ import { pollDelay } from '../client/backoff.js';
 import { button } from '../elements/controls.js';
 import { fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { findTickets } from '../guests/find.js';
+import { KeptGuests } from '../guests/keptguests.js';
 import { sendsMail } from '../guests/mail.js';
+import { askToForget } from '../guests/signout.js';
 import { cancelledNotice } from '../tickets/panel.js';
 import { TicketsView } from '../tickets/view.js';
 import { addressOf, openSurface, showTitle, showVenue } from './frame.js';
@@ -71,15 +73,16 @@ export class OrderPage {
   }
 
   #render() {
-    const { surface: { box, host }, o: { usher, words } } = this;
+    const { surface: { box, frame, host }, o: { usher, words } } = this;
     if (this.isPressed()) return void setTimeout(() => this.#render(), 100);
     const nights = this.#nights;
     const [state, ...content] = nights.length > 0 ? [nights.some((night) => night.savedAt) ? 'saved' : 'ready', ...nights.map((night) => this.#night(night))] : this.#whyEmpty();
     const eventId = this.o.eventId || nights[0]?.event.event_id;
+    const forget = words.text('guest.forget');
     const focused = focusedKey(box);
     fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, this.#notice, this.#find, h('div.account', {},
       eventId && !nights[0]?.event.unpublished && h('a.link', { href: addressOf({ event: eventId }), 'data-key': 'to-event' }, words.text('page.to_event')),
-      nights.some((night) => night.wallet.valid.length > 0) && button('link', 'forget-order', words.text('saved.remove'), () => this.#forget())));
+      nights.some((night) => night.wallet.valid.length > 0) && button('link', 'forget-order', forget, () => askToForget(frame, words, forget, () => this.#forget(nights)))));
     host.dataset.state = state;
     focusAgain(box, focused);
     showVenue(usher, nights[0]?.venue);
@@ -126,11 +129,14 @@ export class OrderPage {
     return this.#views.get(night);
   }
 
-  /** Also replaces the tab's address, which has the link. */
-  #forget() {
-    const nights = this.#nights;
+  /** Forgets the venues' guests too, who would get the tickets again, and the tab's address, which has the link. @param {Night[]} nights */
+  #forget(nights) {
+    const { copies, usher } = this.o;
     for (const order of this.orders) order.forget();
-    this.o.copies.remove(({ booking }) => nights.some((night) => night.mine.bookings[0].booking_id === booking.booking_id));
+    for (const night of nights) {
+      new KeptGuests(copies.store, usher.base, night.event.venue_id).forget();
+      copies.remove(({ event }) => event.venue_id === night.event.venue_id);
+    }
     location.replace(addressOf({ venue: nights[0].event.venue_id }));
   }
 }

@@ -5,7 +5,7 @@ import { fateWords } from '../event/settings.js';
 import { findTickets } from '../guests/find.js';
 import { sendsMail } from '../guests/mail.js';
 import { UsherError } from '../usher.js';
-import { addressOf, openSurface, showTitle, showVenue } from './frame.js';
+import { $, addressOf, openSurface, showTitle, showVenue } from './frame.js';
 import { earliestDate, isComing, saleOf } from './programme.js';
 
 /** @typedef {import('../texts/words.js').Words} Words */
@@ -41,7 +41,10 @@ export async function venuePage(usher, words, venueId, saved) {
   const [venue, mails] = await Promise.all([usher.venue(venueId).catch(() => undefined), sendsMail(usher), load()]);
   showVenue(usher, venue, false);
   showTitle(venue?.name || (list.children.length > 0 ? venueId : words.text('page.events'))); // anybody can write an id into a link
-  fill(box, saved, h('h2', {}, words.text('venue.coming')), list, end, mails && findTickets(usher, words, venueId), venueFacts(words, venue));
+  const find = mails && findTickets(usher, words, venueId);
+  const toFind = () => Object.assign(find, { open: true }).querySelector('input').focus();
+  fill($('menus'), find && button('chip', 'my-tickets', words.text('page.tickets'), toFind, { icon: 'ticket' }));
+  fill(box, saved, h('h2', {}, words.text('venue.coming')), list, end, find, venueFacts(words, venue));
   host.dataset.state = 'ready';
 }
 

@@ -152,7 +152,6 @@ export default {
   'page.unpublished': 'Diese Veranstaltung ist zurzeit nicht veröffentlicht. Den Termin finden Sie in Ihrer neuesten E-Mail.',
   'saved.copy': 'Gespeicherte Kopie vom {time}. Spätere Änderungen fehlen.',
   'saved.show': 'Auf diesem Gerät gespeicherte Tickets',
-  'saved.remove': 'Von diesem Gerät entfernen',
 
   'venue.coming': 'Kommende Veranstaltungen',
   'venue.all': 'Alle Veranstaltungen an diesem Ort',
@@ -385,7 +384,7 @@ export default {
 
   'tickets.loading': 'Ihre Tickets werden geladen…',
   'tickets.none': 'Sie haben keine Tickets für diese Veranstaltung.',
-  'tickets.none_here': 'In diesem Browser wurden keine Tickets für diese Veranstaltung gekauft.',
+  'tickets.none_here': 'In diesem Browser gibt es keine Tickets für diese Veranstaltung.',
   'tickets.sign_in': 'Melden Sie sich an, um Ihre Tickets zu sehen.',
   'tickets.nth': 'Ticket {number} von {total}',
   'tickets.back': 'Vorheriges Ticket',

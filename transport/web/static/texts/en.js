@@ -162,7 +162,6 @@ export default {
   'page.unpublished': 'This event is not listed at the moment. Please check your latest e-mail for its date.',
   'saved.copy': 'Saved copy from {time}. Later changes are not shown.',
   'saved.show': 'Tickets saved on this device',
-  'saved.remove': 'Remove from this device',
 
   // venues
   'venue.coming': 'Coming events',
@@ -175,7 +174,7 @@ export default {
   'venue.privacy': 'Privacy',
 
   // guest checkout
-  'guest.confirm': 'Confirm your e-mail address',
+  'guest.confirm': 'Confirm your e-mail',
   'guest.why': 'To keep this sale fair, we send you a short code first. You need no account.',
   'guest.send_code': 'Send the code',
   'guest.code': '6-digit code',
@@ -406,7 +405,7 @@ export default {
   // tickets, and giving them back
   'tickets.loading': 'Loading your tickets…',
   'tickets.none': 'You have no tickets for this event.',
-  'tickets.none_here': 'No tickets for this event were bought in this browser.',
+  'tickets.none_here': 'This browser has no tickets for this event.',
   'tickets.sign_in': 'Sign in to see your tickets.',
   'tickets.nth': 'Ticket {number} of {total}',
   'tickets.back': 'Previous ticket',

@@ -152,7 +152,6 @@ export default {
   'page.unpublished': 'Este evento no está publicado en este momento. Compruebe la fecha en su último correo.',
   'saved.copy': 'Copia guardada el {time}. No incluye cambios posteriores.',
   'saved.show': 'Entradas guardadas en este dispositivo',
-  'saved.remove': 'Quitar de este dispositivo',
 
   'venue.coming': 'Próximos eventos',
   'venue.all': 'Todos los eventos de este recinto',
@@ -385,7 +384,7 @@ export default {
 
   'tickets.loading': 'Cargando sus entradas…',
   'tickets.none': 'No tiene entradas para este evento.',
-  'tickets.none_here': 'No se han comprado entradas para este evento en este navegador.',
+  'tickets.none_here': 'No hay entradas para este evento en este navegador.',
   'tickets.sign_in': 'Inicie sesión para ver sus entradas.',
   'tickets.nth': 'Entrada {number} de {total}',
   'tickets.back': 'Entrada anterior',

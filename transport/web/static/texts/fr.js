@@ -152,7 +152,6 @@ export default {
   'page.unpublished': 'Cet événement n’est pas publié pour le moment. Vérifiez sa date dans votre dernier e-mail.',
   'saved.copy': 'Copie enregistrée le {time}. Les modifications ultérieures n’y figurent pas.',
   'saved.show': 'Billets enregistrés sur cet appareil',
-  'saved.remove': 'Retirer de cet appareil',
 
   'venue.coming': 'Événements à venir',
   'venue.all': 'Tous les événements de ce lieu',
@@ -385,7 +384,7 @@ export default {
 
   'tickets.loading': 'Chargement de vos billets…',
   'tickets.none': 'Vous n’avez pas de billets pour cet événement.',
-  'tickets.none_here': 'Aucun billet pour cet événement n’a été acheté dans ce navigateur.',
+  'tickets.none_here': 'Aucun billet pour cet événement dans ce navigateur.',
   'tickets.sign_in': 'Connectez-vous pour voir vos billets.',
   'tickets.nth': 'Billet {number} sur {total}',
   'tickets.back': 'Billet précédent',
