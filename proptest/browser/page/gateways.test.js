@@ -1,27 +1,15 @@
 // A buyer on a phone in a crowded sale, through nginx and two gateways, at a node that has keys.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { buyerToken } from '../../../transport/web/backend/token.js';
-import { freePort, newFolder, Program, until, USHER } from '../harness/index.js';
+import { until } from '../harness/index.js';
 import { phone, ProbingBuyer } from './support/buyer.js';
+import { startGateway } from './support/gateway.js';
 import { startNginx } from './support/nginx.js';
 import { HALL, upTo, Venue } from './support/venue.js';
 
 /** The page connects when 1,000 people are ahead. */
 const CROWD = 1500;
-
-/** @param {import('../harness/index.js').Scope} t @param {import('../harness/index.js').Server} node @param {string} name */
-async function startGateway(t, node, name) {
-  const [address, admin, keyFile] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`, join(newFolder(), 'key')];
-  writeFileSync(keyFile, (await node.createKey('gateway', { name })).secret, { mode: 0o600 });
-  const listeners = ['--listen', address, '--admin-listen', admin, '--https-by-proxy', '--trusted-proxy', '127.0.0.1'];
-  const { kill } = new Program(USHER, ['gateway', '--upstream', node.base, '--key-file', keyFile, ...listeners]);
-  t.after(kill);
-  await until('the gateway to be ready', () => fetch(`http://${admin}/readyz`).then(({ ok }) => ok, () => false));
-  return { address, kill, hasWebsocket: async () => /^usher_live_connections [1-9]/m.test(await (await fetch(`http://${admin}/metrics`)).text()) };
-}
 
 /** Makes calls in batches, and returns their responses. @param {Venue} venue @param {{call: string, body?: object}[]} calls */
 async function callAll(venue, calls) {
@@ -39,7 +27,7 @@ test('a buyer has no websocket until the turn is near, then loses its gateway, a
   const night = await venue.night(HALL, { waiting_room, onsale_at: new Date(Date.now() + 9 * 60_000) });
   const rivals = await callAll(venue, upTo(CROWD).map((n) => ({ call: `POST ${night.path}/queue`, body: { holder_id: `rival-${n}` } })));
   const token = buyerToken(await venue.server.createKey('shop', { venues: ['venue'] }), { holder_id: 'ada', venues: ['venue'] });
-  const gateways = await Promise.all(['one', 'two'].map((name) => startGateway(t, venue.server, name)));
+  const gateways = await Promise.all(['one', 'two'].map((name) => startGateway(t, venue.server, name, ['--https-by-proxy', '--trusted-proxy', '127.0.0.1'])));
   const nginx = await startNginx(t, gateways.map(({ address }) => address));
 
   const leaveUntil = (left) => callAll(venue, rivals.splice(left).map(({ ticket }) => ({ call: `DELETE /v1/queue/${ticket}` })));

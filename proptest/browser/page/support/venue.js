@@ -118,7 +118,7 @@ export class Night {
 
 /** The page's policy allows nothing inline. @param {import('node:http').ServerResponse} response @param {string} usher */
 function serveShop(response, usher) {
-  const policy = `default-src 'self'; script-src ${usher}; connect-src ${usher} ${usher.replace('http', 'ws')}; require-trusted-types-for 'script'`;
+  const policy = `default-src 'self'; script-src ${usher}; img-src 'self' ${usher}; connect-src ${usher} ${usher.replace('http', 'ws')}; require-trusted-types-for 'script'`;
   response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': policy });
   response.end(`<!doctype html><html lang="en"><title>Shop</title><script type="module" src="${usher}/elements.js"></script><main></main>`);
 }
