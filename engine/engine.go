@@ -82,6 +82,7 @@ import (
 //	queue      the waiting rooms
 //	guests     the credentials of buyers without an account
 //	watch      live changes of seats and holdings
+//	guests     the ids, tokens, codes and links of buyers without an account
 //	txn        reads and commits: freshness, idempotency keys, version gates, retries
 //	replicas   opens the replicas, finds the one to read from, and takes commands to the leader
 //	catalog    finds and caches events and charts; package settings validates an event's settings

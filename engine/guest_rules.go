@@ -46,9 +46,8 @@ func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder s
 	return nights, err
 }
 
-// chooseGuestNights is guestNights, given the events that share the waiting room. They share one line too, so if one of them requires
-// confirmed guests, the room does. A guest who wants any night waits only for those that its token can buy. In a room that spans
-// venues, a person's place from one venue is therefore no second chance at another.
+// chooseGuestNights is guestNights, given the events that share the waiting room. A guest who wants any night waits only for those
+// that its token can buy. So a place that was taken anonymously, or at another venue, is no second chance at a night with ConfirmEmail.
 func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err
@@ -57,7 +56,7 @@ func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed b
 	for _, other := range sharing {
 		switch err := checkSellsToGuests(other, confirmed); {
 		case other.ID == ref.ID:
-		case errors.Is(err, guest.ErrConfirmationRequired), err != nil && slices.Contains(wanted, other.ID):
+		case err != nil && slices.Contains(wanted, other.ID):
 			return nil, err
 		case err != nil || other.Settings.VenueID != ref.Settings.VenueID:
 			all = false
@@ -107,17 +106,12 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 	if err != nil {
 		return c, err
 	}
-	sharing, err := e.sharingRoom(ctx, ref)
-	if err != nil {
-		return c, err
-	}
-	_, anonymousErr := chooseGuestNights(ref, sharing, false, nil)
 	switch c.CanBuy = q.Trusting || !lacksShop; {
 	case !ref.Settings.GuestCheckout:
 		if !c.CanBuy {
 			c.Warning = guest.NoSignIn
 		}
-	case e.cfg.Mail == nil && anonymousErr != nil:
+	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
 		c.Warning = guest.CodesNeedMail
 	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody:
 		c.CanBuy, c.Warning = true, guest.TicketsNotMailed

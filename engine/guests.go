@@ -43,7 +43,7 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 		t.HolderID, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
 	default:
 		t.HolderID = guests.NewHolder()
-		_, err = e.guestNights(ctx, ref, t.HolderID, nil)
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, false) })
 	}
 	if err != nil {
 		return guest.Token{}, err

@@ -86,7 +86,8 @@ func TestGuestsJoinInBatches(t *testing.T) {
 		callers, joins = append(callers, engine.WithCaller(ctx, engine.Caller{Identity: i})), append(joins, engine.JoinRequest{EventID: matinee, HolderID: i.Holder})
 	}
 	spec.ShowTime, spec.ConfirmEmail = "20:00", true
-	guestEvent(t, e, spec)
+	evening := []string{guestEvent(t, e, spec)}
+	joins[0].Nights, joins[1].Nights = evening, evening
 	e.JoinEach(ctx, callers, joins, func(i int, _ engine.Place, err error) {
 		wantIs(t, joins[i].HolderID, err, []error{nil, guest.ErrConfirmationRequired}[i])
 	})

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -57,7 +58,8 @@ func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 			t.Fatalf("%s: add its wildcard to subjectsOf", call)
 		}
 		main.announce(method, path, 100, admin).is(100)
-		if call == "POST /v1/batch" || strings.HasPrefix(call, "POST /v1/sign-in") || call == "POST /v1/webhooks/{method}" {
+		public := slices.ContainsFunc(rights, func(r right) bool { return r.call == call && strings.HasPrefix(r.want, "20") })
+		if public || strings.HasPrefix(call, "POST /v1/sign-in") || call == "POST /v1/webhooks/{method}" {
 			continue // open to everybody
 		}
 		rejected := [][2]string{{noKey, path}, {viewer, path}}

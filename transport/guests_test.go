@@ -178,9 +178,11 @@ func TestGuestsInASharedRoom(t *testing.T) {
 	h.post("/v1/reservations", `{"items":[`+seatAt(first, "s0")+","+seatAt(second, "s0")+`]}`, ann, "Admission-Token: "+admission).is(201)
 
 	h.patch("/v1/events/"+second, `{"confirm_email":true}`, staff).is(200)
-	h.guest(first, "").fails(403, "confirmation_required")
-	join(first, `{"nights":["`+first+`"]}`, bob).fails(403, "confirmation_required")
-	join(first, `{}`, h.confirmed(first, "bob@example.org").auth()).is(201)
+	h.post("/v1/reservations", seatAt(second, "s1"), ann, "Admission-Token: "+admission).fails(403, "confirmation_required")
+	join(second, `{}`, bob).fails(403, "confirmation_required")
+	join(first, `{"nights":["`+second+`"]}`, bob).fails(403, "confirmation_required")
+	join(first, `{}`, bob).is(201).lacks(second)
+	join(first, `{}`, h.confirmed(first, "bob@example.org").auth()).is(201).has(second).lacks(members, "arena")
 }
 
 func TestNewGuestsShareTheLimitsOfTheirAddress(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 var (
 	// ErrCheckoutOff means that the event does not sell to guests.
 	ErrCheckoutOff = errors.New("usher: the event has no guest checkout")
-	// ErrConfirmationRequired means that the event, or one that shares its waiting room, has ConfirmEmail.
+	// ErrConfirmationRequired means that the guest is anonymous, and the event has ConfirmEmail.
 	ErrConfirmationRequired = errors.New("usher: guests must confirm an e-mail address first")
 	// ErrCodeInvalid is also returned for a code that was sent for another address, venue or challenge.
 	ErrCodeInvalid = errors.New("usher: the code is wrong or has expired")

@@ -139,7 +139,7 @@ confirmation_required:
   status: 403
   title: An e-mail address must be confirmed
   group: Callers
-  cause: 'The guest is anonymous, and the event or one that shares its waiting room has `confirm_email`.'
+  cause: 'The guest is anonymous, and the event has `confirm_email`.'
   do: '[Send a code](/docs/api/guests#send-a-confirmation-code), and get a new token with it.'
 code_invalid:
   status: 403

@@ -18,8 +18,9 @@ tags:
 
     After a change of the settings, guests can still pay for what they hold or are offered, and read their orders.
 
-    If one event in a series' waiting room requires confirmed guests, the whole room does. A guest who names no `nights` waits for
-    those that the token can buy. In a room that spans venues, a guest queues and buys separately for each venue.
+    In a series' waiting room, a guest waits only for the nights that the token can buy. Set `confirm_email` on all of them: anonymous
+    guests of one night cannot take the seats of another, but they lengthen the common line.
+    In a room that spans venues, a guest queues and buys separately for each venue.
 
     ## One person, one place
 
