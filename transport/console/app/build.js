@@ -33,6 +33,14 @@ const withoutBuyersLanguages = {
   },
 };
 
+/** The same for the designer's element. It must have no external import, since a site's own bundler would try to resolve that. @type {esbuild.Plugin} */
+const emptyBuyersLanguages = {
+  name: "empty buyers' languages",
+  setup(build) {
+    build.onLoad({ filter: /[\\/]web[\\/]static[\\/]texts[\\/]\w\w\.js$/ }, ({ path }) => (basename(path) === 'en.js' ? undefined : { contents: 'export default {};' }));
+  },
+};
+
 /** Returns the licences of the packages that are in the bundles. @param {string[]} inputs */
 function licences(inputs) {
   const folders = new Set(inputs.flatMap((input) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []));
@@ -136,7 +144,7 @@ function forShadowRoot(css) {
 /** Builds <usher-chart-designer>, with its styles in the script. @param {string[]} languages */
 async function buildDesigner(languages) {
   const define = { LANGUAGES: JSON.stringify(languages) };
-  const { outputFiles, metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { designer: 'src/designer/element/main.tsx' }, format: 'esm', outdir: out, write: false, metafile: true, plugins: [stylesAsText], define });
+  const { outputFiles, metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { designer: 'src/designer/element/main.tsx' }, format: 'esm', outdir: out, write: false, metafile: true, plugins: [stylesAsText, emptyBuyersLanguages], define });
   const strays = Object.entries(metafile.inputs).flatMap(([input, { imports }]) => imports.filter(({ path }) => CONSOLE_ONLY.test(path) && !CONSOLE_ONLY.test(input)).map(({ path }) => `${input} imports ${path}`));
   if (strays.length > 0) throw new Error(`designer.js must not contain the console's own modules. Import controls from their files, and calls from api/connect.\n${strays.join('\n')}`);
   const text = (/** @type {string} */ extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text;
