@@ -32,6 +32,7 @@ const sentences = (): Record<string, string> => ({
   'PATCH /v1/reservations/{hold_id}': t('Changed held seats'),
   'DELETE /v1/reservations/{hold_id}': t('Released held seats'),
   'POST /v1/reservations/{hold_id}/extend': t('Held seats for longer'),
+  'DELETE /v1/reservations/{hold_id}/payment': t('Cancelled a pending payment'),
   'POST /v1/quotes': t('Asked for a price'),
 
   'POST /v1/bookings': t('Sold tickets'),
