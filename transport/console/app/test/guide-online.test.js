@@ -87,7 +87,7 @@ test('the guide leads from an empty server to a guest who is checked in with the
     assert.equal((await colourAt(reader.page, 1, 1))[1] < 128, colorScheme === 'dark');
     await reader.fits(`guide-mail-${colorScheme}`);
     await reader.screenshot(`guide-mail-${colorScheme}`, { fullPage: true });
-    pictures.push(await reader.page.locator('img').last().screenshot({ scale: 'css' }));
+    pictures.push(await reader.page.locator('img').last().screenshot());
   }
 
   const laptop = await Buyer.start(t);
