@@ -10,6 +10,9 @@
   /** Stripe's test cards, and the tokens that package fakestripe knows them by. */
   const CARDS = { 4242424242424242: 'ctoken_card_visa', 4000000000009995: 'ctoken_card_chargeDeclinedInsufficientFunds', 4000002760003184: 'ctoken_card_authenticationRequired' };
 
+  /** The capture method of Usher's payment intent, by the method's type. */
+  const CAPTURE = { card: 'manual', klarna: 'manual', ideal: 'automatic', bancontact: 'automatic' };
+
   function need(holds, rule) {
     if (holds) return;
     console.error(`Stripe.js: ${rule}`);
@@ -40,6 +43,10 @@
   class PaymentElement {
     handlers = { ready: [], loaderror: [], change: [] };
 
+    constructor(method) {
+      this.method = method;
+    }
+
     on(name, handler) {
       need(name in this.handlers && typeof handler === 'function', `cannot listen to ${name}`);
       this.handlers[name].push(handler);
@@ -49,6 +56,8 @@
     mount(node) {
       need(!this.destroyed && !this.frame, 'the element is destroyed, or mounted already');
       need(node instanceof HTMLElement && node.getRootNode() === document, 'an element must be mounted in the document, and not in a shadow root');
+      if (this.method === window.stripeHasNotActivated) return this.handlers.loaderror.forEach((handler) => handler({ error: { message: 'not activated' } }));
+      if (this.method !== 'card') return node.replaceChildren(`A fake of Stripe's form for ${this.method}`);
       this.frame = frame('card.html', 'Secure payment input frame', 'display: block; width: 100%; height: 96px');
       heardFrom(this.frame).then(() => {
         this.ready = true;
@@ -77,8 +86,9 @@
       need(options.mode === 'payment', 'mode must be payment');
       need(Number.isInteger(options.amount) && options.amount > 0, 'amount must be a whole number above 0');
       need(/^[a-z]{3}$/.test(options.currency), 'currency must be three letters in lower case');
-      need(options.captureMethod === 'manual', 'captureMethod must be that of the payment intent: manual');
-      need(String(options[METHODS]) === 'card', `${METHODS} must be those of the payment intent: card`);
+      this.method = String(options[METHODS]);
+      need(this.method in CAPTURE, `${METHODS} must be those of the payment intent, which has one`);
+      need(options.captureMethod === CAPTURE[this.method], 'captureMethod must be that of the payment intent');
       only(options.appearance ?? {}, 'theme', 'variables', 'rules', 'labels');
       need([undefined, 'stripe', 'night', 'flat'].includes(options.appearance?.theme), 'there is no such theme');
     }
@@ -92,12 +102,12 @@
     create(type) {
       need(type === 'payment', 'only a payment element can be made');
       need(!this.element || this.element.destroyed, 'there is a payment element already');
-      return (this.element = new PaymentElement());
+      return (this.element = new PaymentElement(this.method));
     }
 
     async submit() {
       need(this.element, 'there is no payment element');
-      this.token = CARDS[(await this.element.number()).replaceAll(' ', '')];
+      this.token = this.method === 'card' ? CARDS[(await this.element.number()).replaceAll(' ', '')] : `ctoken_${this.method}`;
       return this.token ? {} : { error: { type: 'validation_error', code: 'incomplete_number', message: 'Your card number is incomplete.' } };
     }
   }
@@ -106,6 +116,7 @@
     need(/^pk_test_\w+$/.test(key), 'the key must be a publishable one');
     only(settings, 'locale');
     need([undefined, 'auto', 'en', 'de', 'fr', 'es', 'ar'].includes(settings.locale), 'there is no such locale');
+    let redirects = false;
     return {
       elements(options) {
         window.stripeWasAskedFor = { amount: options.amount, currency: options.currency };
@@ -120,6 +131,7 @@
         need(!elements.element.destroyed, 'the element is destroyed');
         const id = elements.token;
         elements.token = undefined;
+        redirects = elements.method !== 'card';
         return { confirmationToken: { id } };
       },
 
@@ -127,6 +139,7 @@
         only(options, 'clientSecret');
         const [, intent] = /^(pi_\w+)_secret_\w+$/.exec(options.clientSecret) ?? [];
         need(intent, 'clientSecret must be that of a payment intent');
+        if (redirects) return new Promise(() => location.assign(`${ORIGIN}/bank.html#${intent}`));
         const bank = frame(`bank.html#${intent}`, 'Your bank', 'position: fixed; z-index: 99; inset: 0; width: 100%; height: 100%');
         document.body.append(bank);
         const approved = await heardFrom(bank);

@@ -73,7 +73,7 @@ export class UsherQueue extends UsherElement {
 }
 
 export class UsherCheckout extends UsherElement {
-  static observedAttributes = [...UsherElement.observedAttributes, 'payment', 'stripe-key', 'resale', 'waitlist'];
+  static observedAttributes = [...UsherElement.observedAttributes, 'payment', 'stripe-key', 'stripe-methods', 'resale', 'waitlist'];
 
   /** @type {import('./pay/forms.js').Pay|undefined} */
   #pay;
@@ -98,6 +98,22 @@ export class UsherCheckout extends UsherElement {
 
   set stripeKey(key) {
     this.reflect('stripe-key', key);
+  }
+
+  get stripeMethods() {
+    return this.getAttribute('stripe-methods') ?? '';
+  }
+
+  set stripeMethods(list) {
+    this.reflect('stripe-methods', list);
+  }
+
+  get stripeReturnUrl() {
+    return this.getAttribute('stripe-return-url') ?? '';
+  }
+
+  set stripeReturnUrl(url) {
+    this.reflect('stripe-return-url', url);
   }
 
   get pay() {
@@ -126,7 +142,7 @@ export class UsherCheckout extends UsherElement {
   }
 
   connectedCallback() {
-    this.upgrade('payment', 'stripeKey', 'pay', 'resale', 'waitlist');
+    this.upgrade('payment', 'stripeKey', 'stripeMethods', 'stripeReturnUrl', 'pay', 'resale', 'waitlist');
     super.connectedCallback();
   }
 

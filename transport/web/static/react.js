@@ -8,7 +8,7 @@ const EVENTS = { onEvent: 'event', onSelect: 'select', onHold: 'hold', onRelease
 const PROPERTIES = ['token', 'texts', 'options', 'pay'];
 
 /** Props whose attribute has another name. React 18 does not know `className` of custom elements. */
-const ATTRIBUTES = { className: 'class', stripeKey: 'stripe-key', returnUrl: 'return-url', loginUrl: 'login-url', tabTitle: 'tab-title' };
+const ATTRIBUTES = { className: 'class', stripeKey: 'stripe-key', stripeMethods: 'stripe-methods', stripeReturnUrl: 'stripe-return-url', returnUrl: 'return-url', loginUrl: 'login-url', tabTitle: 'tab-title' };
 
 // A layout effect runs before the browser paints, so an element never starts without its token. On a server, React 18 warns about
 // layout effects.

@@ -534,6 +534,18 @@ export class Usher {
     return this.#http.json('DELETE', `/v1/reservations/${segment(hold.hold_id)}`, { ...o, query });
   }
 
+  /**
+   * Gives up a payment that waits for the buyer, and keeps the hold. The result shows in the hold's `payment`.
+   *
+   * @param {HeldBy} hold  as `reserve` returned it
+   * @param {WriteOptions} [o]
+   * @returns {Promise<null>}
+   */
+  async cancelPayment(hold, o = {}) {
+    check('cancelPayment(hold, o)', [hold, HOLD], [o, OPTIONS]);
+    return this.#http.json('DELETE', `/v1/reservations/${segment(hold.hold_id)}/payment`, o);
+  }
+
   // ---- bookings
 
   /**

@@ -29,6 +29,7 @@ const WRONG = {
   quote: [['e', /selection is the string/]],
   changeHold: [['hold_1', {}, /hold is the string/], [{ hold_id: 'hold_1' }, /change is missing/]],
   extend: [['hold_1', 60, /hold is the string "hold_1"/], [{ hold_id: 'hold_1' }, '60', /ttlSeconds is the string/]],
+  cancelPayment: [['hold_1', /hold is the string/]],
   release: [['hold_1', /hold is the string "hold_1"; it must be the hold, as reserve\(\) returned it/], [{ id: 'hold_1' }, /an object with id/]],
   book: [['hold_1', /order/], [{ hold_id: 'hold_1' }, /payment/]],
   booking: [[undefined, /bookingId is missing/]],

@@ -205,6 +205,10 @@ export interface UsherCheckout extends UsherElement {
   payment: 'sandbox' | 'stripe' | '';
   /** Stripe's publishable key, `pk_…`. */
   stripeKey: string;
+  /** Stripe's methods to offer besides cards, as in the server's `--stripe-method`: `ideal,klarna`. */
+  stripeMethods: string;
+  /** The page with this checkout to which those methods return. Default: this page, with only `event` and `lang` in its query. */
+  stripeReturnUrl: string;
   /** The shop's own payment, whose form is in the slot `payment`. */
   pay: Pay | undefined;
   /** `off` removes the link to give tickets back. Buyers can still take back what they have listed. */

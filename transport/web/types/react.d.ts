@@ -32,7 +32,7 @@ export interface QueueProps extends UsherProps, SheetProps {
   returnUrl?: string;
 }
 
-export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay' | 'resale' | 'waitlist'>> {}
+export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'stripeMethods' | 'stripeReturnUrl' | 'pay' | 'resale' | 'waitlist'>> {}
 
 export interface TicketsProps extends UsherProps, Partial<Pick<UsherTickets, 'resale'>> {}
 

@@ -28,8 +28,12 @@ export function actions(basket) {
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
-    case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
-    case 'late': return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
+    case 'paying':
+      if (c.paying.mayCancel) return row(make('quiet', 'cancel-payment', words.text('payment.other_way'), () => c.paying.cancel()), make('quiet.when-open', 'release', words.text('basket.stop'), () => c.release()));
+      return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
+    case 'late':
+      if (c.held.stage === 'late') return row(c.paying.mayCancel && make('quiet', 'cancel-payment', words.text('payment.cancel'), () => c.paying.cancel()));
+      return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
     // A sheet offers "choose more" even after the admission has ended: the button then leads back to the queue, which the sheet
     // hides.
     case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));

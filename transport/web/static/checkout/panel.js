@@ -1,6 +1,7 @@
 import { h } from '../elements/dom.js';
 import { OrderForm } from '../order/form.js';
 import { payForm, payFormName, questionForm } from '../pay/forms.js';
+import { explainReturn } from '../pay/returning.js';
 import { Sheet } from '../sheet/sheet.js';
 import { Basket } from './basket.js';
 
@@ -21,7 +22,9 @@ export class CheckoutPanel {
     signal.addEventListener('abort', () => {
       this.form?.show?.(null);
       delete element.dataset.phase;
+      delete element.dataset.returned;
     });
+    explainReturn(frame, visit, signal, (open) => element.toggleAttribute('data-returned', open));
     visit.openSale().then((open) => open && !signal.aborted && this.#open(signal));
   }
 
@@ -43,7 +46,7 @@ export class CheckoutPanel {
     this.choosePayForm();
   }
 
-  /** Applies the element's `payment`, `stripe-key` and `pay`. */
+  /** Applies the element's `payment`, `stripe-key`, `stripe-methods` and `pay`. */
   choosePayForm() {
     const name = payFormName(this.element);
     if (!this.basket || name === this.formName) return;

@@ -76,6 +76,21 @@ export class Paying {
     }
   }
 
+  /** Whether the buyer may have left a payment unfinished on another site. */
+  get mayCancel() {
+    const { busy, held } = this.checkout;
+    return !busy && !this.question.isDue && Boolean(this.question.form?.redirects) && held.hold?.payment?.method === 'stripe';
+  }
+
+  /** Gives that payment up. Only the buyer can tell whether it is still going on, perhaps in the bank's app. */
+  async cancel() {
+    const { checkout: c } = this;
+    const { hold } = c.held;
+    if (!hold) return;
+    this.question.forget(hold.hold_id);
+    if (await c.act(null, () => c.usher.cancelPayment(hold))) await c.ask();
+  }
+
   /** Handles an update of the hold. @param {{status: string, payment?: import('../usher.js').HoldPayment}} hold */
   handleHold(hold) {
     const { checkout: c } = this;

@@ -3,6 +3,9 @@ import { UsherError } from '../client/errors.js';
 /** The holds whose question is being fetched or shown. All visits share it, because a question stays open when the language changes. @type {Set<string>} */
 const open = new Set();
 
+/** How long a browser may take to open the bank's site, milliseconds. */
+const LEAVING_MS = 3000;
+
 /** Reports whether a request is a payment during which a bank may ask the buyer. @param {import('./memory.js').Pending} pending */
 export function mayAskBuyer({ kind, body }) {
   return kind === 'book' && body.payment?.method === 'stripe';
@@ -23,6 +26,13 @@ export class Question {
     this.form = undefined;
     /** The question, if a response contained one. @type {import('../usher.js').HoldPayment['next']} */
     this.next = undefined;
+    /** When the last redirect began, unix milliseconds. */
+    this.leftAt = 0;
+  }
+
+  /** Whether the question is shown, or about to be. */
+  get isDue() {
+    return Boolean(this.next) || Date.now() - this.leftAt < LEAVING_MS;
   }
 
   /** Shows the question of the running payment, unless there is none or it is open already. */
@@ -33,7 +43,12 @@ export class Question {
     open.add(holdId);
     try {
       const next = this.next ?? (await this.#fetch(holdId));
-      if (!next || c.signal?.aborted || c.phase !== 'paying' || c.held.hold.hold_id !== holdId || !(await this.form.next?.(next))) return;
+      if (!next || c.signal?.aborted || c.phase !== 'paying' || c.held.hold.hold_id !== holdId) return;
+      // A redirect never resolves. It is forgotten at once, or Back would lead to the bank again.
+      const redirects = (this.#requests(holdId)[0]?.body.payment.payment_method_type ?? 'card') !== 'card';
+      if (redirects) this.leftAt = Date.now();
+      const shown = this.form.next?.(next);
+      if (!redirects && !(await shown)) return;
       this.forget(holdId);
     } finally {
       open.delete(holdId);

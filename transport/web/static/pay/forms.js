@@ -12,6 +12,7 @@ import { StripeForm } from './stripe.js';
  * @property {HTMLElement} element
  * @property {Pay} collect  is called when Book is pressed. It returns nothing if the
  *   shop has booked the hold. If it throws an Error, its message is shown to the buyer
+ * @property {boolean} [redirects]  whether it may send the buyer to another site
  * @property {boolean} [mayBook]  whether the shop may book the hold in `collect`
  * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
  * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the
@@ -27,7 +28,7 @@ const SLOW_CARD = 12_000;
  * @param {import('../elements.js').UsherCheckout} element
  */
 export function payFormName(element) {
-  return `${element.pay ? 'own' : methodOf(element)} ${element.stripeKey}`;
+  return `${element.pay ? 'own' : methodOf(element)} ${element.stripeKey} ${element.stripeMethods}`;
 }
 
 const hasStripeKey = (element) => element.stripeKey.trim().startsWith('pk_');

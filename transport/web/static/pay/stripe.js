@@ -1,4 +1,6 @@
 import { h } from '../elements/dom.js';
+import { CARD, methodsFor } from './methods.js';
+import { expectReturn } from './returning.js';
 
 /** Stripe allows its script to be loaded only from here. */
 const SCRIPT = 'https://js.stripe.com/v3/';
@@ -41,6 +43,9 @@ async function loadStripe() {
 /**
  * Stripe's Payment Element. The card goes from its frame to Stripe, and Usher gets a confirmation token. Stripe's script cannot work in a
  * shadow root, so the form is a child of the element, and is shown in a slot.
+ *
+ * Each method gets an Element of its own. An Element has one capture method for all its types, and Stripe requires both to match the
+ * payment. A method that the account cannot use then also leaves the others working.
  */
 export class StripeForm {
   /** @param {import('../elements.js').UsherCheckout} host @param {import('../texts/words.js').Words} words */
@@ -50,8 +55,11 @@ export class StripeForm {
     this.key = host.stripeKey.trim();
     /** What Stripe's script returns for the key. @type {any} */
     this.stripe = undefined;
-    this.trouble = h('p.notice.warn', { hidden: true }, words.text('payment.not_loaded'));
-    this.element = h('div', {}, this.trouble, h('slot', { name: 'stripe' }));
+    this.trouble = h('p.notice.warn', { hidden: true });
+    this.method = CARD;
+    this.redirects = Boolean(host.stripeMethods.trim());
+    this.choices = h('fieldset.ways', { hidden: true });
+    this.element = h('div', {}, this.choices, this.trouble, h('slot', { name: 'stripe' }));
     /** The form, for as long as a hold can be paid. @type {{due: import('../event/money.js').Money, place: HTMLElement, mounted?: Promise<void>, elements?: any, card?: any, failed?: boolean}|null} */
     this.form = null;
   }
@@ -64,11 +72,36 @@ export class StripeForm {
       this.form.due = due;
       return;
     }
+    this.#offer(due ? methodsFor(this.host.stripeMethods, due.currency) : []);
+    this.#replaceForm(due);
+  }
+
+  /** @param {import('./methods.js').Method[]} methods */
+  #offer(methods) {
+    if (!methods.includes(this.method)) this.method = CARD;
+    const choose = (method) => {
+      this.method = method;
+      this.#replaceForm(this.form.due);
+    };
+    this.choices.hidden = methods.length < 2;
+    if (this.choices.hidden) return;
+    this.choices.replaceChildren(h('legend', {}, this.words.text('payment.method')), ...methods.map((method) => h('label.check', {},
+      h('input', { type: 'radio', name: 'stripe-method', checked: method === this.method, onchange: () => choose(method) }),
+      method.name ?? this.words.text('payment.card'))));
+  }
+
+  /** @param {import('../event/money.js').Money|null} due */
+  #replaceForm(due) {
     this.form?.card?.destroy();
     this.form?.place.remove();
     this.trouble.hidden = true;
     this.form = due && { due, place: this.host.appendChild(h('div', { slot: 'stripe' })) };
     if (due) this.form.mounted = this.#mount(this.form);
+  }
+
+  /** @param {string} forCard  the key of the text */
+  #whyFailed(forCard) {
+    return this.method === CARD ? this.words.text(forCard) : this.words.text('payment.method_unavailable', { name: this.method.name });
   }
 
   async #load() {
@@ -81,14 +114,16 @@ export class StripeForm {
     const fail = (error) => {
       console.error('usher-checkout: Stripe:', error?.message);
       form.failed = true;
-      this.trouble.hidden = form !== this.form;
+      if (form !== this.form) return;
+      this.trouble.textContent = this.#whyFailed('payment.not_loaded');
+      this.trouble.hidden = false;
     };
     try {
       const { version } = await this.#load();
       if (form !== this.form) return;
       // The capture method and payment method types must match those of the payment that Usher creates.
       form.elements = this.stripe.elements({
-        mode: 'payment', ...inStripeUnits(form.due), captureMethod: 'manual', [methodsOption(version)]: ['card'],
+        mode: 'payment', ...inStripeUnits(form.due), captureMethod: this.method.capture, [methodsOption(version)]: [this.method.type],
         appearance: { theme: this.host.looks.dark ? 'night' : 'stripe' },
       });
       form.card = form.elements.create('payment');
@@ -102,14 +137,15 @@ export class StripeForm {
   /** @param {import('../usher.js').Hold} hold @returns {Promise<import('./forms.js').Payment>} */
   async collect(hold) {
     if (!(hold.amount?.amount > 0)) return { method: 'stripe', payment_method: 'pm_none' }; // Usher does not call Stripe for a free booking
-    if (this.form?.failed) this.show(null); // another try
+    if (this.form?.failed) this.#replaceForm(hold.amount); // another try
     this.show(hold);
-    const { form } = this;
+    const { form, method } = this;
     if (!form.card) await form.mounted; // no other await: wallets open only in direct response to a click
-    if (form.failed) throw new Error(this.words.text('payment.unavailable'));
+    if (form.failed) throw new Error(this.#whyFailed('payment.unavailable'));
     await this.#answer(() => form.elements.submit());
     const { confirmationToken } = await this.#answer(() => this.stripe.createConfirmationToken({ elements: form.elements }));
-    return { method: 'stripe', confirmation_token: confirmationToken.id };
+    const redirect = method !== CARD && { payment_method_type: method.type, return_url: expectReturn(hold.event_id, this.host.stripeReturnUrl.trim()) };
+    return { method: 'stripe', confirmation_token: confirmationToken.id, ...redirect };
   }
 
   /** Returns Stripe's result, or throws an Error for the buyer. @param {() => Promise<any>} call */
@@ -126,7 +162,7 @@ export class StripeForm {
     throw new Error(this.words.text('payment.unavailable'));
   }
 
-  /** Shows the bank's authentication challenge. Its outcome comes from Usher. @param {{client_secret?: string}} next */
+  /** Shows the bank's authentication challenge, or leaves for the bank's site. The outcome comes from Usher. @param {{client_secret?: string}} next */
   async next({ client_secret }) {
     try {
       await this.#load(); // after a reload the script may not be here yet
