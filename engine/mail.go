@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
@@ -182,8 +183,21 @@ func moneyOrNil(amount int64, currency string) *Money {
 
 func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
 	out := mail.Ticket{
-		TicketID: t.TicketID, QRCode: t.Signed, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
+		TicketID: t.TicketID, QRCode: t.Signed, SeatID: t.SeatID, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
 		Type: cmp.Or(ref.Settings.TicketTypeInfo[t.TicketType].DisplayName, t.TicketType), Name: t.Name, Price: t.Price,
+	}
+	c := ref.Chart.Chart()
+	if i := slices.IndexFunc(c.Categories, func(k chart.Category) bool { return k.Name == t.Category }); i >= 0 {
+		out.Category = cmp.Or(c.Categories[i].DisplayName, t.Category)
+	}
+	if i := slices.IndexFunc(c.Sections, func(s chart.Section) bool { return s.Name == t.Section }); i >= 0 {
+		s := &c.Sections[i]
+		if out.Section = s.DisplayName; out.Section == "" && !s.Unnamed {
+			out.Section = s.Name
+		}
+		if i := slices.IndexFunc(s.Rows, func(r chart.Row) bool { return r.Name == t.Row }); i >= 0 {
+			out.RowKind = s.Rows[i].Kind.String()
+		}
 	}
 	if no, ok := ref.Chart.FindArea(t.AreaID); ok {
 		out.Area = cmp.Or(ref.Chart.Areas()[no].Name, t.AreaID)

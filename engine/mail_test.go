@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/mail"
@@ -372,5 +373,16 @@ func TestMailedOffersOvertakeABacklog(t *testing.T) {
 	sent := r.box.Take()
 	if at := slices.IndexFunc(sent, func(m *mail.Message) bool { return m.Kind == mail.WaitlistOffer }); len(sent) != 302 || at < 0 || at > 110 {
 		t.Errorf("the offer is message %d of %d", at, len(sent))
+	}
+}
+
+func TestMailHasTheNamesThatBuyersSee(t *testing.T) {
+	r, c := newMailroom(t), smallChart(1)
+	c.Sections[0].DisplayName, c.Sections[0].Rows[0].Kind, c.Categories[0].DisplayName = "Terrace", chart.RowTable, "Dinner"
+	putChart(t, r.e, "cabaret", c)
+	r.event = must(r.e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "cabaret", GuestCheckout: true}))(t).EventID
+	r.sell("ada", "A-1")
+	if got := r.want("ada tickets 1")[0].Orders[0].Events[0].Tickets[0]; got.Section != "Terrace" || got.RowKind != "table" || got.Category != "Dinner" {
+		t.Errorf("%+v", got)
 	}
 }

@@ -65,8 +65,8 @@ type Message struct {
 
 	Orders []Order
 
-	Event    *Event
-	Quantity int
+	Event    *Event // of the offer or the code
+	Quantity int    // tickets in the offer
 	Code     string
 	// Link is the token that opens the offer, or that signs in. An offer to a shop's buyer has none.
 	Link      string
@@ -106,10 +106,12 @@ type Event struct {
 type Ticket struct {
 	TicketID string
 	QRCode   string // the text to encode
-	// A ticket has a seat or, for standing room, the name of an area.
+	// A ticket has a seat or, for standing room, the name of an area. All names are those that buyers see.
 	Section, Row, Number, Area string
+	SeatID                     string
+	RowKind                    string // table, booth or box; empty for an ordinary row
 	Category                   string
-	Type                       string // the display name of its ticket type; may be empty
-	Name                       string // of the attendee; may be empty
-	Price                      *payment.Money
+	Type                       string         // the display name of its ticket type; may be empty
+	Name                       string         // of the attendee; may be empty
+	Price                      *payment.Money // nil: unknown, or the event has no prices
 }

@@ -118,7 +118,7 @@ func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailConten
 			dates = append(dates, ev.EventID, fmt.Sprint(ev.StartsAt.Unix()))
 		}
 		for _, t := range ev.Tickets {
-			tickets = append(tickets, t.TicketID, t.Section, t.Row, t.Number, t.Name)
+			tickets = append(tickets, t.TicketID, t.SeatID, t.Row, t.Number, t.Name)
 		}
 	}
 	if len(tickets) > 0 {

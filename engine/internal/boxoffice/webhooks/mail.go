@@ -24,7 +24,7 @@ const (
 	mailAtOnce = 4
 	// The backoff of a deferred message is its age, within these limits.
 	minMailBackoff, maxMailBackoff = 2 * time.Second, time.Hour
-	// rejectedMailKept is how long a rejected message stays among the dead letters. Its booking's mail log has it for good.
+	// rejectedMailKept is how long a rejected message stays among the dead letters. Its booking's mail log keeps it.
 	rejectedMailKept = 7 * 24 * time.Hour
 	// mailHopelessAfter is the age at which a deferred message may be dropped from a full list.
 	mailHopelessAfter = 24 * time.Hour

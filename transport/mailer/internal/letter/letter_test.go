@@ -60,6 +60,8 @@ func TestPlaces(t *testing.T) {
 	for want, ticket := range map[string]mail.Ticket{
 		"Section B2 · Row 3 · Seat 4": {Section: "B2", Row: "3", Number: "4"},
 		"Stalls · Seat 4":             {Section: "Stalls", Number: "4"},
+		"Table 2 · Seat 4":            {Row: "2", RowKind: "table", Number: "4"},
+		"Box A · Seat 4":              {Row: "Box A", RowKind: "box", Number: "4"},
 		"Standing · Pit":              {Area: "Pit"},
 	} {
 		if got := Line(w.place(&ticket)); got != want {
@@ -97,5 +99,13 @@ func TestALargeOrderPointsToItsLink(t *testing.T) {
 	l, err := Write(&mail.Message{Kind: mail.Tickets, Orders: []mail.Order{{Events: []mail.Event{night, night}}}}, Site{}, time.Now())
 	if err != nil || !strings.Contains(l.Text, fmt.Sprintf(english.MoreTickets, "20", "30")) || strings.Count(l.HTML, `class="ticket `) != 20 {
 		t.Error(l, err)
+	}
+}
+
+func TestTicketsForResaleAreNotCalledCancelled(t *testing.T) {
+	m := &mail.Message{Kind: mail.OrderChanged, Orders: []mail.Order{{ForResale: 2, Events: []mail.Event{{}}}}}
+	w := &writer{locale: localeOf(m), m: m}
+	if err := w.write(); err != nil || w.Events[0].Status != english.ForResale || w.Button == nil {
+		t.Errorf("%+v, %v", w, err)
 	}
 }

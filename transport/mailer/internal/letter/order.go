@@ -32,7 +32,10 @@ func (w *writer) order(o *mail.Order) error {
 	if total > w.ticketsLeft {
 		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(total)))
 	}
-	if total > 0 {
+	if o.ForResale > 0 && total > 0 {
+		w.Notices = append(w.Notices, w.forResale(o))
+	}
+	if total+o.ForResale > 0 {
 		w.Button, w.Notes = w.orderLink(o), []string{w.t.KeepPrivate}
 	}
 	number := 0
@@ -41,6 +44,8 @@ func (w *writer) order(o *mail.Order) error {
 		card := w.event(ev)
 		if ev.Cancelled {
 			card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
+		} else if len(ev.Tickets) == 0 && o.ForResale > 0 {
+			card.Status = w.t.ForResale
 		} else if len(ev.Tickets) == 0 {
 			card.Status = w.t.TicketsAreVoid
 		}
@@ -59,6 +64,10 @@ func (w *writer) order(o *mail.Order) error {
 
 func (w *writer) introduce(o *mail.Order, tickets int) {
 	topic := eventName(mainEvent(o)) + others(len(o.Events))
+	if tickets == 0 && o.ForResale > 0 && w.m.Kind != mail.EventPostponed {
+		w.begin(w.t.Changed, topic, w.forResale(o))
+		return
+	}
 	switch w.m.Kind {
 	case mail.OrderChanged:
 		w.begin(w.t.Changed, topic, w.t.ChangedIntro)
@@ -82,6 +91,10 @@ func (w *writer) introduce(o *mail.Order, tickets int) {
 	default:
 		w.begin(w.t.Tickets, topic, w.t.TicketsIntro)
 	}
+}
+
+func (w *writer) forResale(o *mail.Order) string {
+	return w.fill(w.t.ForResaleNote, strconv.Itoa(o.ForResale))
 }
 
 // account says what was paid, and what comes back. It names only refunds that are recorded: an event's cancellation may be sent
@@ -131,13 +144,17 @@ func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err
 // hasWord matches a section's name that needs no label, such as "Stalls" or "Sector 5".
 var hasWord = regexp.MustCompile(`\pL{4}`)
 
+// saysItsKind matches such a name of a table or a box, as "Box A".
+var saysItsKind = regexp.MustCompile(`\pL{3}`)
+
 func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" {
 		return w.facts(w.t.Standing, Line(t.Area))
 	}
 	var parts []string
-	for _, f := range []fact{{w.t.Section, t.Section}, {w.t.Row, t.Row}, {w.t.Seat, t.Number}} {
-		if f.Label == w.t.Section && hasWord.MatchString(f.Value) {
+	row := cmp.Or(map[string]string{"table": w.t.Table, "booth": w.t.Booth, "box": w.t.Box}[t.RowKind], w.t.Row)
+	for _, f := range []fact{{w.t.Section, t.Section}, {row, t.Row}, {w.t.Seat, t.Number}} {
+		if f.Label == w.t.Section && hasWord.MatchString(f.Value) || f.Label == row && t.RowKind != "" && saysItsKind.MatchString(f.Value) {
 			parts = append(parts, w.isolate(Line(f.Value)))
 		} else if f.Value != "" {
 			parts = append(parts, f.Label+"\u00a0"+w.isolate(Line(f.Value)))

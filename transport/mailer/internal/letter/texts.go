@@ -21,6 +21,7 @@ type texts struct {
 
 	EventIsOff, TicketsAreVoid, ShowTickets, MoreTickets, Nth, Section, Row, Seat, Standing, QRCode string
 	Booking, Paid, Refund, Owed, RefundNote, OwedNote, RefundsFollow, AskForRefund                  string
+	Table, Booth, Box, ForResale, ForResaleNote                                                     string
 
 	Offer, OfferIntro, OfferEnds, OfferInShop, Quantity, BookNow string
 	Links, LinksIntro                                            string

@@ -37,6 +37,9 @@ var german = texts{
 	Nth:            "Ticket %s von %s",
 	Section:        "Block",
 	Row:            "Reihe",
+	Table:          "Tisch",
+	Booth:          "Nische",
+	Box:            "Loge",
 	Seat:           "Platz",
 	Standing:       "Stehplatz",
 	QRCode:         "QR-Code",
@@ -47,6 +50,8 @@ var german = texts{
 	Owed:          "Noch auszuzahlen",
 	RefundNote:    "Insgesamt %s wurden erstattet oder sind auf dem Weg zu Ihnen. Die Gutschrift kann einige Tage dauern.",
 	OwedNote:      "Ihnen stehen noch %s zu. Dieser Betrag wird nicht automatisch erstattet: Bitte wenden Sie sich an den Ticketservice.",
+	ForResale:     "Im Weiterverkauf",
+	ForResaleNote: "Tickets im Weiterverkauf: %s. Sie sind so lange ungültig und werden nur erstattet, wenn jemand sie kauft.",
 	RefundsFollow: "Online-Zahlungen werden automatisch erstattet. Wenn Sie an der Kasse oder auf anderem Weg bezahlt haben, wenden Sie sich für die Erstattung an die Verkaufsstelle.",
 	AskForRefund:  "Bei Fragen zu einer Erstattung wenden Sie sich bitte an den Ticketservice.",
 

@@ -36,6 +36,9 @@ var english = texts{
 	Nth:            "Ticket %s of %s",
 	Section:        "Section",
 	Row:            "Row",
+	Table:          "Table",
+	Booth:          "Booth",
+	Box:            "Box",
 	Seat:           "Seat",
 	Standing:       "Standing",
 	QRCode:         "QR code",
@@ -46,6 +49,8 @@ var english = texts{
 	Owed:          "Still owed to you",
 	RefundNote:    "A total of %s has been refunded or is on its way back to you. Banks can take several days to show it.",
 	OwedNote:      "You are still owed %s. This is not refunded automatically: please ask the box office.",
+	ForResale:     "Offered for resale",
+	ForResaleNote: "Tickets offered for resale: %s. They are not valid meanwhile, and are refunded only if somebody buys them.",
 	RefundsFollow: "Online payments are refunded automatically. If you paid at the box office or in another way, ask the seller for your refund.",
 	AskForRefund:  "For questions about a refund, please ask the box office.",
 

@@ -37,6 +37,9 @@ var spanish = texts{
 	Nth:            "Entrada %s de %s",
 	Section:        "Sector",
 	Row:            "Fila",
+	Table:          "Mesa",
+	Booth:          "Reservado",
+	Box:            "Palco",
 	Seat:           "Asiento",
 	Standing:       "De pie",
 	QRCode:         "Código QR",
@@ -47,6 +50,8 @@ var spanish = texts{
 	Owed:          "Pendiente de devolver",
 	RefundNote:    "Un total de %s se ha reembolsado o está en camino. El banco puede tardar varios días en mostrarlo.",
 	OwedNote:      "Aún se le deben %s. Este importe no se reembolsa automáticamente: póngase en contacto con la taquilla.",
+	ForResale:     "En reventa",
+	ForResaleNote: "Entradas en reventa: %s. Mientras tanto no son válidas, y solo se reembolsan si alguien las compra.",
 	RefundsFollow: "Los pagos en línea se reembolsan automáticamente. Si pagó en taquilla o de otra forma, pida el reembolso al vendedor.",
 	AskForRefund:  "Para consultar sobre un reembolso, póngase en contacto con la taquilla.",
 

@@ -37,6 +37,9 @@ var french = texts{
 	Nth:            "Billet %s sur %s",
 	Section:        "Bloc",
 	Row:            "Rang",
+	Table:          "Table",
+	Booth:          "Alcôve",
+	Box:            "Loge",
 	Seat:           "Place",
 	Standing:       "Place debout",
 	QRCode:         "Code QR",
@@ -47,6 +50,8 @@ var french = texts{
 	Owed:          "Reste à vous rembourser",
 	RefundNote:    "Un total de %s a été remboursé ou est en cours de remboursement. Votre banque peut mettre plusieurs jours à l’afficher.",
 	OwedNote:      "Il reste %s à vous rembourser. Ce remboursement n’est pas automatique\u00a0: veuillez contacter la billetterie.",
+	ForResale:     "En revente",
+	ForResaleNote: "Billets en revente\u00a0: %s. Ils ne sont pas valables entre-temps et ne sont remboursés que si quelqu’un les achète.",
 	RefundsFollow: "Les paiements en ligne sont remboursés automatiquement. Si vous avez payé au guichet ou autrement, demandez votre remboursement au vendeur.",
 	AskForRefund:  "Pour toute question sur un remboursement, veuillez contacter la billetterie.",
 
