@@ -386,3 +386,19 @@ func TestMailHasTheNamesThatBuyersSee(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestResaleCannotFloodAMailbox(t *testing.T) {
+	r := newMailroom(t)
+	all := engine.ResaleRequest{BookingID: r.sell("ada", "A-1").BookingID}
+	for range 20 {
+		enginetest.Drain(t, r.e)
+		must(r.e.GiveBack(t.Context(), all))(t)
+		enginetest.Drain(t, r.e)
+		must(r.e.TakeBack(t.Context(), all))(t)
+	}
+	if enginetest.Drain(t, r.e); len(r.box.Take()) != 12 {
+		t.Error("want 12 messages")
+	}
+	r.clock.Advance(26 * time.Hour)
+	r.want("ada order_changed 1")
+}

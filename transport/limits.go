@@ -19,6 +19,7 @@ type CallerLimits struct {
 	HolderSockets, AddressSockets int // 50 and 5,000 websockets at the same time
 	HolderGuesses, AddressGuesses int // wrong vouchers and channel keys; 60 and 20,000 an hour
 	RecipientMails, AddressMails  int // requests for codes and links, by any caller; 5 of each kind and 100 an hour
+	RecipientCodes                int // codes for one mailbox; 20 a day
 	ChallengeCodes, AddressCodes  int // wrong confirmation codes, by any caller; 5 for a challenge, and 200 an hour
 }
 
@@ -39,7 +40,7 @@ func (l *CallerLimits) fields() map[limits.Limit]*int {
 		limits.HolderJoins: &l.HolderJoins, limits.AddressJoins: &l.AddressJoins,
 		limits.HolderSockets: &l.HolderSockets, limits.AddressSockets: &l.AddressSockets,
 		limits.HolderGuesses: &l.HolderGuesses, limits.AddressGuesses: &l.AddressGuesses,
-		limits.RecipientMails: &l.RecipientMails, limits.AddressMails: &l.AddressMails,
+		limits.RecipientMails: &l.RecipientMails, limits.AddressMails: &l.AddressMails, limits.RecipientCodes: &l.RecipientCodes,
 		limits.ChallengeCodes: &l.ChallengeCodes, limits.AddressCodes: &l.AddressCodes,
 	}
 }

@@ -37,7 +37,7 @@ func TestStaffRepairMail(t *testing.T) {
 	})
 	path := sell("s1", "ann@example.ogr")
 	sell("s2", "bob@example.ogr")
-	h.post(sell("s3", "")+"/mail", "").fails(400, "invalid_request")
+	h.post(sell("s3", "")+"/mail", "").fails(400, "bad_request")
 	h.get(path+"/mail").is(200).field("items.0.status", "rejected").field("items.0.reply_code", 550).field("items.0.to", "ann@example.ogr")
 	next := h.get("/v1/mail/failed?limit=1").is(200).count("items", 1).field("items.0.status", "rejected").str("next")
 	h.get("/v1/mail/failed?after="+next).is(200).count("items", 1).field("next", nil)
@@ -54,7 +54,7 @@ func TestStaffRepairMail(t *testing.T) {
 }
 
 func TestFindMyTickets(t *testing.T) {
-	h, box, sell := mailingServer(t, CallerLimits{RecipientMails: 2})
+	h, box, sell := mailingServer(t, CallerLimits{RecipientMails: 1})
 	sell("s1", "ann@example.org")
 	box.Take()
 	h.keyOf(access.Admin)
@@ -62,9 +62,12 @@ func TestFindMyTickets(t *testing.T) {
 		return h.post("/v1/venues/hall/order-links", `{"language":"de","email":"`+email+`"}`)
 	}
 	for _, name := range []string{"ann", "eve"} { // only the first has bought
+		// Requests that cannot send anything leave the allowance alone.
+		find(name + "+1@example.org").is(202)
+		h.post("/v1/venues/arena/order-links", `{"email":"`+name+`@example.org"}`).is(202)
+		h.post("/v1/venues/hall/order-links", `{"language":"?","email":"`+name+`@example.org"}`).is(400)
 		find(name + "@example.org").is(202).has("{}")
-		find(name + "+1@example.org").is(202).has("{}")
-		find(name+"+2@Example.org").fails(429, "rate_limited")
+		find(" "+name+"@Example.org").fails(429, "rate_limited")
 	}
 	enginetest.Drain(t, h.engine)
 	if sent := box.Take(); len(sent) != 1 || sent[0].To != "ann@example.org" || sent[0].Language != "de" {
@@ -85,7 +88,7 @@ func TestServerWithoutMail(t *testing.T) {
 	h.post("/v1/bookings/"+id+"/mail", "").fails(409, "mail_off")
 	waitingParty(h, "eve")
 	const list = "/v1/events/hall:2030-07-01/waitlist"
-	h.post(list, `{"holder_id":"ann","quantity":1,"language":"German"}`).fails(400, "invalid_request")
+	h.post(list, `{"holder_id":"ann","quantity":1,"language":"German"}`).fails(400, "bad_request")
 	h.post(list, `{"holder_id":"ann","quantity":1,"email":"ann@example.org","language":"de"}`).is(201).field("email", "ann@example.org")
 }
 
@@ -99,4 +102,11 @@ func (w *rightsWorld) bookingMail() asked {
 func (w *rightsWorld) orderLinks() asked {
 	w.made++
 	return asked{path: "/v1/venues/hall/order-links", body: fmt.Sprintf(`{"email":"guest%d@example.org"}`, w.made)}
+}
+
+func TestCodesAreLimitedByDay(t *testing.T) {
+	t.Parallel()
+	h := newGuestServer(t, config(func(c *Config) { c.Limits.Callers.RecipientCodes = 1 }))
+	h.askCode(testEventID, "ann@example.org").is(202)
+	h.askCode(testEventID, "ann+2@example.org").fails(429, "rate_limited").has("recipient-codes")
 }

@@ -95,7 +95,7 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	mailbox := new(enginetest.Mailbox)
 	h := newServer(t, noEvent, withClock, withCounter, func(s *setup) { s.engine.Mail = mailbox }, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
 		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
-		c.Limits.Callers.RecipientMails, c.Limits.Callers.AddressMails = -1, -1
+		c.Limits.Callers.RecipientMails, c.Limits.Callers.AddressMails, c.Limits.Callers.RecipientCodes = -1, -1, -1
 	}))
 	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, mailbox: mailbox, secret: secret, seats: seats, made: 100}
 	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time

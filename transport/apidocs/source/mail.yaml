@@ -43,6 +43,7 @@ tags:
     | It rejects one message with 4xx | The message is dead-lettered as `deferred`, and retried with a backoff of up to an hour. Others do not wait |
     | It rejects one message with 5xx | The message is dead-lettered as `rejected`, for 7 days. Any change of its booking tries it again |
     | A group has 1,000 dead letters | The oldest that was rejected, or deferred for over a day, is dropped, and its booking's log still shows it. If there is none, later mail waits |
+    | A booking has had 12 messages within a day | Further `order_changed` messages are deferred, unless staff send one |
     | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID` |
     | A backup is restored | Only what was still queued in the backup is sent |
 

@@ -74,7 +74,7 @@ func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Cha
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), mail.Mailbox(r.Email), r.EventID); err != nil {
 			return err
 		}
-		return a.Limiter.Mail(engine.CallerFrom(ctx), mail.GuestCode, r.Email)
+		return a.Limiter.MailCode(engine.CallerFrom(ctx), r.Email)
 	}
 	return a.Backend.SendGuestCode(ctx, r)
 }

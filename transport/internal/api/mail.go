@@ -55,8 +55,5 @@ func readOrderSearch(c *Request) mail.OrderSearch {
 }
 
 func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{}, error) {
-	if err := a.Limiter.Mail(engine.CallerFrom(ctx), mail.OrderLinks, q.Email); err != nil {
-		return struct{}{}, err
-	}
-	return struct{}{}, a.Backend.SendOrderLinks(ctx, q)
+	return struct{}{}, a.Limiter.MailLink(engine.CallerFrom(ctx), "orders at "+q.VenueID, q.Email, func() error { return a.Backend.SendOrderLinks(ctx, q) })
 }

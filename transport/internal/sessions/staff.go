@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -68,8 +67,6 @@ func (s *Service) readLinkByMail(c *dispatch.Request) access.LinkByMail {
 }
 
 func (s *Service) mailLink(ctx context.Context, r access.LinkByMail) (dispatch.Response, error) {
-	if err := s.Limiter.Mail(engine.CallerFrom(ctx), mail.StaffSignIn, r.Email); err != nil {
-		return dispatch.Response{}, err
-	}
-	return dispatch.Response{Status: http.StatusAccepted, Value: struct{}{}}, s.Access.MailLink(ctx, r)
+	err := s.Limiter.MailLink(engine.CallerFrom(ctx), "the console", r.Email, func() error { return s.Access.MailLink(ctx, r) })
+	return dispatch.Response{Status: http.StatusAccepted, Value: struct{}{}}, err
 }

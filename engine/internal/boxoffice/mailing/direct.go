@@ -85,7 +85,7 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	if s.Jobs.Now() > d.deadline {
 		return errors.New("it has waited too long for the mail server")
 	}
-	composing, cancel := context.WithTimeout(ctx, sendTimeout)
+	composing, cancel := context.WithTimeout(ctx, directLife)
 	defer cancel()
 	m, err := d.compose(composing)
 	if m == nil || err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/records"
@@ -145,6 +146,13 @@ func (b *booking) isDue() bool {
 func (b *booking) wasRejected() bool {
 	last := b.log.Rejected()
 	return last != nil && last.Content == b.content
+}
+
+// floods reports whether the last day has filled the mail log, and staff have not asked for this message. A buyer can change an
+// order without end by returning a ticket and taking it back, and may have typed a stranger's address. now is log time.
+func (b *booking) floods(now int64) bool {
+	told, _ := b.log.Told()
+	return len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds() && told.Resends == b.content.Resends
 }
 
 // kind returns the kind of the message that is due.

@@ -30,7 +30,7 @@ import (
 )
 
 const (
-	sendTimeout = time.Minute
+	sendTimeout = 10 * time.Minute   // with the wait for a connection: a message that is cut off may arrive twice
 	noteTimeout = 2 * time.Second    // for one attempt to log that a message was sent
 	giveUpAfter = 7 * 24 * time.Hour // for a deferred message about an event that has ended
 )
@@ -111,6 +111,9 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		return nil, err
 	}
 	return &webhooks.Message{ID: f.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
+		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(f.Group).Now()) {
+			return &mail.RejectedError{Code: 450, Reason: "Usher defers it, because its booking has changed too often today"}
+		}
 		err := s.send(ctx, m)
 		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
 			_ = s.note(ctx, b, kind, max(rejected.Code, 1)) // the dead letter records the rejection too
