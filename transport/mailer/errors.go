@@ -38,7 +38,7 @@ var (
 
 	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data.
 	// Each pattern begins the reply or has a space, so an echoed recipient cannot match it and stop everybody's mail.
-	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252) |` +
+	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252|4\.5) |relay limit exceeded|not authorized to perform|` +
 		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
 		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +
 		`verified sender|sending (limit|quota) exceeded`)
