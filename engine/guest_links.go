@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -26,8 +27,9 @@ const (
 // linkTarget is what a link opens.
 type linkTarget struct {
 	guest.LinkToken
-	email string
-	scope guests.Claims
+	email        string
+	scope        guests.Claims
+	offerBooking string // the id of the booking that the offer has become
 }
 
 // OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking, and
@@ -53,6 +55,9 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 			return err
 		})
 	}
+	if err == nil && t.EntryID != "" {
+		err = e.checkOwnOrders(ctx, &t)
+	}
 	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownEvent) {
 		err = guest.ErrLinkInvalid
 	}
@@ -63,6 +68,17 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	return t.LinkToken, err
 }
 
+// checkOwnOrders rejects the link of an offer whose token would reach orders of another address. The entry's may be mistyped.
+func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
+	own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: t.EventID, HolderID: t.HolderID})
+	if own.Next != "" || slices.ContainsFunc(own.Items, func(b Booking) bool {
+		return b.BookingID != t.offerBooking && mail.Mailbox(b.Email) != mail.Mailbox(t.email)
+	}) {
+		return guest.ErrLinkInvalid
+	}
+	return err
+}
+
 func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
 	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
 	scope := guests.Claims{Booking: b.BookingID, Venues: []string{ref.Settings.VenueID}}
@@ -71,7 +87,7 @@ func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTar
 			scope.Venues = append(scope.Venues, venue)
 		}
 	}
-	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, b.Email, scope}, err
+	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, b.Email, scope, ""}, err
 }
 
 func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
@@ -86,5 +102,5 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 		err = guest.ErrLinkInvalid
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
-	return linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope}, err
+	return linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/mail"
 )
@@ -328,6 +329,12 @@ func TestOffersAreMailed(t *testing.T) {
 	m := r.want("ada waitlist_offer 0")[0]
 	if w := must(r.e.WaitlistEntry(ctx, ada))(t); !strings.HasPrefix(m.Link, ada) || m.Quantity != 2 || m.Language != "fr" || !m.ExpiresAt.Equal(w.ExpiresAt) {
 		t.Errorf("%+v", m)
+	}
+	r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-1"}})
+	must(r.e.OpenLink(ctx, m.Link))(t)
+	r.pay("another", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-2"}})
+	if _, err := r.e.OpenLink(ctx, m.Link); !errors.Is(err, guest.ErrLinkInvalid) {
+		t.Errorf("the link reaches the order of another address: %v", err)
 	}
 }
 

@@ -114,7 +114,7 @@ paths:
         | link | works | its token reaches |
         |---|---|---|
         | To an order, also one from the counter or a shop | Until the booking's `email` is corrected or erased | `GET /v1/bookings/{booking_id}` with its `/tickets` and `/resale`, and what is public. Everything else is `forbidden` |
-        | To an offer from the waiting list | While the offer is open, and for an hour after it was booked | All that the guest may do at that event |
+        | To an offer from the waiting list | While the offer is open, and for an hour after it was booked. Never if the guest has another booking there without that address | All that the guest may do at that event |
       requestBody:
         required: true
         content:
