@@ -409,3 +409,21 @@ func TestResaleCannotFloodAMailbox(t *testing.T) {
 	r.clock.Advance(26 * time.Hour)
 	r.want("ada order_changed 1")
 }
+
+func TestErasureFindsTheGuestOfAMailbox(t *testing.T) {
+	r, ctx := newMailroom(t), t.Context()
+	var orders []engine.Booking
+	for i, name := range []string{"ann", "bob"} {
+		confirm := guest.Request{EventID: r.event, Email: name + "@example.org"}
+		confirm.Challenge = must(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: r.event, Email: confirm.Email}))(t).Challenge
+		confirm.Code = r.want(name + " guest_code 0")[0].Code
+		orders = append(orders, r.pay("work", engine.HoldRequest{EventID: r.event, HolderID: must(r.e.GuestToken(ctx, confirm))(t).HolderID, SeatIDs: []string{fmt.Sprint("A-", i+1)}}))
+		r.want("work tickets 1")
+	}
+	must(r.e.Erase(ctx, engine.EraseRequest{Email: "Ann@example.org"}))(t)
+	for i, b := range orders {
+		if b = must(r.e.BookingByID(ctx, b.BookingID))(t); guests.IsHolder(b.HolderID) != (i == 1) {
+			t.Errorf("order %d is of %s", i, b.HolderID)
+		}
+	}
+}

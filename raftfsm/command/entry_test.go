@@ -197,6 +197,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.PutStaff{Staff: directory.Staff{ID: "stf_a", Email: "a@example.org", Name: "ada", Role: "door", Venues: []string{"o2"}, Created: 1, Revision: 3}, Replaces: 2}},
 		{Cmd: &directory.RemoveStaff{ID: "stf_a"}},
 		{Cmd: &directory.PutStaffLink{Session: directory.Session{ID: "ses_a", Name: "ada", Role: "door", Venues: []string{"o2"}, Subject: "stf_a", Link: true, Expires: 1}, Revision: 2}},
+		{Cmd: &directory.PutErasure{ID: [16]byte{1}, Kind: directory.OfEmail, Subject: [16]byte{2}, Guest: [32]byte{3}, Venues: directory.Scope{"a"}, Until: []int64{4}}},
 	}
 }
 

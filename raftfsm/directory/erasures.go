@@ -37,6 +37,7 @@ type ErasureSpec struct {
 	KeyID   [8]byte // identifies the erasure key
 	Kind    ErasureKind
 	Subject [16]byte // keyed hash of the holder id or e-mail address
+	Guest   [32]byte // of OfEmail: the keyed hash from which the holder ids of a confirmed guest follow; zero if there are no guests
 	EventID string   // of OfEvent
 	Venues  Scope    // the only ones in which data is erased; none: all
 
@@ -56,7 +57,18 @@ func (*PutErasure) Op() *opcode.Op { return opPutErasure }
 func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	f.Array(c.KeyID[:])
-	fields.Fixed8(f, &c.Kind)
+	const withGuest = 0x80 // a flag in the kind's byte
+	kind := c.Kind
+	if c.Guest != [32]byte{} {
+		kind |= withGuest
+	}
+	if fields.Fixed8(f, &kind); f.Reading() {
+		c.Kind, c.Guest = kind&^withGuest, [32]byte{}
+	}
+	if kind&withGuest != 0 {
+		f.Array(c.Guest[:])
+		f.Require(c.Guest != [32]byte{}, "the guest's hash is all zeros")
+	}
 	f.Array(c.Subject[:])
 	fields.Blob(f, fields.Len8, &c.EventID, math.MaxUint8)
 	c.Venues.list(f)
@@ -64,6 +76,14 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Deadline)
 	fields.FixedList(f, fields.Len8, &c.Until, shard.MaxGroups+1, fields.Fixed64)
 	f.Require(OfHolder <= c.Kind && c.Kind <= OfEvent, "the kind of erasure is unknown")
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *PutErasure) MinVersion() uint32 {
+	if c.Guest != [32]byte{} {
+		return shard.GuestVersion
+	}
+	return 0
 }
 
 // PurgeAt returns when nodes begin to purge, in unix ms. Half the time is left for retries.

@@ -125,6 +125,7 @@ func TestReplies(t *testing.T) {
 		{stepData, 421, "closing", false},
 		{stepRecipient, 530, "log in first", false},
 		{stepRecipient, 554, "5.7.1 <ada@buyer.example>: Relay access denied", false},
+		{stepData, 550, "5.4.5 Daily SMTP relay limit exceeded", false},
 		{stepRecipient, 550, "relay not permitted", false},
 		{stepRecipient, 553, "5.7.1 <tickets@shop.example>: Sender address rejected: not owned by user", false},
 		{stepData, 554, "5.2.252 SendAsDenied", false},

@@ -9,7 +9,7 @@ tags:
     | by | finds |
     |---|---|
     | `holder_id` | Everything of this holder. Letter case counts, unless the ID is an e-mail address |
-    | `email` | Bookings, payments and waiting list entries with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import. Also [imported attendees](#imported-attendees). Letter case does not count |
+    | `email` | Bookings, payments and waiting list entries with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import, or of a guest who has confirmed it. Also [imported attendees](#imported-attendees). Letter case does not count |
     | `event_id` | Everything of all holders in this event. A booking over several events is erased as a whole |
 
     An erasure by `email` does not find the same holder's other records. If you know both, erase by both. A key that is limited to

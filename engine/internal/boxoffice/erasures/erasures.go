@@ -18,8 +18,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -127,6 +129,13 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		c.EventID = r.Subject
 	} else {
 		c.Subject = newSubject(k, c).hash([]byte(r.Subject))
+	}
+	if err := s.viewDirectory(func(d *directory.Directory) {
+		if r.Kind == directory.OfEmail && d.GuestSecret() != nil {
+			c.Guest = guests.Person(d.GuestSecret(), mail.Mailbox(r.Subject))
+		}
+	}); err != nil {
+		return id, err
 	}
 	for g := range s.Replicas.Groups() {
 		c.Until = append(c.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())

@@ -85,6 +85,9 @@ func (r *run) eraseState(ctx context.Context) error {
 	for g := 1; g < len(r.Until); g++ { // list all groups' events before erasing any, because a booking can span groups
 		events[g], errs[g] = r.listEvents(ctx, g)
 	}
+	for _, id := range r.events {
+		r.addVenue(access.VenueOf(id))
+	}
 	for g := 1; g < len(r.Until); g++ {
 		if errs[g] == nil {
 			errs[g] = r.eraseGroup(ctx, g, events[g])

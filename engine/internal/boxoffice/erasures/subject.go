@@ -7,6 +7,7 @@ import (
 	"hash"
 	"strings"
 
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/group"
 )
@@ -40,11 +41,19 @@ type subject struct {
 	*directory.ErasureSpec
 	hashes, pseudonyms hash.Hash // have keys of this erasure alone, so that two erasures of one person look unrelated
 	buf                [32]byte
+	guestIDs           map[string]bool // the holder ids that confirming the address gives, at the venues in scope
 }
 
 func newSubject(k key, e *directory.ErasureSpec) *subject {
 	hashes, pseudonyms := k.sum("subject", string(e.ID[:])), k.sum("pseudonym", string(e.ID[:]))
-	return &subject{ErasureSpec: e, hashes: hmac.New(sha256.New, hashes[:]), pseudonyms: hmac.New(sha256.New, pseudonyms[:])}
+	return &subject{ErasureSpec: e, guestIDs: map[string]bool{}, hashes: hmac.New(sha256.New, hashes[:]), pseudonyms: hmac.New(sha256.New, pseudonyms[:])}
+}
+
+// addVenue makes the subject recognize its confirmed guest at a venue.
+func (s *subject) addVenue(venue string) {
+	if s.Guest != [32]byte{} {
+		s.guestIDs[guests.HolderAt(s.Guest, venue)] = true
+	}
 }
 
 func isAddress(text []byte) bool { return bytes.IndexByte(text, '@') > 0 }
@@ -68,7 +77,7 @@ func (s *subject) is(text []byte) bool {
 
 // owns reports whether a record of an event in scope is to be erased. email is that of its order, if it has one.
 func (s *subject) owns(holder []byte, email string) bool {
-	return s.Kind == directory.OfEvent || s.is(holder) || s.Kind == directory.OfEmail && s.is([]byte(email))
+	return s.Kind == directory.OfEvent || s.is(holder) || s.guestIDs[string(holder)] || s.Kind == directory.OfEmail && s.is([]byte(email))
 }
 
 // isMentioned reports whether the subject is an e-mail address that occurs in a text, a path or JSON. Other holder ids can be as

@@ -36,7 +36,17 @@ func NewHolder() string {
 
 // ConfirmedHolder returns the id of a mailbox's owner at a venue. Ids are stored, so what goes into them never changes.
 func ConfirmedHolder(s *directory.GuestSecret, venue, mailbox string) string {
-	return confirmedPrefix + publicid.Encoding.EncodeToString(mac(&s.Identity, "holder", venue, mailbox)[:holderBytes])
+	return HolderAt(Person(s, mailbox), venue)
+}
+
+// Person returns the keyed hash of a mailbox from which its ids at all venues follow.
+func Person(s *directory.GuestSecret, mailbox string) [32]byte {
+	return [32]byte(mac(&s.Identity, "person", mailbox))
+}
+
+// HolderAt returns the id of a Person at a venue.
+func HolderAt(person [32]byte, venue string) string {
+	return confirmedPrefix + publicid.Encoding.EncodeToString(mac(&person, "holder", venue)[:holderBytes])
 }
 
 // plainAddress matches a dot-atom of RFC 5322 without the routing characters % and !, at a host name in ASCII.
