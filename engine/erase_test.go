@@ -334,6 +334,7 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 		return h.clock.Now().Add(time.Millisecond)
 	}
 	key := must(h.Access().Create(h.ctx, access.NewKey{Name: "leaked", Role: access.Shop}))(t)
+	clerk := must(h.Access().AddStaff(h.ctx, access.NewStaff{Email: "kim@hall.example", Name: "Kim", Role: access.Door}))(t)
 	nights := []engine.ItemRequest{{EventID: h.event("hall", "18:00"), SeatIDs: []string{"A-1"}}, {EventID: h.event("hall", "21:00"), SeatIDs: []string{"A-1"}}}
 	hold := must(h.Hold(h.ctx, engine.HoldRequest{HolderID: "zebulon", Items: nights}))(t)
 	moments := []time.Time{flush()}
@@ -363,6 +364,7 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	h.buy(nights[0].EventID, "zebulon", "right@example.org", "A-2") // under the numbers that keepme has in the first location
 	h.erase(engine.EraseRequest{Email: "right@example.org"})
 	must(h.Access().Revoke(h.ctx, key.KeyID))(t)
+	noError(t, h.Access().RemoveStaff(h.ctx, clerk.StaffID))
 	flush()
 
 	for i, at := range moments {
@@ -375,12 +377,12 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 		if i == 3 {
 			kept = append(kept, "keepme@")
 		}
-		h.wantState(h.machinesIn(dir), []string{"zebulon", "typo"}, kept)
+		h.wantState(h.machinesIn(dir), []string{"zebulon", "typo", "kim@hall"}, kept)
 	}
 	dir = t.TempDir()
 	must(engine.RecoverWith(h.ctx, stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))(t)
 	h.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: dir}))
-	if h.wantState(h.machines(), []string{"zebulon", "typo"}, nil); h.Access().CheckKey(key.KeyID) == nil {
+	if h.wantState(h.machines(), []string{"zebulon", "typo", "kim@hall"}, nil); h.Access().CheckKey(key.KeyID) == nil {
 		t.Error("the key works after a recovery")
 	}
 

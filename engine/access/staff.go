@@ -53,9 +53,9 @@ type NewStaff struct {
 type StaffChange struct {
 	StaffID string
 	Email   *string
-	Name    *string
-	Role    *Role
-	Venues  *[]string
+	Name    *string   // for the audit log
+	Role    *Role     // any of [Roles] but Gateway
+	Venues  *[]string // empty: all venues
 }
 
 func describeStaff(p *directory.Staff) Staff {
@@ -134,7 +134,7 @@ func (acc *Access) Staff(ctx context.Context) ([]Staff, error) {
 }
 
 // AddStaff adds a person and, if the engine sends mail, sends them a link that is valid for [MaxLinkValidity]. A retry returns the
-// person as they are now. If they were removed, it returns [ErrUnknownStaff] for as long as that link is remembered. Other errors:
+// person as they are now. If they were removed, it returns [ErrUnknownStaff]. Other errors:
 // *[FieldError], *engine.InvalidError, [ErrStaffExists], [ErrTooManyStaff], engine.ErrIdempotencyMismatch, consensus errors.
 func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 	a := serviceOf(acc)
@@ -155,8 +155,6 @@ func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 		err = inventory.ErrIdempotencyMismatch
 	case earlier != nil:
 		p = earlier
-	case x.hasSessions(p.ID):
-		err = fmt.Errorf("%w: the person whom this request added has been removed since", ErrUnknownStaff)
 	default:
 		if err = a.replicas.AwaitVersion(ctx, shard.GuestVersion, "staff lists"); err == nil {
 			_, err = a.propose(ctx, &directory.PutStaff{Staff: *p})

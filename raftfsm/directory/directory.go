@@ -125,6 +125,7 @@ type Directory struct {
 	guestSecret  *GuestSecret
 	profiles     []*Profile // sorted by venue; never changed in place
 	staff        []*Staff   // in order of creation; never changed in place
+	formerStaff  []string   // the ids of the last MaxStaff who were removed; never changed in place
 	chartLists   chartLists
 
 	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.

@@ -31,6 +31,7 @@ type Frozen struct {
 	GuestSecret  *GuestSecret // may be nil
 	Profiles     []*Profile
 	Staff        []*Staff
+	FormerStaff  []string
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
 	Tombstones   []Tombstones // by group
@@ -45,7 +46,7 @@ func (d *Directory) Freeze() *Frozen {
 		Names: slices.Clip(d.names), Listed: d.Events(), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
 
-		Integrations: d.integrations, erasures: d.erasures, GuestSecret: d.guestSecret, Profiles: d.profiles, Staff: d.staff,
+		Integrations: d.integrations, erasures: d.erasures, GuestSecret: d.guestSecret, Profiles: d.profiles, Staff: d.staff, FormerStaff: d.formerStaff,
 	}
 }
 

@@ -39,6 +39,10 @@ func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
 // Staff returns the staff list, in order of creation. The caller must not change it.
 func (d *Directory) Staff() []*Staff { return d.staff }
 
+// FormerStaff returns the ids of those who were removed, whom neither a late retry nor a restore may bring back. The caller must not
+// change them.
+func (d *Directory) FormerStaff() []string { return d.formerStaff }
+
 func (d *Directory) findStaff(id string) int {
 	return slices.IndexFunc(d.staff, func(p *Staff) bool { return p.ID == id })
 }
@@ -70,7 +74,7 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	switch at := d.findStaff(c.ID); {
 	case c.ID == "" || c.Email == "" || c.Name == "" || c.Role == "" || c.Revision <= c.Replaces:
 		out.Err = inventory.ErrBadRequest
-	case at < 0 && c.Replaces != 0:
+	case at < 0 && (c.Replaces != 0 || slices.Contains(d.formerStaff, c.ID)):
 		out.Err = ErrUnknownStaff
 	case at >= 0 && d.staff[at].Revision != c.Replaces:
 		out.Err = ErrConflict
@@ -98,6 +102,9 @@ func (*RemoveStaff) Op() *opcode.Op            { return opRemoveStaff }
 func (c *RemoveStaff) Fields(f *fields.Fields) { fields.Blob(f, fields.Len8, &c.ID, MaxKeyText) }
 
 func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
+	if !slices.Contains(d.formerStaff, c.ID) {
+		d.formerStaff = append(d.formerStaff[max(len(d.formerStaff)-MaxStaff+1, 0):], c.ID)
+	}
 	if at := d.findStaff(c.ID); at >= 0 {
 		d.sessions.revoke(now, d.staff[at].Owns)
 		d.staff = slices.Concat(d.staff[:at], d.staff[at+1:])

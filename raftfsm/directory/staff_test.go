@@ -38,6 +38,7 @@ func TestStaffCommandsCheckTheRevision(t *testing.T) {
 	wantResult(t, d, &RemoveStaff{"ada"}, nil)
 	wantResult(t, d, staffLink("late", "ada", 2), ErrUnknownStaff)
 	wantResult(t, d, doorStaff("ada", 3), ErrUnknownStaff)
+	wantResult(t, d, doorStaff("ada", 1), ErrUnknownStaff)
 	if len(d.Staff())+len(d.Sessions()) != 0 || before[0].Revision != 1 {
 		t.Errorf("staff %v, sessions %v, and an earlier reader sees %+v", d.Staff(), d.Sessions(), before[0])
 	}

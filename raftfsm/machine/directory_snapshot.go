@@ -114,6 +114,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for _, p := range z.Profiles {
 		e.entry(z.Time, 0, &directory.SetProfile{Profile: *p, SetDetails: true, SetLogo: true})
 	}
+	for _, id := range z.FormerStaff {
+		e.entry(z.Time, 0, &directory.RemoveStaff{ID: id})
+	}
 	for _, s := range z.Staff {
 		e.entry(z.Time, 0, &directory.PutStaff{Staff: *s})
 	}

@@ -30,8 +30,7 @@ paths:
       summary: Add a member of staff
       description: |
         If the server sends mail, the person gets a first link, which is valid for 24 hours. A retry with the same `Idempotency-Key`
-        sends no second link, and returns the person as they are now. If they were removed, a retry during that link's 24 hours gets
-        `unknown_staff`. Any other adds them again.
+        sends no second link, and returns the person as they are now. If they were removed, it gets `unknown_staff`.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {$ref: '#/components/parameters/IdempotencyKey'}

@@ -21,12 +21,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Records returns the erasures and API key revocations that a continuous backup has not stored yet, so that Reapply can repeat
-// them after a restore. Each is an encoded command, and never changes. An erasure has a keyed hash of the person, but not the key.
+// Records returns the erasures, revocations of keys and removals of staff that a continuous backup has not stored yet, so that
+// Reapply can repeat them after a restore. Each is an encoded command, and never changes.
+// An erasure has a keyed hash of the person, but not the key.
 func (s *Service) Records(stored func(name string) bool) (records []continuous.Record, err error) {
 	var all []*directory.Erasure
 	var keys []*directory.Key
-	err = s.viewDirectory(func(d *directory.Directory) { all, keys = d.Erasures(), d.Keys() })
+	var staff []string
+	err = s.viewDirectory(func(d *directory.Directory) { all, keys, staff = d.Erasures(), d.Keys(), d.FormerStaff() })
 	add := func(name string, c command.Command) {
 		if !stored(name) {
 			data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it was in the log, so it fits
@@ -45,6 +47,9 @@ func (s *Service) Records(stored func(name string) bool) (records []continuous.R
 			sum := sha256.Sum256([]byte(k.ID))
 			add(fmt.Sprintf("%srevoked-%x", continuous.RecordDir, sum[:16]), &directory.RevokeKey{ID: k.ID})
 		}
+	}
+	for _, id := range staff {
+		add(fmt.Sprintf("%srevoked-%.16x", continuous.RecordDir, sha256.Sum256([]byte(id))), &directory.RemoveStaff{ID: id})
 	}
 	return records, err
 }
@@ -70,6 +75,10 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 			notes[c.ID] = append(notes[c.ID], c)
 		case *directory.RevokeKey:
 			r.revoke(c)
+		case *directory.RemoveStaff:
+			if slices.ContainsFunc(r.dir.Staff(), func(p *directory.Staff) bool { return p.ID == c.ID }) { // an older state has no list
+				r.apply(0, c)
+			}
 		default:
 			return r.done, fmt.Errorf("%w: an erasure or a revocation is in an unknown format", fields.ErrCorrupt)
 		}
