@@ -105,7 +105,6 @@ func (w *rightsWorld) orderLinks() asked {
 }
 
 func TestCodesAreLimitedByDay(t *testing.T) {
-	t.Parallel()
 	h := newGuestServer(t, config(func(c *Config) { c.Limits.Callers.RecipientCodes = 1 }))
 	h.askCode(testEventID, "ann@example.org").is(202)
 	h.askCode(testEventID, "ann+2@example.org").fails(429, "rate_limited").has("recipient-codes")

@@ -251,6 +251,8 @@ func (w *rightsWorld) state() string {
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
 		note([]any{b.Status, b.Email, b.PaymentMethod, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
+		log, err := w.e.MailLog(ctx, w.booking)
+		note(len(log.Items), err)
 	}
 	if w.changed != "" {
 		ev, err := w.e.Event(ctx, w.changed)

@@ -40,6 +40,9 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		if route.Pattern == "/v1/counter" || strings.HasPrefix(route.Pattern, "/v1/till/") {
 			continue // these name nothing of a venue; package till tests that each organizer has tills of its own
 		}
+		if route.Pattern == "/v1/mail/failed" {
+			continue // it needs a mail server that rejects: see TestStaffRepairMail
+		}
 		t.Run(route.Method+" "+route.Pattern, func(t *testing.T) {
 			e := enginetest.Open(t)
 			s, ids := serve(e), scopedObjects(t, e, "hall")

@@ -11,7 +11,7 @@ import (
 // FlagOf maps the fields of engine.Config, engine.Cluster and engine.RestoreOptions to the flags that set them.
 var FlagOf = map[string]string{
 	"Dir": "--data", "Groups": "--groups", "LogStore": "--log-store", "DiskReserve": "--disk-reserve", "ArchiveAfter": "--archive-after", "NodeID": "--node-id",
-	"EraseWithin": "--erase-within", "Payments": "--payments", "PaymentGrace": "--payment-grace", "Hooks": "--hook",
+	"EraseWithin": "--erase-within", "Payments": "--payments", "PaymentGrace": "--payment-grace", "Hooks": "--hook", "Mail": "--mail",
 	"WebhookNetworks": "--webhook-network", "PauseVenueWebhooks": "--pause-venue-webhooks", "TokenAudience": "--token-audience",
 
 	"Backup": "--backup-to", "Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
