@@ -7,12 +7,17 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Cancel asks the driver of a hold's undecided payment to void it. A void from here could hit an authorization that the driver
 // has just booked. The request is not in the log, so a new leader does not know of it.
 func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) error {
+	// The log rejects this entry if the caller's key was revoked, even if this node does not know that yet.
+	if _, err := s.Replicas.Commit(ctx, ref.Group, &group.Filler{}); err != nil {
+		return err
+	}
 	if err := s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return err
 	}
