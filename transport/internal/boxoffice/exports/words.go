@@ -15,7 +15,7 @@ import (
 const standardType = "Standard" // the label of a ticket without a ticket type
 
 var methodNames = map[string]string{
-	"cash": "Cash", "card": "Card", "external": "Collected by the shop", "imported": "Paid in another system", "sandbox": "Test payment", "stripe": "Card, online",
+	"cash": "Cash", "card": "Card", "external": "Collected by the shop", "imported": "Paid in another system", "sandbox": "Test payment", "stripe": "Stripe",
 }
 
 func methodName(method string) string { return cmp.Or(methodNames[method], method) }

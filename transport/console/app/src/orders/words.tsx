@@ -17,7 +17,7 @@ export const isGuest = (holderId = '') => holderId.startsWith('usher-guest-');
 export const sellerName = (name = '') => (name === 'guests' ? t('Guest checkout') : name);
 
 export function methodName(method = ''): string {
-  const names: Record<string, string> = { external: t('Collected by the shop'), imported: t('Paid in another system'), sandbox: t('Test payment'), stripe: t('Card, online') };
+  const names: Record<string, string> = { external: t('Collected by the shop'), imported: t('Paid in another system'), sandbox: t('Test payment'), stripe: t('Stripe') };
   return Object.hasOwn(names, method) ? names[method] : tenderName(method);
 }
 
