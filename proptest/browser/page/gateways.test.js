@@ -53,7 +53,8 @@ test('a buyer has no websocket until the turn is near, then loses its gateway, a
   await page.reload();
   await showsItsPosition();
   await ada.finds('usher-seat-map[data-state=ready][data-live=polling]');
-  await ada.finds('.proof a'); // from the last request of the reload
+  await ada.finds('.proof a'); // from one of the last two requests of the reload
+  await ada.until(() => performance.getEntriesByType('resource').some(({ name }) => name.includes('/v1/venues/')));
 
   // Far back, the page reads only public data, from the cache.
   const progress = `${night.path}/room/progress`;

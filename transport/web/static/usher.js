@@ -969,7 +969,7 @@ export class Usher {
    */
   async venue(venueId, o = {}) {
     check('venue(venueId, o)', [venueId, VENUE_ID], [o, OPTIONS]);
-    return this.#http.json('GET', `/v1/venues/${segment(venueId)}`, { ...o, ...TOKENLESS });
+    return this.#http.json('GET', `/v1/venues/${segment(venueId)}`, { ...o, overHttp: true, shared: true });
   }
 
   /**

@@ -69,8 +69,7 @@ export class Visit extends Topics {
   #mineLoaded;
   /** @type {Promise<void>|undefined} */
   #chartLoaded;
-  /** @type {Promise<unknown>|undefined} */
-  #venueLoaded;
+  #askedForVenue = false;
   /** Set if the buyer's token comes from Usher and not from a shop. @type {Guest|undefined} */
   guest;
   /** @type {Confirming|undefined} */
@@ -157,7 +156,9 @@ export class Visit extends Topics {
 
   /** Loads `venue`. Everything works without it, and an older server has none. */
   openVenue() {
-    this.#venueLoaded ??= this.usher.venue(this.event.venue_id, { signal: this.signal }).then((venue) => {
+    if (this.#askedForVenue) return;
+    this.#askedForVenue = true;
+    this.usher.venue(this.event.venue_id, { signal: this.signal }).then((venue) => {
       this.venue = venue;
       if (Object.keys(venue).length > 1) for (const topic of ['venue', 'tickets']) this.tell(topic);
     }, () => {});
