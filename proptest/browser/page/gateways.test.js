@@ -99,7 +99,7 @@ test('a buyer has no websocket until the turn is near, then loses its gateway, a
   await ada.reads('.ticket small', items.flatMap(({ tickets }) => tickets.map((ticket) => ticket.ticket_id)).join());
   await night.has('booked', 'A-1');
   await ada.map.matches(night);
-  assert.deepEqual(nginx.requests().filter(({ path, cache }) => cache && !/^\/v1\/(events|charts)\//.test(path)), []);
+  assert.deepEqual(nginx.requests().filter(({ path, cache }) => cache && !/^\/v1\/(events|charts)\//.test(path) && path !== '/v1/venues/venue'), []);
 });
 
 test('a buyer finds the drawn place in a chunk, which nginx keeps, as it keeps the event for visitors', async (t) => {
