@@ -205,6 +205,13 @@ const (
 	EventCancelOnDisputeOpen EventCancelOnDispute = "open"
 )
 
+// Defines values for EventMailTo.
+const (
+	EventMailToEveryone EventMailTo = "everyone"
+	EventMailToGuests   EventMailTo = "guests"
+	EventMailToNobody   EventMailTo = "nobody"
+)
+
 // Defines values for EventOrphans.
 const (
 	EventOrphansAllow  EventOrphans = "allow"
@@ -253,6 +260,13 @@ const (
 	EventChangeCheckoutTicketNamesRequired EventChangeCheckoutTicketNames = "required"
 )
 
+// Defines values for EventChangeMailTo.
+const (
+	EventChangeMailToEveryone EventChangeMailTo = "everyone"
+	EventChangeMailToGuests   EventChangeMailTo = "guests"
+	EventChangeMailToNobody   EventChangeMailTo = "nobody"
+)
+
 // Defines values for EventChangeOrphans.
 const (
 	EventChangeOrphansAllow  EventChangeOrphans = "allow"
@@ -274,6 +288,13 @@ const (
 	EventSpecCancelOnDisputeOpen EventSpecCancelOnDispute = "open"
 )
 
+// Defines values for EventSpecMailTo.
+const (
+	EventSpecMailToEveryone EventSpecMailTo = "everyone"
+	EventSpecMailToGuests   EventSpecMailTo = "guests"
+	EventSpecMailToNobody   EventSpecMailTo = "nobody"
+)
+
 // Defines values for EventSpecOrphans.
 const (
 	EventSpecOrphansAllow  EventSpecOrphans = "allow"
@@ -289,6 +310,12 @@ const (
 	EventSpecStrategyOptimistic EventSpecStrategy = "optimistic"
 	EventSpecStrategyQueue      EventSpecStrategy = "queue"
 	EventSpecStrategySkipLocked EventSpecStrategy = "skip_locked"
+)
+
+// Defines values for FailedMailStatus.
+const (
+	FailedMailStatusDeferred FailedMailStatus = "deferred"
+	FailedMailStatusRejected FailedMailStatus = "rejected"
 )
 
 // Defines values for FailedRefundState.
@@ -460,6 +487,23 @@ const (
 	LedgerEntryTypeKept               LedgerEntryType = "kept"
 	LedgerEntryTypePayment            LedgerEntryType = "payment"
 	LedgerEntryTypeRefund             LedgerEntryType = "refund"
+)
+
+// Defines values for MailLogEntryKind.
+const (
+	MailLogEntryKindEventCancelled MailLogEntryKind = "event_cancelled"
+	MailLogEntryKindEventPostponed MailLogEntryKind = "event_postponed"
+	MailLogEntryKindOrderCancelled MailLogEntryKind = "order_cancelled"
+	MailLogEntryKindOrderChanged   MailLogEntryKind = "order_changed"
+	MailLogEntryKindTickets        MailLogEntryKind = "tickets"
+)
+
+// Defines values for MailLogEntryStatus.
+const (
+	MailLogEntryStatusDeferred MailLogEntryStatus = "deferred"
+	MailLogEntryStatusQueued   MailLogEntryStatus = "queued"
+	MailLogEntryStatusRejected MailLogEntryStatus = "rejected"
+	MailLogEntryStatusSent     MailLogEntryStatus = "sent"
 )
 
 // Defines values for NewKeyRole.
@@ -636,6 +680,13 @@ const (
 	RoutingPatternSkipLocked RoutingPattern = "skip_locked"
 )
 
+// Defines values for SaleCheckWarning.
+const (
+	SaleCheckWarningCodesNeedMail    SaleCheckWarning = "codes_need_mail"
+	SaleCheckWarningNoSignIn         SaleCheckWarning = "no_sign_in"
+	SaleCheckWarningTicketsNotMailed SaleCheckWarning = "tickets_not_mailed"
+)
+
 // Defines values for SeatStatus.
 const (
 	SeatStatusAvailable SeatStatus = "available"
@@ -693,6 +744,15 @@ const (
 	SignInOptionsKeylessEverything SignInOptionsKeyless = "everything"
 	SignInOptionsKeylessNothing    SignInOptionsKeyless = "nothing"
 	SignInOptionsKeylessPublic     SignInOptionsKeyless = "public"
+)
+
+// Defines values for StaffMemberRole.
+const (
+	StaffMemberRoleAdmin     StaffMemberRole = "admin"
+	StaffMemberRoleBoxOffice StaffMemberRole = "box-office"
+	StaffMemberRoleDoor      StaffMemberRole = "door"
+	StaffMemberRoleShop      StaffMemberRole = "shop"
+	StaffMemberRoleViewer    StaffMemberRole = "viewer"
 )
 
 // Defines values for TenderRequestMethod.
@@ -1194,6 +1254,9 @@ type BookRequest struct {
 	FencingTokens FencingTokens `json:"fencing_tokens,omitzero"`
 	HoldID        string        `json:"hold_id"`
 
+	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
+	Language string `json:"language,omitzero"`
+
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
@@ -1245,7 +1308,8 @@ type Booking struct {
 	Imported bool `json:"imported,omitzero"`
 
 	// Items The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.
-	Items []HoldItem `json:"items,omitzero"`
+	Items    []HoldItem `json:"items,omitzero"`
+	Language string     `json:"language,omitzero"`
 
 	// Ledger Absent if no seat has a price, and in the response to a sale.
 	Ledger *Ledger `json:"ledger,omitempty"`
@@ -1353,7 +1417,9 @@ type Call struct {
 
 // Caller defines model for Caller.
 type Caller struct {
-	Events []string `json:"events,omitzero"`
+	// BookingID The only booking that the token of an order link reaches.
+	BookingID string   `json:"booking_id,omitzero"`
+	Events    []string `json:"events,omitzero"`
 
 	// ExpiresAt When the key, token or session expires.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
@@ -2497,8 +2563,9 @@ type Event struct {
 	ChartSHA256 string `json:"chart_sha256"`
 
 	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
-	Checkout  *CheckoutSettings `json:"checkout,omitempty"`
-	CreatedAt time.Time         `json:"created_at"`
+	Checkout     *CheckoutSettings `json:"checkout,omitempty"`
+	ConfirmEmail bool              `json:"confirm_email,omitzero"`
+	CreatedAt    time.Time         `json:"created_at"`
 
 	// DryRun True in the response to a dry run, absent otherwise.
 	DryRun bool `json:"dry_run,omitzero"`
@@ -2508,8 +2575,9 @@ type Event struct {
 	EventDate string `json:"event_date"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
-	EventID EventID        `json:"event_id"`
-	Fees    map[string]Fee `json:"fees,omitzero"`
+	EventID       EventID        `json:"event_id"`
+	Fees          map[string]Fee `json:"fees,omitzero"`
+	GuestCheckout bool           `json:"guest_checkout,omitzero"`
 
 	// HasVouchers True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.
 	HasVouchers      bool  `json:"has_vouchers,omitzero"`
@@ -2517,8 +2585,9 @@ type Event struct {
 	KeepAfterDecline bool  `json:"keep_after_decline,omitzero"`
 
 	// Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
-	Limits *Limits `json:"limits,omitempty"`
-	Name   string  `json:"name,omitzero"`
+	Limits *Limits     `json:"limits,omitempty"`
+	MailTo EventMailTo `json:"mail_to,omitzero"`
+	Name   string      `json:"name,omitzero"`
 
 	// OffsaleAt Absent if the sale has no end.
 	OffsaleAt time.Time    `json:"offsale_at,omitzero"`
@@ -2594,6 +2663,9 @@ type EventChannels struct {
 	Total     int64 `json:"total"`
 }
 
+// EventMailTo defines model for Event.MailTo.
+type EventMailTo string
+
 // EventOrphans defines model for Event.Orphans.
 type EventOrphans string
 
@@ -2635,18 +2707,21 @@ type EventChange struct {
 	ChannelPrices   nullable.Nullable[map[string]*map[string]any] `json:"channel_prices,omitempty"`
 
 	// Channels Only the listed channels are changed.
-	Channels nullable.Nullable[map[string]*Channel] `json:"channels,omitempty"`
-	Checkout nullable.Nullable[EventChangeCheckout] `json:"checkout,omitempty"`
+	Channels     nullable.Nullable[map[string]*Channel] `json:"channels,omitempty"`
+	Checkout     nullable.Nullable[EventChangeCheckout] `json:"checkout,omitempty"`
+	ConfirmEmail nullable.Nullable[bool]                `json:"confirm_email,omitempty"`
 
 	// EventDate The new date of a postponed event.
-	EventDate   string                                        `json:"event_date,omitzero"`
-	Fees        nullable.Nullable[map[string]*map[string]any] `json:"fees,omitempty"`
-	HoldSeconds nullable.Nullable[int64]                      `json:"hold_seconds,omitempty"`
+	EventDate     string                                        `json:"event_date,omitzero"`
+	Fees          nullable.Nullable[map[string]*map[string]any] `json:"fees,omitempty"`
+	GuestCheckout nullable.Nullable[bool]                       `json:"guest_checkout,omitempty"`
+	HoldSeconds   nullable.Nullable[int64]                      `json:"hold_seconds,omitempty"`
 
 	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion        int64                                 `json:"if_version,omitzero"`
 	KeepAfterDecline nullable.Nullable[bool]               `json:"keep_after_decline,omitempty"`
 	Limits           nullable.Nullable[EventChangeLimits]  `json:"limits,omitempty"`
+	MailTo           nullable.Nullable[EventChangeMailTo]  `json:"mail_to,omitempty"`
 	Name             nullable.Nullable[string]             `json:"name,omitempty"`
 	OffsaleAt        nullable.Nullable[string]             `json:"offsale_at,omitempty"`
 	OnsaleAt         nullable.Nullable[string]             `json:"onsale_at,omitempty"`
@@ -2694,6 +2769,9 @@ type EventChangeLimits struct {
 	MinPerClaim    nullable.Nullable[int64] `json:"min_per_claim,omitempty"`
 	PerHolder      nullable.Nullable[int64] `json:"per_holder,omitempty"`
 }
+
+// EventChangeMailTo defines model for EventChange.MailTo.
+type EventChangeMailTo string
 
 // EventChangeOrphans defines model for EventChange.Orphans.
 type EventChangeOrphans string
@@ -2776,11 +2854,17 @@ type EventSpec struct {
 	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
 	Checkout *CheckoutSettings `json:"checkout,omitempty"`
 
+	// ConfirmEmail Guests must confirm an e-mail address before they join the queue or hold seats.
+	ConfirmEmail bool `json:"confirm_email,omitzero"`
+
 	// EventDate For example, `2030-05-01`.
 	EventDate string `json:"event_date"`
 
 	// Fees Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.
 	Fees map[string]Fee `json:"fees,omitzero"`
+
+	// GuestCheckout Lets visitors buy as guests, without an account at a shop.
+	GuestCheckout bool `json:"guest_checkout,omitzero"`
 
 	// HoldSeconds The default duration of a hold, and the longest that a buyer's token gets from one reservation or extension.
 	HoldSeconds int64 `json:"hold_seconds,omitzero"`
@@ -2793,6 +2877,9 @@ type EventSpec struct {
 
 	// Limits Limits per holder and per claim. By default, there are none.
 	Limits *Limits `json:"limits,omitempty"`
+
+	// MailTo Which buyers get mail.
+	MailTo EventSpecMailTo `json:"mail_to,omitzero"`
 
 	// Name The display name, at most 200 bytes.
 	Name string `json:"name,omitzero"`
@@ -2852,6 +2939,9 @@ type EventSpec struct {
 // EventSpecCancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 type EventSpecCancelOnDispute string
 
+// EventSpecMailTo Which buyers get mail.
+type EventSpecMailTo string
+
 // EventSpecOrphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 type EventSpecOrphans string
 
@@ -2868,6 +2958,33 @@ type ExtendRequest struct {
 
 	// TTLSeconds Values above 3,600 require permission to run sales.
 	TTLSeconds int64 `json:"ttl_seconds"`
+}
+
+// FailedMail defines model for FailedMail.
+type FailedMail struct {
+	// At The last attempt.
+	At time.Time `json:"at"`
+
+	// BookingID Absent for an offer from the waiting list, and for news of an event that could not be read.
+	BookingID string `json:"booking_id,omitzero"`
+	EventID   string `json:"event_id"`
+
+	// ReplyCode The SMTP reply code. Absent if there was no reply.
+	ReplyCode *int             `json:"reply_code,omitempty"`
+	Status    FailedMailStatus `json:"status"`
+}
+
+// FailedMailStatus defines model for FailedMail.Status.
+type FailedMailStatus string
+
+// FailedMailPage defines model for FailedMailPage.
+type FailedMailPage struct {
+	// Incomplete Items may be missing, because a group has halted.
+	Incomplete bool         `json:"incomplete,omitzero"`
+	Items      []FailedMail `json:"items"`
+
+	// Next The cursor of the next page. Absent on the last one.
+	Next string `json:"next,omitzero"`
 }
 
 // FailedMessage defines model for FailedMessage.
@@ -3131,6 +3248,64 @@ type Guest struct {
 
 	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
+}
+
+// GuestChallenge defines model for GuestChallenge.
+type GuestChallenge struct {
+	Challenge string    `json:"challenge"`
+	ExpiresAt time.Time `json:"expires_at"`
+}
+
+// GuestCodeRequest defines model for GuestCodeRequest.
+type GuestCodeRequest struct {
+	// Email One plain address in ASCII, without a name, quotes or comments. Write an international domain as `xn--…`.
+	Email   string `json:"email"`
+	EventID string `json:"event_id"`
+
+	// Language By default, the first in `Accept-Language`. So it is for a guest's bookings and waiting list entries.
+	Language string `json:"language,omitzero"`
+}
+
+// GuestRequest defines model for GuestRequest.
+type GuestRequest struct {
+	Challenge string `json:"challenge,omitzero"`
+
+	// Code In the digits of any script. Spaces and dashes are ignored.
+	Code string `json:"code,omitzero"`
+
+	// Email The address to which the code was sent.
+	Email   string `json:"email,omitzero"`
+	EventID string `json:"event_id"`
+
+	// RefreshToken From an earlier response for the same venue. Ignored if there is a `code`.
+	RefreshToken string `json:"refresh_token,omitzero"`
+}
+
+// GuestSecret defines model for GuestSecret.
+type GuestSecret struct {
+	CreatedAt time.Time `json:"created_at"`
+
+	// OldSecretExpiresAt Absent if there is no overlap.
+	OldSecretExpiresAt time.Time `json:"old_secret_expires_at,omitzero"`
+	Revision           int       `json:"revision"`
+}
+
+// GuestSecretRotation defines model for GuestSecretRotation.
+type GuestSecretRotation struct {
+	// OverlapSeconds How long the previous secret is still accepted. The default is a year, for the links in buyers' mail. Use 0 after a leak.
+	OverlapSeconds *int `json:"overlap_seconds,omitempty"`
+}
+
+// GuestToken defines model for GuestToken.
+type GuestToken struct {
+	// Confirmed The guest has confirmed an address.
+	Confirmed bool      `json:"confirmed"`
+	ExpiresAt time.Time `json:"expires_at"`
+	HolderID  string    `json:"holder_id"`
+
+	// RefreshToken Valid for 400 days. Keep the newest one for each venue, as a secret.
+	RefreshToken string `json:"refresh_token"`
+	Token        string `json:"token"`
 }
 
 // GuestsResult defines model for GuestsResult.
@@ -3459,6 +3634,9 @@ type ImportItem struct {
 
 	// HolderID Defaults to the `email`, or to the `order_reference` if there is no email.
 	HolderID string `json:"holder_id,omitzero"`
+
+	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
+	Language string `json:"language,omitzero"`
 
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
@@ -3810,6 +3988,21 @@ type Limits struct {
 	PerHolder int64 `json:"per_holder,omitzero"`
 }
 
+// LinkToken defines model for LinkToken.
+type LinkToken struct {
+	// BookingID Only for an order.
+	BookingID string `json:"booking_id,omitzero"`
+
+	// EntryID Only for an offer.
+	EntryID string `json:"entry_id,omitzero"`
+
+	// EventID For a booking over several events, the first.
+	EventID   string    `json:"event_id"`
+	ExpiresAt time.Time `json:"expires_at"`
+	HolderID  string    `json:"holder_id"`
+	Token     string    `json:"token"`
+}
+
 // ListedChart defines model for ListedChart.
 type ListedChart struct {
 	Areas      int64  `json:"areas"`
@@ -3829,6 +4022,46 @@ type ListedChart struct {
 
 	// Standing Places in areas.
 	Standing int64 `json:"standing"`
+}
+
+// MailLog defines model for MailLog.
+type MailLog struct {
+	BookingID string         `json:"booking_id"`
+	Items     []MailLogEntry `json:"items"`
+}
+
+// MailLogEntry defines model for MailLogEntry.
+type MailLogEntry struct {
+	// At Absent while it is queued.
+	At   time.Time        `json:"at,omitzero"`
+	Kind MailLogEntryKind `json:"kind"`
+
+	// ReplyCode The SMTP reply code, if it was deferred or rejected.
+	ReplyCode *int               `json:"reply_code,omitempty"`
+	Status    MailLogEntryStatus `json:"status"`
+
+	// To Absent if the booking's `email` has changed since. Earlier addresses are not stored.
+	To string `json:"to,omitzero"`
+}
+
+// MailLogEntryKind defines model for MailLogEntry.Kind.
+type MailLogEntryKind string
+
+// MailLogEntryStatus defines model for MailLogEntry.Status.
+type MailLogEntryStatus string
+
+// MailSignInLinkResult defines model for MailSignInLinkResult.
+type MailSignInLinkResult = map[string]any
+
+// MailStatusResult defines model for MailStatusResult.
+type MailStatusResult struct {
+	Enabled bool `json:"enabled"`
+}
+
+// MailedLink defines model for MailedLink.
+type MailedLink struct {
+	// Link What follows `#order=` or `#offer=` in the URL.
+	Link string `json:"link"`
 }
 
 // MessageCount defines model for MessageCount.
@@ -4188,6 +4421,14 @@ type OrderChange struct {
 	OrderReference nullable.Nullable[string]             `json:"order_reference,omitempty"`
 }
 
+// OrderLinksRequest defines model for OrderLinksRequest.
+type OrderLinksRequest struct {
+	Email string `json:"email"`
+
+	// Language By default, that of the first order.
+	Language string `json:"language,omitzero"`
+}
+
 // Payment defines model for Payment.
 type Payment struct {
 	BookingID string `json:"booking_id,omitzero"`
@@ -4215,7 +4456,7 @@ type PaymentRequest struct {
 	// Amount For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.
 	Amount *Money `json:"amount,omitempty"`
 
-	// ConfirmationToken For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive.
+	// ConfirmationToken For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. For a card, create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive.
 	ConfirmationToken string `json:"confirmation_token,omitzero"`
 
 	// DelayMs For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise.
@@ -4229,6 +4470,9 @@ type PaymentRequest struct {
 
 	// PaymentMethod For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.
 	PaymentMethod string `json:"payment_method,omitzero"`
+
+	// PaymentMethodType For `stripe`: `card`, which is the default, or another enabled method, which needs a `return_url`. Create the Elements with only this type, and with the method's capture as `captureMethod`.
+	PaymentMethodType string `json:"payment_method_type,omitzero"`
 
 	// Reference Required for `external`, optional for `cash` and `card`: the shop's own payment id, in printable ASCII.
 	Reference string `json:"reference,omitzero"`
@@ -4992,6 +5236,11 @@ type RetryDeadLettersResult struct {
 	Messages int `json:"messages"`
 }
 
+// RetryMailResult defines model for RetryMailResult.
+type RetryMailResult struct {
+	Messages int `json:"messages"`
+}
+
 // Room `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.
 type Room struct {
 	// Admitted People who are admitted but have not started their session.
@@ -5121,6 +5370,15 @@ type Routing struct {
 
 // RoutingPattern The mode that was chosen.
 type RoutingPattern string
+
+// SaleCheck defines model for SaleCheck.
+type SaleCheck struct {
+	CanBuy  bool             `json:"can_buy"`
+	Warning SaleCheckWarning `json:"warning,omitzero"`
+}
+
+// SaleCheckWarning defines model for SaleCheck.Warning.
+type SaleCheckWarning string
 
 // SaleDemand Covers all events that share the waiting room. Absent without one.
 type SaleDemand struct {
@@ -5256,6 +5514,9 @@ type SeatVersion struct {
 	Version int64 `json:"version"`
 }
 
+// SendOrderLinksResult defines model for SendOrderLinksResult.
+type SendOrderLinksResult = map[string]any
+
 // Session defines model for Session.
 type Session struct {
 	CreatedAt time.Time `json:"created_at"`
@@ -5273,7 +5534,7 @@ type Session struct {
 	// Status `unused` until the link is opened.
 	Status SessionStatus `json:"status"`
 
-	// Subject The person's id at the identity provider.
+	// Subject The person's id at the identity provider. For a link, the `staff_id` of the person who got or made it.
 	Subject string `json:"subject,omitzero"`
 
 	// Venues Empty for all venues.
@@ -5320,6 +5581,9 @@ type SignInLink struct {
 	// Status `unused` until the link is opened.
 	Status SignInLinkStatus `json:"status"`
 
+	// Subject The person's id at the identity provider. For a link, the `staff_id` of the person who got or made it.
+	Subject string `json:"subject,omitzero"`
+
 	// Token The `link` for signing in.
 	Token string `json:"token"`
 
@@ -5360,10 +5624,22 @@ type SignInLinkRequest struct {
 	Venues []string `json:"venues,omitzero"`
 }
 
+// SignInMailRequest defines model for SignInMailRequest.
+type SignInMailRequest struct {
+	// Email In any letter case.
+	Email string `json:"email"`
+
+	// Language Of the message, as a BCP 47 tag. Defaults to English.
+	Language string `json:"language,omitzero"`
+}
+
 // SignInOptions defines model for SignInOptions.
 type SignInOptions struct {
 	// Keyless What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
 	Keyless SignInOptionsKeyless `json:"keyless"`
+
+	// Mail True if staff can ask for a link by mail. Otherwise absent.
+	Mail bool `json:"mail,omitzero"`
 
 	// Provider The identity provider's name. Absent if there is none.
 	Provider string `json:"provider,omitzero"`
@@ -5421,6 +5697,60 @@ type SignedTicket struct {
 
 	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
+}
+
+// StaffChange defines model for StaffChange.
+type StaffChange struct {
+	// Email One address, without a name.
+	Email string `json:"email,omitzero"`
+
+	// Name The person, as the audit log and the till will name them.
+	Name string `json:"name,omitzero"`
+
+	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.
+	Role string `json:"role,omitzero"`
+
+	// Venues The `venue_id`s that their sessions are scoped to. Empty for all venues, as an admin must have.
+	Venues []string `json:"venues,omitzero"`
+}
+
+// StaffMember defines model for StaffMember.
+type StaffMember struct {
+	CreatedAt time.Time `json:"created_at"`
+
+	// Email In lower case.
+	Email string          `json:"email"`
+	Name  string          `json:"name"`
+	Role  StaffMemberRole `json:"role"`
+
+	// StaffID The `subject` of their sessions.
+	StaffID string `json:"staff_id"`
+
+	// Venues Sorted. Empty for all venues.
+	Venues []string `json:"venues"`
+}
+
+// StaffMemberRole defines model for StaffMember.Role.
+type StaffMemberRole string
+
+// StaffRequest defines model for StaffRequest.
+type StaffRequest struct {
+	// Email One address, without a name.
+	Email string `json:"email"`
+
+	// Name The person, as the audit log and the till will name them.
+	Name string `json:"name"`
+
+	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.
+	Role string `json:"role"`
+
+	// Venues The `venue_id`s that their sessions are scoped to. Empty for all venues, as an admin must have.
+	Venues []string `json:"venues,omitzero"`
+}
+
+// StaffResult defines model for StaffResult.
+type StaffResult struct {
+	Items []StaffMember `json:"items"`
 }
 
 // Substitution defines model for Substitution.
@@ -5682,8 +6012,55 @@ type VenuePage struct {
 // VenuePageItems defines model for VenuePage.Items.
 type VenuePageItems struct {
 	// Events How many events it has, including ended and cancelled ones.
-	Events  int64  `json:"events"`
+	Events int64 `json:"events"`
+
+	// Name From its profile.
+	Name    string `json:"name,omitzero"`
 	VenueID string `json:"venue_id"`
+}
+
+// VenueProfile defines model for VenueProfile.
+type VenueProfile struct {
+	// Address The postal address, with `\n` between its lines.
+	Address string `json:"address,omitzero"`
+
+	// ContactEmail Where buyers' replies go.
+	ContactEmail string `json:"contact_email,omitzero"`
+
+	// Language Of mail to buyers whose language is unknown, as a BCP 47 tag.
+	Language string `json:"language,omitzero"`
+
+	// LogoSHA256 Absent if the venue has no logo.
+	LogoSHA256 string `json:"logo_sha256,omitzero"`
+	Name       string `json:"name,omitzero"`
+	PrivacyURL string `json:"privacy_url,omitzero"`
+	TermsURL   string `json:"terms_url,omitzero"`
+	VenueID    string `json:"venue_id"`
+}
+
+// VenueProfileRequest defines model for VenueProfileRequest.
+type VenueProfileRequest struct {
+	// Address The postal address, in up to 8 lines with any line ends.
+	Address string `json:"address,omitzero"`
+
+	// ContactEmail Where buyers' replies go: one address, without a name.
+	ContactEmail string `json:"contact_email,omitzero"`
+
+	// Language Of mail to buyers whose language is unknown, as a BCP 47 tag.
+	Language string `json:"language,omitzero"`
+
+	// LogoSHA256 Ignored, so that a profile can be sent back as it was read.
+	LogoSHA256 string `json:"logo_sha256,omitzero"`
+	Name       string `json:"name,omitzero"`
+
+	// PrivacyURL The privacy notice, likewise.
+	PrivacyURL string `json:"privacy_url,omitzero"`
+
+	// TermsURL The terms of sale, as an `https` or `http` URL.
+	TermsURL string `json:"terms_url,omitzero"`
+
+	// VenueID Must be the one in the path.
+	VenueID string `json:"venue_id,omitzero"`
 }
 
 // VenueUsage defines model for VenueUsage.
@@ -5832,11 +6209,17 @@ type WaitRequest struct {
 	// Companion How many of the seats must be companion seats.
 	Companion *int64 `json:"companion,omitempty"`
 
+	// Email Where the offer is sent, if the buyer gets mail.
+	Email string `json:"email,omitzero"`
+
 	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder.
 	HolderID string `json:"holder_id,omitzero"`
 
 	// Invitation The buyer's invitation code. Required only if the event's waiting room is `invited_only`, and the holder has not used an invitation yet.
 	Invitation string `json:"invitation,omitzero"`
+
+	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
+	Language string `json:"language,omitzero"`
 
 	// Quantity The number of seats or places. The party gets all of them or none.
 	Quantity int64 `json:"quantity"`
@@ -5903,6 +6286,7 @@ type WaitlistEntry struct {
 	BookingID string `json:"booking_id,omitzero"`
 	Category  string `json:"category,omitzero"`
 	Companion *int64 `json:"companion,omitempty"`
+	Email     string `json:"email,omitzero"`
 	EntryID   string `json:"entry_id"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
@@ -6122,6 +6506,12 @@ type PreviewCancelParams struct {
 
 // BookingHistoryParams defines parameters for BookingHistory.
 type BookingHistoryParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// BookingMailParams defines parameters for BookingMail.
+type BookingMailParams struct {
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
@@ -6510,6 +6900,12 @@ type InviteParams struct {
 	Sheet string `form:"sheet" json:"sheet,omitzero"`
 }
 
+// CheckSaleParams defines parameters for CheckSale.
+type CheckSaleParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // SeatListParams defines parameters for SeatList.
 type SeatListParams struct {
 	// Section Returns only this section's seats, and no areas. Not supported in the packed format.
@@ -6642,6 +7038,18 @@ type FeedParams struct {
 	WaitSeconds int64 `form:"wait_seconds" json:"wait_seconds,omitzero"`
 }
 
+// FailedMailParams defines parameters for FailedMail.
+type FailedMailParams struct {
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Limit The page size.
+	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // QueueParams defines parameters for Queue.
 type QueueParams struct {
 	// ReturnURL Where to redirect the buyer on admission. See `return_url`.
@@ -6750,6 +7158,18 @@ type VenuesParams struct {
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// VenueProfileParams defines parameters for VenueProfile.
+type VenueProfileParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// VenueLogoParams defines parameters for VenueLogo.
+type VenueLogoParams struct {
+	// SHA256 The profile's `logo_sha256`. The response can then be cached forever. A replaced logo is not found.
+	SHA256 string `form:"sha256" json:"sha256,omitzero"`
 }
 
 // VenueOriginsParams defines parameters for VenueOrigins.
@@ -7135,6 +7555,19 @@ func (c *Client) BookingHistory(ctx context.Context, bookingID string, options .
 }
 
 func (p BookingHistoryParams) apply(c *call) error { return c.addQuery(p) }
+
+// BookingMail calls GET /v1/bookings/{booking_id}/mail: list a booking's mail.
+// It takes [BookingMailParams] as an option.
+func (c *Client) BookingMail(ctx context.Context, bookingID string, options ...Option) (*MailLog, error) {
+	return answer[MailLog](ctx, c, call{method: "GET", path: "/v1/bookings/{booking_id}/mail", ids: []string{bookingID}}, options)
+}
+
+func (p BookingMailParams) apply(c *call) error { return c.addQuery(p) }
+
+// ResendMail calls POST /v1/bookings/{booking_id}/mail: send the tickets again.
+func (c *Client) ResendMail(ctx context.Context, bookingID string, options ...Option) (*MailLog, error) {
+	return answer[MailLog](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/mail", ids: []string{bookingID}, keyed: true}, options)
+}
 
 // MoveBooking calls POST /v1/bookings/{booking_id}/move: move a booking to other seats.
 // It takes [MoveBookingParams] as an option.
@@ -7525,6 +7958,14 @@ func (c *Client) Progress(ctx context.Context, eventID string, options ...Option
 	return answer[Progress](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/progress", ids: []string{eventID}}, options)
 }
 
+// CheckSale calls GET /v1/events/{event_id}/sale-check: check that buyers can buy.
+// It takes [CheckSaleParams] as an option.
+func (c *Client) CheckSale(ctx context.Context, eventID string, options ...Option) (*SaleCheck, error) {
+	return answer[SaleCheck](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/sale-check", ids: []string{eventID}}, options)
+}
+
+func (p CheckSaleParams) apply(c *call) error { return c.addQuery(p) }
+
 // SeatList calls GET /v1/events/{event_id}/seats: read the seats.
 // It takes [SeatListParams] as an option.
 func (c *Client) SeatList(ctx context.Context, eventID string, options ...Option) (*SeatList, error) {
@@ -7611,6 +8052,26 @@ func (c *Client) Feed(ctx context.Context, options ...Option) (*FeedPage, error)
 
 func (p FeedParams) apply(c *call) error { return c.addQuery(p) }
 
+// GuestToken calls POST /v1/guests: get a guest's token.
+func (c *Client) GuestToken(ctx context.Context, body GuestRequest, options ...Option) (*GuestToken, error) {
+	return answer[GuestToken](ctx, c, call{method: "POST", path: "/v1/guests", body: body}, options)
+}
+
+// SendGuestCode calls POST /v1/guests/codes: send a confirmation code.
+func (c *Client) SendGuestCode(ctx context.Context, body GuestCodeRequest, options ...Option) (*GuestChallenge, error) {
+	return answer[GuestChallenge](ctx, c, call{method: "POST", path: "/v1/guests/codes", body: body}, options)
+}
+
+// OpenLink calls POST /v1/guests/links: open a mailed link.
+func (c *Client) OpenLink(ctx context.Context, body MailedLink, options ...Option) (*LinkToken, error) {
+	return answer[LinkToken](ctx, c, call{method: "POST", path: "/v1/guests/links", body: body}, options)
+}
+
+// RotateGuestSecret calls POST /v1/guests/secret/rotate: rotate the guests' secret.
+func (c *Client) RotateGuestSecret(ctx context.Context, body GuestSecretRotation, options ...Option) (*GuestSecret, error) {
+	return answer[GuestSecret](ctx, c, call{method: "POST", path: "/v1/guests/secret/rotate", keyed: true, body: body}, options)
+}
+
 // Keys calls GET /v1/keys: list the keys.
 func (c *Client) Keys(ctx context.Context, options ...Option) (*KeysResult, error) {
 	return answer[KeysResult](ctx, c, call{method: "GET", path: "/v1/keys"}, options)
@@ -7624,6 +8085,24 @@ func (c *Client) CreateKey(ctx context.Context, body KeyRequest, options ...Opti
 // RevokeKey calls DELETE /v1/keys/{key_id}: revoke a key.
 func (c *Client) RevokeKey(ctx context.Context, keyID string, options ...Option) error {
 	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/keys/{key_id}", ids: []string{keyID}}, options)
+}
+
+// MailStatus calls GET /v1/mail: check whether mail is on.
+func (c *Client) MailStatus(ctx context.Context, options ...Option) (*MailStatusResult, error) {
+	return answer[MailStatusResult](ctx, c, call{method: "GET", path: "/v1/mail"}, options)
+}
+
+// FailedMail calls GET /v1/mail/failed: list undelivered mail.
+// It takes [FailedMailParams] as an option.
+func (c *Client) FailedMail(ctx context.Context, options ...Option) (*FailedMailPage, error) {
+	return answer[FailedMailPage](ctx, c, call{method: "GET", path: "/v1/mail/failed"}, options)
+}
+
+func (p FailedMailParams) apply(c *call) error { return c.addQuery(p) }
+
+// RetryMail calls POST /v1/mail/retry: retry undelivered mail.
+func (c *Client) RetryMail(ctx context.Context, options ...Option) (*RetryMailResult, error) {
+	return answer[RetryMailResult](ctx, c, call{method: "POST", path: "/v1/mail/retry"}, options)
 }
 
 // LeaveQueue calls DELETE /v1/queue/{ticket}: leave the queue.
@@ -7691,6 +8170,11 @@ func (c *Client) Fence(ctx context.Context, holdID string, options ...Option) (*
 
 func (p FenceParams) apply(c *call) error { return c.addQuery(p) }
 
+// CancelPayment calls DELETE /v1/reservations/{hold_id}/payment: cancel a pending payment.
+func (c *Client) CancelPayment(ctx context.Context, holdID string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/reservations/{hold_id}/payment", ids: []string{holdID}}, options)
+}
+
 // Sessions calls GET /v1/sessions: list the sessions.
 func (c *Client) Sessions(ctx context.Context, options ...Option) (*SessionsResult, error) {
 	return answer[SessionsResult](ctx, c, call{method: "GET", path: "/v1/sessions"}, options)
@@ -7721,9 +8205,34 @@ func (c *Client) SignIn(ctx context.Context, body SignInRequest, options ...Opti
 	return answer[Session](ctx, c, call{method: "POST", path: "/v1/sign-in", body: body}, options)
 }
 
+// MailSignInLink calls POST /v1/sign-in/mail: ask for a link by mail.
+func (c *Client) MailSignInLink(ctx context.Context, body SignInMailRequest, options ...Option) (*MailSignInLinkResult, error) {
+	return answer[MailSignInLinkResult](ctx, c, call{method: "POST", path: "/v1/sign-in/mail", body: body}, options)
+}
+
 // BeginSignIn calls POST /v1/sign-in/oidc: go to the identity provider.
 func (c *Client) BeginSignIn(ctx context.Context, options ...Option) (*BeginSignInResult, error) {
 	return answer[BeginSignInResult](ctx, c, call{method: "POST", path: "/v1/sign-in/oidc"}, options)
+}
+
+// Staff calls GET /v1/staff: list the staff.
+func (c *Client) Staff(ctx context.Context, options ...Option) (*StaffResult, error) {
+	return answer[StaffResult](ctx, c, call{method: "GET", path: "/v1/staff"}, options)
+}
+
+// AddStaff calls POST /v1/staff: add a member of staff.
+func (c *Client) AddStaff(ctx context.Context, body StaffRequest, options ...Option) (*StaffMember, error) {
+	return answer[StaffMember](ctx, c, call{method: "POST", path: "/v1/staff", keyed: true, body: body}, options)
+}
+
+// RemoveStaff calls DELETE /v1/staff/{staff_id}: remove a member of staff.
+func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/staff/{staff_id}", ids: []string{staffID}}, options)
+}
+
+// ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
+func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {
+	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, body: body}, options)
 }
 
 // TicketCode calls GET /v1/tickets/{ticket}/code: get a ticket's QR code.
@@ -7763,6 +8272,43 @@ func (c *Client) Venues(ctx context.Context, options ...Option) (*VenuePage, err
 }
 
 func (p VenuesParams) apply(c *call) error { return c.addQuery(p) }
+
+// VenueProfile calls GET /v1/venues/{venue_id}: read a venue's profile.
+// It takes [VenueProfileParams] as an option.
+func (c *Client) VenueProfile(ctx context.Context, venueID string, options ...Option) (*VenueProfile, error) {
+	return answer[VenueProfile](ctx, c, call{method: "GET", path: "/v1/venues/{venue_id}", ids: []string{venueID}}, options)
+}
+
+func (p VenueProfileParams) apply(c *call) error { return c.addQuery(p) }
+
+// SetVenueProfile calls PUT /v1/venues/{venue_id}: set a venue's profile.
+func (c *Client) SetVenueProfile(ctx context.Context, venueID string, body VenueProfileRequest, options ...Option) (*VenueProfile, error) {
+	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}", ids: []string{venueID}, body: body}, options)
+}
+
+// DeleteVenueLogo calls DELETE /v1/venues/{venue_id}/logo: remove a venue's logo.
+func (c *Client) DeleteVenueLogo(ctx context.Context, venueID string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}}, options)
+}
+
+// VenueLogo calls GET /v1/venues/{venue_id}/logo: read a venue's logo.
+// It takes [VenueLogoParams] as an option.
+// The caller closes the body.
+func (c *Client) VenueLogo(ctx context.Context, venueID string, options ...Option) (*http.Response, error) {
+	return download(ctx, c, call{method: "GET", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}}, options)
+}
+
+func (p VenueLogoParams) apply(c *call) error { return c.addQuery(p) }
+
+// SetVenueLogo calls PUT /v1/venues/{venue_id}/logo: set a venue's logo.
+func (c *Client) SetVenueLogo(ctx context.Context, venueID string, file []byte, options ...Option) (*VenueProfile, error) {
+	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}, file: file, fileType: "application/octet-stream"}, options)
+}
+
+// SendOrderLinks calls POST /v1/venues/{venue_id}/order-links: find my tickets.
+func (c *Client) SendOrderLinks(ctx context.Context, venueID string, body OrderLinksRequest, options ...Option) (*SendOrderLinksResult, error) {
+	return answer[SendOrderLinksResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/order-links", ids: []string{venueID}, body: body}, options)
+}
 
 // VenueOrigins calls GET /v1/venues/{venue_id}/origins: list the allowed origins.
 // It takes [VenueOriginsParams] as an option.

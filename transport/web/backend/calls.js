@@ -33,6 +33,7 @@ export class Backend extends Connection {
   async reservation(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}`, o); }
   async changeHold(hold_id, body, o) { return this.call('PATCH', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }
   async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true }); }
+  async cancelPayment(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}/payment`, o); }
   async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true }); }
   async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o); }
   async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true }); }
@@ -97,6 +98,17 @@ export class Backend extends Connection {
   async drawChunk(event_id, draw_id, chunk, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/draw/${segment('draw_id', draw_id)}/${segment('chunk', chunk)}`, o); }
   async entrants(event_id, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/entrants`, o); }
   async feed(o) { return this.call('GET', '/v1/feed', o); }
+  async guestToken(body, o) { return this.call('POST', '/v1/guests', o, { body }); }
+  async sendGuestCode(body, o) { return this.call('POST', '/v1/guests/codes', o, { body }); }
+  async openLink(body, o) { return this.call('POST', '/v1/guests/links', o, { body }); }
+  async rotateGuestSecret(body, o) { return this.call('POST', '/v1/guests/secret/rotate', o, { body, keyed: true }); }
+  async checkSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/sale-check`, o); }
+  async mailStatus(o) { return this.call('GET', '/v1/mail', o); }
+  async bookingMail(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/mail`, o); }
+  async resendMail(booking_id, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/mail`, o, { keyed: true }); }
+  async failedMail(o) { return this.call('GET', '/v1/mail/failed', o); }
+  async retryMail(o) { return this.call('POST', '/v1/mail/retry', o); }
+  async sendOrderLinks(venue_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/order-links`, o, { body }); }
   async venueWebhooks(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks`, o); }
   async createVenueWebhook(venue_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks`, o, { body, keyed: true }); }
   async venueWebhook(venue_id, webhook_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o); }
@@ -117,11 +129,21 @@ export class Backend extends Connection {
   async signInOptions(o) { return this.call('GET', '/v1/sign-in', o); }
   async signIn(body, o) { return this.call('POST', '/v1/sign-in', o, { body }); }
   async signOut(o) { return this.call('DELETE', '/v1/sign-in', o); }
+  async mailSignInLink(body, o) { return this.call('POST', '/v1/sign-in/mail', o, { body }); }
   async beginSignIn(o) { return this.call('POST', '/v1/sign-in/oidc', o); }
   async sessions(o) { return this.call('GET', '/v1/sessions', o); }
   async createSignInLink(body, o) { return this.call('POST', '/v1/sessions', o, { body }); }
   async revokeSession(session_id, o) { return this.call('DELETE', `/v1/sessions/${segment('session_id', session_id)}`, o); }
+  async staff(o) { return this.call('GET', '/v1/staff', o); }
+  async addStaff(body, o) { return this.call('POST', '/v1/staff', o, { body, keyed: true }); }
+  async changeStaff(staff_id, body, o) { return this.call('PATCH', `/v1/staff/${segment('staff_id', staff_id)}`, o, { body }); }
+  async removeStaff(staff_id, o) { return this.call('DELETE', `/v1/staff/${segment('staff_id', staff_id)}`, o); }
   async venues(o) { return this.call('GET', '/v1/venues', o); }
+  async venueProfile(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}`, o); }
+  async setVenueProfile(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}`, o, { body }); }
+  async venueLogo(venue_id, o) { return this.download(`/v1/venues/${segment('venue_id', venue_id)}/logo`, o); }
+  async setVenueLogo(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o, { body, fileType: 'application/octet-stream' }); }
+  async deleteVenueLogo(venue_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o); }
   async venueUsage(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/usage`, o); }
   async setVenueQuota(venue_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/quota`, o, { body }); }
   async erase(body, o) { return this.call('POST', '/v1/erasures', o, { body, keyed: true }); }

@@ -153,6 +153,8 @@ export class Backend extends Connection {
     changeHold(hold_id: string, body: HoldChange, o?: WriteOptions): Promise<Hold>;
     /** Release a hold: `DELETE /v1/reservations/{hold_id}` */
     release(hold_id: string, o?: WriteOptions & Query<"release">): Promise<void>;
+    /** Cancel a pending payment: `DELETE /v1/reservations/{hold_id}/payment` */
+    cancelPayment(hold_id: string, o?: CallOptions): Promise<void>;
     /** Extend a hold: `POST /v1/reservations/{hold_id}/extend` */
     extend(hold_id: string, body: ExtendRequest, o?: WriteOptions): Promise<Hold>;
     /** Check a fencing token: `GET /v1/reservations/{hold_id}/fence` */
@@ -281,6 +283,28 @@ export class Backend extends Connection {
     entrants(event_id: string, o?: CallOptions): Promise<Response>;
     /** Follow the feed: `GET /v1/feed` */
     feed(o?: CallOptions & Query<"feed">): Promise<FeedPage>;
+    /** Get a guest's token: `POST /v1/guests` */
+    guestToken(body: GuestRequest, o?: CallOptions): Promise<GuestToken>;
+    /** Send a confirmation code: `POST /v1/guests/codes` */
+    sendGuestCode(body: GuestCodeRequest, o?: CallOptions): Promise<GuestChallenge>;
+    /** Open a mailed link: `POST /v1/guests/links` */
+    openLink(body: MailedLink, o?: CallOptions): Promise<LinkToken>;
+    /** Rotate the guests' secret: `POST /v1/guests/secret/rotate` */
+    rotateGuestSecret(body: GuestSecretRotation, o?: WriteOptions): Promise<GuestSecret>;
+    /** Check that buyers can buy: `GET /v1/events/{event_id}/sale-check` */
+    checkSale(event_id: string, o?: CallOptions & Query<"checkSale">): Promise<SaleCheck>;
+    /** Check whether mail is on: `GET /v1/mail` */
+    mailStatus(o?: CallOptions): Promise<{ enabled: boolean; }>;
+    /** List a booking's mail: `GET /v1/bookings/{booking_id}/mail` */
+    bookingMail(booking_id: string, o?: CallOptions & Query<"bookingMail">): Promise<MailLog>;
+    /** Send the tickets again: `POST /v1/bookings/{booking_id}/mail` */
+    resendMail(booking_id: string, o?: WriteOptions): Promise<MailLog>;
+    /** List undelivered mail: `GET /v1/mail/failed` */
+    failedMail(o?: CallOptions & Query<"failedMail">): Promise<FailedMailPage>;
+    /** Retry undelivered mail: `POST /v1/mail/retry` */
+    retryMail(o?: CallOptions): Promise<{ messages: number; }>;
+    /** Find my tickets: `POST /v1/venues/{venue_id}/order-links` */
+    sendOrderLinks(venue_id: string, body: OrderLinksRequest, o?: CallOptions): Promise<Record<string, unknown>>;
     /** List the webhooks: `GET /v1/venues/{venue_id}/webhooks` */
     venueWebhooks(venue_id: string, o?: CallOptions & Query<"venueWebhooks">): Promise<{ items: VenueWebhook[]; }>;
     /** Create a webhook: `POST /v1/venues/{venue_id}/webhooks` */
@@ -321,6 +345,8 @@ export class Backend extends Connection {
     signIn(body: SignInRequest, o?: CallOptions): Promise<Session>;
     /** Sign out: `DELETE /v1/sign-in` */
     signOut(o?: CallOptions): Promise<void>;
+    /** Ask for a link by mail: `POST /v1/sign-in/mail` */
+    mailSignInLink(body: SignInMailRequest, o?: CallOptions): Promise<Record<string, unknown>>;
     /** Go to the identity provider: `POST /v1/sign-in/oidc` */
     beginSignIn(o?: CallOptions): Promise<{ url: string; }>;
     /** List the sessions: `GET /v1/sessions` */
@@ -329,8 +355,26 @@ export class Backend extends Connection {
     createSignInLink(body: SignInLinkRequest, o?: CallOptions): Promise<SignInLink>;
     /** Revoke a session: `DELETE /v1/sessions/{session_id}` */
     revokeSession(session_id: string, o?: CallOptions): Promise<void>;
+    /** List the staff: `GET /v1/staff` */
+    staff(o?: CallOptions): Promise<{ items: StaffMember[]; }>;
+    /** Add a member of staff: `POST /v1/staff` */
+    addStaff(body: StaffRequest, o?: WriteOptions): Promise<StaffMember>;
+    /** Change a member of staff: `PATCH /v1/staff/{staff_id}` */
+    changeStaff(staff_id: string, body: StaffChange, o?: CallOptions): Promise<StaffMember>;
+    /** Remove a member of staff: `DELETE /v1/staff/{staff_id}` */
+    removeStaff(staff_id: string, o?: CallOptions): Promise<void>;
     /** List venues: `GET /v1/venues` */
     venues(o?: CallOptions & Query<"venues">): Promise<VenuePage>;
+    /** Read a venue's profile: `GET /v1/venues/{venue_id}` */
+    venueProfile(venue_id: string, o?: CallOptions & Query<"venueProfile">): Promise<VenueProfile>;
+    /** Set a venue's profile: `PUT /v1/venues/{venue_id}` */
+    setVenueProfile(venue_id: string, body: VenueProfileRequest, o?: CallOptions): Promise<VenueProfile>;
+    /** Read a venue's logo: `GET /v1/venues/{venue_id}/logo` */
+    venueLogo(venue_id: string, o?: CallOptions & Query<"venueLogo">): Promise<Response>;
+    /** Set a venue's logo: `PUT /v1/venues/{venue_id}/logo` */
+    setVenueLogo(venue_id: string, body: string | Uint8Array, o?: CallOptions): Promise<VenueProfile>;
+    /** Remove a venue's logo: `DELETE /v1/venues/{venue_id}/logo` */
+    deleteVenueLogo(venue_id: string, o?: CallOptions): Promise<void>;
     /** Read a venue's usage: `GET /v1/venues/{venue_id}/usage` */
     venueUsage(venue_id: string, o?: CallOptions & Query<"venueUsage">): Promise<VenueUsage>;
     /** Set a venue's quotas: `PATCH /v1/venues/{venue_id}/quota` */
@@ -439,6 +483,8 @@ export type EventMovePreview = Api["EventMovePreview"];
 export type EventPage = Api["EventPage"];
 export type EventSpec = Api["EventSpec"];
 export type ExtendRequest = Api["ExtendRequest"];
+export type FailedMail = Api["FailedMail"];
+export type FailedMailPage = Api["FailedMailPage"];
 export type FailedMessage = Api["FailedMessage"];
 export type FailedMessageChoice = Api["FailedMessageChoice"];
 export type FailedMessagePage = Api["FailedMessagePage"];
@@ -454,6 +500,12 @@ export type GroupPanic = Api["GroupPanic"];
 export type GroupView = Api["GroupView"];
 export type Guessed = Api["Guessed"];
 export type Guest = Api["Guest"];
+export type GuestChallenge = Api["GuestChallenge"];
+export type GuestCodeRequest = Api["GuestCodeRequest"];
+export type GuestRequest = Api["GuestRequest"];
+export type GuestSecret = Api["GuestSecret"];
+export type GuestSecretRotation = Api["GuestSecretRotation"];
+export type GuestToken = Api["GuestToken"];
 export type HeatReport = Api["HeatReport"];
 export type HistoryItem = Api["HistoryItem"];
 export type HistoryPlace = Api["HistoryPlace"];
@@ -481,7 +533,11 @@ export type KeyRequest = Api["KeyRequest"];
 export type Ledger = Api["Ledger"];
 export type LedgerEntry = Api["LedgerEntry"];
 export type Limits = Api["Limits"];
+export type LinkToken = Api["LinkToken"];
 export type ListedChart = Api["ListedChart"];
+export type MailLog = Api["MailLog"];
+export type MailLogEntry = Api["MailLogEntry"];
+export type MailedLink = Api["MailedLink"];
 export type MessageCount = Api["MessageCount"];
 export type Metadata = Api["Metadata"];
 export type Money = Api["Money"];
@@ -502,6 +558,7 @@ export type OnSalePlaces = Api["OnSalePlaces"];
 export type OpenPayment = Api["OpenPayment"];
 export type OpenPaymentPage = Api["OpenPaymentPage"];
 export type OrderChange = Api["OrderChange"];
+export type OrderLinksRequest = Api["OrderLinksRequest"];
 export type Payment = Api["Payment"];
 export type PaymentRequest = Api["PaymentRequest"];
 export type PayoutRequest = Api["PayoutRequest"];
@@ -529,6 +586,7 @@ export type ReservedType = Api["ReservedType"];
 export type Room = Api["Room"];
 export type RoomChange = Api["RoomChange"];
 export type Routing = Api["Routing"];
+export type SaleCheck = Api["SaleCheck"];
 export type SaleDemand = Api["SaleDemand"];
 export type SalePoint = Api["SalePoint"];
 export type SaleSummary = Api["SaleSummary"];
@@ -541,9 +599,13 @@ export type SeatVersion = Api["SeatVersion"];
 export type Session = Api["Session"];
 export type SignInLink = Api["SignInLink"];
 export type SignInLinkRequest = Api["SignInLinkRequest"];
+export type SignInMailRequest = Api["SignInMailRequest"];
 export type SignInOptions = Api["SignInOptions"];
 export type SignInRequest = Api["SignInRequest"];
 export type SignedTicket = Api["SignedTicket"];
+export type StaffChange = Api["StaffChange"];
+export type StaffMember = Api["StaffMember"];
+export type StaffRequest = Api["StaffRequest"];
 export type Substitution = Api["Substitution"];
 export type TenderRequest = Api["TenderRequest"];
 export type Ticket = Api["Ticket"];
@@ -562,6 +624,8 @@ export type TillItem = Api["TillItem"];
 export type TillReport = Api["TillReport"];
 export type VenueOrigins = Api["VenueOrigins"];
 export type VenuePage = Api["VenuePage"];
+export type VenueProfile = Api["VenueProfile"];
+export type VenueProfileRequest = Api["VenueProfileRequest"];
 export type VenueUsage = Api["VenueUsage"];
 export type VenueWebhook = Api["VenueWebhook"];
 export type VerifiedAdmission = Api["VerifiedAdmission"];

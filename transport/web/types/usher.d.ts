@@ -789,6 +789,21 @@ export interface components {
 			 */
 			cancel_on_dispute?: "open" | "lost";
 			/**
+			 * Lets visitors buy as guests, without an account at a shop.
+			 * @default false
+			 */
+			guest_checkout?: boolean;
+			/**
+			 * Guests must confirm an e-mail address before they join the queue or hold seats.
+			 * @default false
+			 */
+			confirm_email?: boolean;
+			/**
+			 * Which buyers get mail.
+			 * @default guests
+			 */
+			mail_to?: "guests" | "everyone" | "nobody";
+			/**
 			 * The default `mode` for reservations.
 			 * @default direct
 			 */
@@ -871,6 +886,9 @@ export interface components {
 			} | null;
 			keep_after_decline?: boolean | null;
 			cancel_on_dispute?: ("open" | "lost") | null;
+			guest_checkout?: boolean | null;
+			confirm_email?: boolean | null;
+			mail_to?: ("guests" | "everyone" | "nobody") | null;
 			orphans?: ("allow" | "avoid" | "forbid") | null;
 			limits?: {
 				per_holder?: number | null;
@@ -1109,6 +1127,9 @@ export interface components {
 			has_vouchers?: boolean;
 			keep_after_decline?: boolean;
 			cancel_on_dispute?: "open" | "lost";
+			guest_checkout?: boolean;
+			confirm_email?: boolean;
+			mail_to?: "guests" | "everyone" | "nobody";
 			strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
 			orphans?: "allow" | "avoid" | "forbid";
 			limits?: components["schemas"]["Limits"];
@@ -1617,6 +1638,8 @@ export interface components {
 			buyer_name?: string;
 			/** The addresses of the terms that the buyer has accepted. */
 			accepted_terms?: string[];
+			/** The language of the buyer's mail, such as `de` or `fr-CH`. */
+			language?: string;
 			metadata?: components["schemas"]["Metadata"];
 		};
 		/** Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`. */
@@ -1668,6 +1691,8 @@ export interface components {
 			buyer_name?: string;
 			/** The addresses of the terms that the buyer accepted at `booked_at`. */
 			accepted_terms?: string[];
+			/** The language of the buyer's mail, such as `de` or `fr-CH`. */
+			language?: string;
 			metadata?: components["schemas"]["Metadata"];
 			/** Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee. */
 			tickets?: components["schemas"]["ImportTicket"][];
@@ -1770,8 +1795,10 @@ export interface components {
 			amount?: components["schemas"]["Money"];
 			/** For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required. */
 			payment_method?: string;
-			/** For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive. */
+			/** For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. For a card, create the Elements with `captureMethod: "manual"` and `allowedPaymentMethodTypes: ["card"]`, or `paymentMethodTypes: ["card"]` with a Stripe.js before Endive. */
 			confirmation_token?: string;
+			/** For `stripe`: `card`, which is the default, or another enabled method, which needs a `return_url`. Create the Elements with only this type, and with the method's capture as `captureMethod`. */
+			payment_method_type?: string;
 			/** For `stripe`: the URL that the bank redirects the buyer back to. */
 			return_url?: string;
 		};
@@ -1863,6 +1890,7 @@ export interface components {
 			buyer_name?: string;
 			/** The addresses of the terms that the buyer has accepted. */
 			accepted_terms?: string[];
+			language?: string;
 			/** When the payment with `accepted_terms` began. */
 			terms_accepted_at?: string;
 			metadata?: components["schemas"]["Metadata"];
@@ -2534,6 +2562,10 @@ export interface components {
 			companion?: number;
 			/** The buyer's invitation code. Required only if the event's waiting room is `invited_only`, and the holder has not used an invitation yet. */
 			invitation?: string;
+			/** Where the offer is sent, if the buyer gets mail. */
+			email?: string;
+			/** The language of the buyer's mail, such as `de` or `fr-CH`. */
+			language?: string;
 			/** How many of the party are of each ticket type. */
 			ticket_types?: components["schemas"]["TicketCounts"];
 			/** The code of a voucher for the offer. */
@@ -2564,6 +2596,7 @@ export interface components {
 			/** The hold that was offered. */
 			hold_id?: string;
 			offer_expires_at?: string;
+			email?: string;
 			booking_id?: string;
 			/** Absent if the party has asked for no ticket types and no voucher. */
 			pricing?: {
@@ -3093,6 +3126,104 @@ export interface components {
 			/** This webhook was already received. */
 			repeated: boolean;
 		};
+		GuestRequest: {
+			event_id: string;
+			/** From an earlier response for the same venue. Ignored if there is a `code`. */
+			refresh_token?: string;
+			/** The address to which the code was sent. */
+			email?: string;
+			challenge?: string;
+			/** In the digits of any script. Spaces and dashes are ignored. */
+			code?: string;
+		};
+		GuestToken: {
+			token: string;
+			expires_at: string;
+			holder_id: string;
+			/** Valid for 400 days. Keep the newest one for each venue, as a secret. */
+			refresh_token: string;
+			/** The guest has confirmed an address. */
+			confirmed: boolean;
+		};
+		GuestCodeRequest: {
+			event_id: string;
+			/** One plain address in ASCII, without a name, quotes or comments. Write an international domain as `xn--…`. */
+			email: string;
+			/** By default, the first in `Accept-Language`. So it is for a guest's bookings and waiting list entries. */
+			language?: string;
+		};
+		GuestChallenge: {
+			challenge: string;
+			expires_at: string;
+		};
+		MailedLink: {
+			/** What follows `#order=` or `#offer=` in the URL. */
+			link: string;
+		};
+		LinkToken: {
+			token: string;
+			expires_at: string;
+			holder_id: string;
+			/** For a booking over several events, the first. */
+			event_id: string;
+			/** Only for an order. */
+			booking_id?: string;
+			/** Only for an offer. */
+			entry_id?: string;
+		};
+		GuestSecretRotation: {
+			/**
+			 * How long the previous secret is still accepted. The default is a year, for the links in buyers' mail. Use 0 after a leak.
+			 * @default 31536000
+			 */
+			overlap_seconds?: number;
+		};
+		GuestSecret: {
+			revision: number;
+			created_at: string;
+			/** Absent if there is no overlap. */
+			old_secret_expires_at?: string;
+		};
+		SaleCheck: {
+			can_buy: boolean;
+			warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed";
+		};
+		OrderLinksRequest: {
+			email: string;
+			/** By default, that of the first order. */
+			language?: string;
+		};
+		MailLog: {
+			booking_id: string;
+			items: components["schemas"]["MailLogEntry"][];
+		};
+		MailLogEntry: {
+			kind: "tickets" | "order_changed" | "order_cancelled" | "event_postponed" | "event_cancelled";
+			status: "queued" | "sent" | "deferred" | "rejected";
+			/** Absent if the booking's `email` has changed since. Earlier addresses are not stored. */
+			to?: string;
+			/** Absent while it is queued. */
+			at?: string;
+			/** The SMTP reply code, if it was deferred or rejected. */
+			reply_code?: number;
+		};
+		FailedMailPage: {
+			items: components["schemas"]["FailedMail"][];
+			/** The cursor of the next page. Absent on the last one. */
+			next?: string;
+			/** Items may be missing, because a group has halted. */
+			incomplete?: boolean;
+		};
+		FailedMail: {
+			event_id: string;
+			/** Absent for an offer from the waiting list, and for news of an event that could not be read. */
+			booking_id?: string;
+			status: "deferred" | "rejected";
+			/** The SMTP reply code. Absent if there was no reply. */
+			reply_code?: number;
+			/** The last attempt. */
+			at: string;
+		};
 		VenueWebhook: {
 			webhook_id: string;
 			venue_id: string;
@@ -3264,6 +3395,8 @@ export interface components {
 			permissions: ("ask" | "buy" | "check-in" | "govern" | "make" | "read" | "read-door" | "read-own" | "relay" | "run" | "see")[];
 			/** The only holder that the caller may act for. */
 			holder_id?: string;
+			/** The only booking that the token of an order link reaches. */
+			booking_id?: string;
 			venues?: string[];
 			events?: string[];
 			tier?: string;
@@ -3279,6 +3412,14 @@ export interface components {
 			keyless: "everything" | "public" | "nothing";
 			/** The identity provider's name. Absent if there is none. */
 			provider?: string;
+			/** True if staff can ask for a link by mail. Otherwise absent. */
+			mail?: boolean;
+		};
+		SignInMailRequest: {
+			/** In any letter case. */
+			email: string;
+			/** Of the message, as a BCP 47 tag. Defaults to English. */
+			language?: string;
 		};
 		/** Has `link`, or `key`, or `code` and `state`. */
 		SignInRequest: {
@@ -3317,7 +3458,7 @@ export interface components {
 			method: "link" | "key" | "oidc";
 			/** The key from which the session was made. Revoking it ends the session. */
 			key_id?: string;
-			/** The person's id at the identity provider. */
+			/** The person's id at the identity provider. For a link, the `staff_id` of the person who got or made it. */
 			subject?: string;
 			/**
 			 * `unused` until the link is opened.
@@ -3336,6 +3477,8 @@ export interface components {
 			method: "link" | "key" | "oidc";
 			/** The key from which the session was made. Revoking it ends the session. */
 			key_id?: string;
+			/** The person's id at the identity provider. For a link, the `staff_id` of the person who got or made it. */
+			subject?: string;
 			/**
 			 * `unused` until the link is opened.
 			 */
@@ -3350,14 +3493,78 @@ export interface components {
 			/** The URL as a QR code, in SVG. */
 			qr_svg: string;
 		};
+		StaffMember: {
+			/** The `subject` of their sessions. */
+			staff_id: string;
+			/** In lower case. */
+			email: string;
+			name: string;
+			role: "door" | "viewer" | "box-office" | "shop" | "admin";
+			/** Sorted. Empty for all venues. */
+			venues: string[];
+			created_at: string;
+		};
+		StaffRequest: {
+			/** One address, without a name. */
+			email: string;
+			/** The person, as the audit log and the till will name them. */
+			name: string;
+			/** `door`, `viewer`, `box-office`, `shop` or `admin`. */
+			role: string;
+			/** The `venue_id`s that their sessions are scoped to. Empty for all venues, as an admin must have. */
+			venues?: string[];
+		};
+		StaffChange: {
+			/** One address, without a name. */
+			email?: string;
+			/** The person, as the audit log and the till will name them. */
+			name?: string;
+			/** `door`, `viewer`, `box-office`, `shop` or `admin`. */
+			role?: string;
+			/** The `venue_id`s that their sessions are scoped to. Empty for all venues, as an admin must have. */
+			venues?: string[];
+		};
 		VenuePage: {
 			items: {
 				venue_id: string;
+				/** From its profile. */
+				name?: string;
 				/** How many events it has, including ended and cancelled ones. */
 				events: number;
 			}[];
 			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
+		};
+		VenueProfile: {
+			venue_id: string;
+			name?: string;
+			/** The postal address, with `\n` between its lines. */
+			address?: string;
+			/** Where buyers' replies go. */
+			contact_email?: string;
+			terms_url?: string;
+			privacy_url?: string;
+			/** Of mail to buyers whose language is unknown, as a BCP 47 tag. */
+			language?: string;
+			/** Absent if the venue has no logo. */
+			logo_sha256?: string;
+		};
+		VenueProfileRequest: {
+			name?: string;
+			/** The postal address, in up to 8 lines with any line ends. */
+			address?: string;
+			/** Where buyers' replies go: one address, without a name. */
+			contact_email?: string;
+			/** The terms of sale, as an `https` or `http` URL. */
+			terms_url?: string;
+			/** The privacy notice, likewise. */
+			privacy_url?: string;
+			/** Of mail to buyers whose language is unknown, as a BCP 47 tag. */
+			language?: string;
+			/** Must be the one in the path. */
+			venue_id?: string;
+			/** Ignored, so that a profile can be sent back as it was read. */
+			logo_sha256?: string;
 		};
 		QuotaChange: {
 			/** Events that are not archived. */
@@ -4527,6 +4734,18 @@ export interface operations {
 				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
 			};
+			path: {
+				hold_id: components["parameters"]["HoldID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	cancelPayment: {
+		parameters: {
+			query?: never;
+			header?: never;
 			path: {
 				hold_id: components["parameters"]["HoldID"];
 			};
@@ -5742,6 +5961,146 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	guestToken: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	sendGuestCode: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+				"Usher-Check"?: components["parameters"]["CheckAnswer"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	openLink: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	rotateGuestSecret: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	checkSale: {
+		parameters: {
+			query?: {
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	mailStatus: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	bookingMail: {
+		parameters: {
+			query?: {
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	resendMail: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	failedMail: {
+		parameters: {
+			query?: {
+				/** The `next` cursor from the previous page. */
+				after?: string;
+				/** The page size. */
+				limit?: number;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	retryMail: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	sendOrderLinks: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	venueWebhooks: {
 		parameters: {
 			query?: {
@@ -6023,6 +6382,16 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	mailSignInLink: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	beginSignIn: {
 		parameters: {
 			query?: never;
@@ -6071,6 +6440,61 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	staff: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	addStaff: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Any value. Required only on the operations listener. */
+				"Usher-Operator"?: components["parameters"]["OperatorThere"];
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	removeStaff: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Any value. Required only on the operations listener. */
+				"Usher-Operator"?: components["parameters"]["OperatorThere"];
+			};
+			path: {
+				staff_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	changeStaff: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Any value. Required only on the operations listener. */
+				"Usher-Operator"?: components["parameters"]["OperatorThere"];
+			};
+			path: {
+				staff_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	venues: {
 		parameters: {
 			query?: {
@@ -6083,6 +6507,78 @@ export interface operations {
 			};
 			header?: never;
 			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	venueProfile: {
+		parameters: {
+			query?: {
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
+				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
+			};
+			path: {
+				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	setVenueProfile: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	venueLogo: {
+		parameters: {
+			query?: {
+				/** The profile's `logo_sha256`. The response can then be cached forever. A replaced logo is not found. */
+				sha256?: string;
+			};
+			header?: {
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
+				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
+			};
+			path: {
+				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	setVenueLogo: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	deleteVenueLogo: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				venue_id: string;
+			};
 			cookie?: never;
 		};
 		requestBody?: never;
@@ -7241,6 +7737,11 @@ export type Room = Api["Room"];
 export type RoomChange = Api["RoomChange"];
 export type Draw = Api["Draw"];
 export type Caller = Api["Caller"];
+export type Venue = Api["VenueProfile"];
+export type GuestRequest = Api["GuestRequest"];
+export type Guest = Api["GuestToken"];
+export type CodeRequest = Api["GuestCodeRequest"];
+export type OpenedLink = Api["LinkToken"];
 export type ClientOptions = {
 	/**
 	 * the server's URL, such as `https://tickets.example.com`; default: the page's own server
@@ -7632,6 +8133,14 @@ export declare class Usher {
 	 */
 	release(hold: HeldBy, o?: WriteOptions): Promise<null>;
 	/**
+	 * Gives up a payment that waits for the buyer, and keeps the hold. The result shows in the hold's `payment`.
+	 *
+	 * @param {HeldBy} hold  as `reserve` returned it
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<null>}
+	 */
+	cancelPayment(hold: HeldBy, o?: WriteOptions): Promise<null>;
+	/**
 	 * Pays for a hold and books its seats.
 	 *
 	 *     const result = await usher.book({ hold_id: hold.hold_id, payment: { method: 'stripe', payment_method: 'pm_…' } });
@@ -7948,6 +8457,66 @@ export declare class Usher {
 	 * @returns {Promise<Caller>}
 	 */
 	caller(o?: ReadOptions): Promise<Caller>;
+	/**
+	 * Returns a venue's public profile. Without one, the result has only the `venue_id`.
+	 *
+	 * @param {string} venueId
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<Venue>}
+	 */
+	venue(venueId: string, o?: ReadOptions): Promise<Venue>;
+	/**
+	 * Returns a buyer's token for an event with `guest_checkout`. The client's own `token` function may call it.
+	 *
+	 *     await usher.guest({ event_id });                         // a new guest
+	 *     await usher.guest({ event_id, refresh_token });          // the same guest again
+	 *     await usher.guest({ event_id, email, challenge, code }); // the guest with this address, after `sendCode`
+	 *
+	 * @param {GuestRequest} who
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<Guest>} keep its `refresh_token` in place of the last one
+	 */
+	guest(who: GuestRequest, o?: WriteOptions): Promise<Guest>;
+	/**
+	 * Mails the code with which a guest confirms an address. By default it is not retried, because each attempt sends a message.
+	 *
+	 * @param {CodeRequest} to
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<{challenge: string, expires_at: string}>} `guest` takes the `challenge` with the code
+	 */
+	sendCode(to: CodeRequest, o?: WriteOptions): Promise<{
+		challenge: string;
+		expires_at: string;
+	}>;
+	/**
+	 * Returns a token for the order or the waiting list offer that a mail links to. Call it again to renew the token.
+	 *
+	 * @param {string} link  what follows `#order=` or `#offer=`
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<OpenedLink>}
+	 */
+	openLink(link: string, o?: WriteOptions): Promise<OpenedLink>;
+	/**
+	 * Mails an address the links to its orders at a venue. The result does not tell whether it has any. By default it is not retried.
+	 *
+	 * @param {string} venueId
+	 * @param {{email: string, language?: string}} to
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<null>}
+	 */
+	sendOrderLinks(venueId: string, to: {
+		email: string;
+		language?: string;
+	}, o?: WriteOptions): Promise<null>;
+	/**
+	 * Reports whether the server sends mail.
+	 *
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<{enabled: boolean}>}
+	 */
+	mailStatus(o?: ReadOptions): Promise<{
+		enabled: boolean;
+	}>;
 	/**
 	 * Returns this client's websocket, which follows events, holds and queues. It opens when something is watched for the first time. While it is open
 	 * it also carries this client's calls.
