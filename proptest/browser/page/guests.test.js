@@ -257,6 +257,95 @@ for (const settings of [GUESTS, CONFIRMED]) {
   });
 }
 
+/** Opens a waiting list offer in a browser that has not joined the list. @param {import('node:test').TestContext} t @param {string} email */
+async function openOffer(t, email) {
+  const night = await venue.night(ONE_SEAT, { ...GUESTS, limits: { max_per_claim: 1 } });
+  const { booking_id } = await night.book(await night.hold(['A-1']));
+  const buyer = await visit(t, night);
+  buyer.expected.push(CHALLENGED);
+  await buyer.reveal('wait-join');
+  await type(buyer, 'wait-email', email);
+  await buyer.press('wait-join');
+  await buyer.reads('.waitlist .hint', new RegExp(email));
+  await venue.call('DELETE', `/v1/bookings/${booking_id}`);
+  const other = await ProbingBuyer.start(t);
+  await other.page.goto(await mail.link(email, 'offer'));
+  await other.reaches('held');
+  return other;
+}
+
+test('forgetting the device reaches the tabs of an offer and of an order', async (t) => {
+  const offer = await openOffer(t, 'ned@example.org');
+  await offer.book();
+  const link = await mail.link('ned@example.org');
+  const [one, two] = [new ProbingBuyer(await offer.page.context().newPage()), new ProbingBuyer(await offer.page.context().newPage())];
+  for (const tab of [one, two]) {
+    await tab.page.goto(link);
+    await shows(tab, 'ready');
+  }
+  await two.press('forget-order');
+  await two.press('confirm');
+  await one.finds('.programme');
+  await offer.reaches('choosing');
+  assert.doesNotMatch(await stored(offer), /tkt_|usher\.offer/);
+});
+
+test('a buyer who returns from the bank to a dead offer is told about their money', async (t) => {
+  const night = await venue.night(HALL, GUESTS);
+  const ola = await visit(t, night);
+  ola.expected.push(/status of 403/);
+  for (const [status, text] of [['succeeded', 'refund'], ['failed', 'offer_failed']]) {
+    await ola.page.evaluate((id) => Object.entries({ 'usher.redirected': id, [`usher.offer.${id}`]: 'dead' }).forEach(([key, value]) => sessionStorage.setItem(key, value)), night.id);
+    await ola.page.goto(`${venue.server.base}/?event=${night.id}&usher_return=${night.id}&redirect_status=${status}`);
+    await ola.finds(`dialog[open] [data-text="payment.back.${text}"]`);
+  }
+});
+
+test('a tab without the token leaves a shop’s buyer their place in the queue', async (t) => {
+  const night = await venue.night(HALL, { ...GUESTS, waiting_room: OPEN_ROOM });
+  await night.call('PATCH', '/room', { state: 'paused' });
+  const token = buyerToken(await venue.server.createKey('shop', { venues: ['venue'] }), { holder_id: 'pia', venues: ['venue'] });
+  const pia = await ProbingBuyer.start(t);
+  const guests = [new ProbingBuyer(await pia.page.context().newPage()), new ProbingBuyer(await pia.page.context().newPage())];
+  pia.expected.push(CHALLENGED);
+  await pia.open(night, `#token=${token}`);
+  await pia.press('join');
+  await pia.queueIs('waiting');
+  for (const tab of guests) await tab.open(night);
+  await guests[0].press('join');
+  await guests[1].sees(guests[1].page.locator('.position strong'), /^2$/);
+  await pia.page.reload();
+  await pia.reads('.position strong', '1');
+});
+
+test('saved tickets give way to a sale that loads late', async (t) => {
+  const night = await venue.night(HALL, { ...GUESTS, mail_to: 'everyone' });
+  const rae = await ProbingBuyer.start(t);
+  rae.expected.push(CHALLENGED);
+  await rae.page.goto((await sell('rae@example.org', night)).link);
+  await rae.finds('svg.qr');
+  await rae.page.addInitScript(() => {
+    const [{ fetch }, released] = [window, new Promise((resolve) => addEventListener('release', resolve))];
+    window.fetch = (...request) => released.then(() => fetch(...request));
+  });
+  await rae.press('to-event');
+  await shows(rae, 'saved');
+  await rae.run(() => dispatchEvent(new Event('release')));
+  await rae.mapIsReady();
+  await rae.hold('A-2');
+});
+
+test('a link that cannot be opened shows no other order', async (t) => {
+  const { link, booking_id } = await sell('sam@example.org', await venue.night(HALL, { mail_to: 'everyone' }));
+  const sam = await ProbingBuyer.start(t);
+  await sam.page.goto(link);
+  await sam.finds('svg.qr');
+  await sam.page.addInitScript(() => (window.fetch = () => Promise.reject(new TypeError('offline'))));
+  await sam.page.goto('about:blank');
+  await sam.page.goto(link.replace(booking_id, `${booking_id}0`));
+  await shows(sam, 'failed');
+});
+
 test('an order’s link prints and gives back, and a dead one leads to a new link', async (t) => {
   const { link, booking_id } = await sell('hal@example.org', await venue.night(HALL, { name: 'Hamlet', mail_to: 'everyone' }));
   const hal = await ProbingBuyer.start(t, PHONE);

@@ -127,6 +127,27 @@ function succeeds(request) {
   return Promise.race([request.then(() => true, () => false), new Promise((resolve) => setTimeout(resolve, navigator.onLine ? SAVED_AFTER_MS : SAVED_AFTER_MS / 10, false))]);
 }
 
+/**
+ * Returns the first events once the sale can be loaded, and shows the saved tickets meanwhile if that is slow or fails. After an error
+ * that no retry helps, as for an unpublished event, the tickets stay and it never resolves.
+ *
+ * @param {string} eventId @param {() => Promise<OrderPage>} showSaved @returns {Promise<EventInfo[]>}
+ */
+async function eventsOrSaved(eventId, showSaved) {
+  let page;
+  for (;;) {
+    const asked = Promise.all([someEvents(), eventId && usher.event(eventId)]);
+    if (!(await succeeds(asked))) page ??= await showSaved();
+    try {
+      const [events] = await asked;
+      page?.close();
+      return events;
+    } catch (error) {
+      await new Promise((resolve) => error.retryable && setTimeout(resolve, pollDelay(POLL_INTERVAL_MS, error)));
+    }
+  }
+}
+
 /** Reads the fragment of the page's address. An order's link stays there, for a bookmark or a mail app's "Open in browser". */
 function readFragment() {
   const given = new URLSearchParams(location.hash.slice(1));
@@ -145,11 +166,10 @@ async function start() {
   });
   const [eventId, venueId] = ['event', 'venue'].map((name) => parameters.get(name)?.trim() ?? '');
   const saved = token ? [] : copies.list(({ event }) => (eventId ? event.event_id === eventId : !venueId || event.venue_id === venueId));
-  const showOrders = async () => void new OrderPage({ usher, words: await whenWorded, copies, saved, eventId, link });
+  const showOrders = async () => new OrderPage({ usher, words: await whenWorded, copies, saved, eventId, link });
   if (link || wantsSaved) return showOrders();
   if (venueId && !eventId) return venuePage(usher, await whenWorded, venueId, saved.length > 0 && savedLink('quiet', await whenWorded));
-  const first = someEvents();
-  if (saved.length > 0 && !(await succeeds(Promise.all([first, eventId && usher.event(eventId)])))) return showOrders();
+  const first = saved.length > 0 ? eventsOrSaved(eventId, showOrders) : someEvents();
   const others = await waitForEvents(whenWorded, first);
   return showSale(await whenWorded, others, token);
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { KeptGuests } from '../static/guests/keptguests.js';
 import { Copies } from '../static/page/copies.js';
 import { Order } from '../static/page/order.js';
 import { Store } from './purchase.mjs';
@@ -47,6 +48,16 @@ test('a copy outlasts a failing server and an unpublished event, but not its lin
   server['/v1/guests/links'] = { http: 403, code: 'link_invalid' };
   await order.refresh();
   assert.deepEqual([order.dead, order.nights, copies.list()], [true, [], []]);
+});
+
+test('an open order saves nothing after a sign-out at its venue', async () => {
+  const { store, copies, order } = await opened();
+  for (const [venue, left] of [['other', 1], ['v', 0]]) {
+    new KeptGuests(store, '', venue).forget();
+    copies.remove(() => true);
+    await order.refresh();
+    assert.equal(copies.list().length, left);
+  }
 });
 
 test('copies are deleted after the event, and so is what is no copy', async (t) => {

@@ -26,7 +26,7 @@ function browser(store = new Store()) {
     const event = { ...EVENT, ...settings };
     const opened = new Guest({ usher: { base, guest }, event, store });
     await opened.start();
-    if (opened.holderId) forgetOtherBuyer(store, event, opened.holderId);
+    if (opened.holderId) forgetOtherBuyer(opened.store, event, opened.holderId);
     return opened;
   };
   return { server, store, open, holderAt: async (...where) => (await open(...where)).holderId };
@@ -64,9 +64,40 @@ test('a confirmation counts at new events, and leaves the others to the anonymou
   assert.deepEqual([await holderAt(), await holderAt(STRICT), await holderAt({ event_id: 'v:3' })], ['guest-1', PROOF.email, PROOF.email]);
 });
 
+test('a guest and a shop’s buyer neither see nor delete what the other has stored', async () => {
+  const { store, open } = browser();
+  const key = 'usher.queue.event/v:1';
+  forgetOtherBuyer(store, EVENT, 'eva');
+  store.setItem(key, 'of eva');
+  const guest = await open();
+  assert.deepEqual([store.getItem(key), guest.store.getItem(key)], ['of eva', null]);
+  guest.store.setItem(key, 'of the guest');
+  forgetOtherBuyer(store, EVENT, 'bob');
+  assert.equal(guest.store.getItem(key), 'of the guest');
+  forgetOtherBuyer(guest.store, EVENT, '');
+  assert.equal(guest.store.getItem(key), null);
+});
+
+test('the guest in a series’ waiting room takes over the nights at which the anonymous one has nothing', async (t) => {
+  const { open, holderAt } = browser();
+  const seen = { series: 'tour', waiting_room: { scope: 'series' } };
+  const [strict, bought] = [{ ...seen, ...STRICT }, { ...seen, event_id: 'v:3' }];
+  const otherTab = await open(seen);
+  (await open(bought)).store.setItem(hintKey(bought), '1');
+  await (await open(strict)).confirm(PROOF);
+  const { store } = await open(strict);
+  store.setItem('usher.queue.series/tour', 'place');
+  assert.deepEqual([await holderAt(seen), store.getItem('usher.queue.series/tour')], [PROOF.email, 'place']);
+  const onOther = t.mock.fn();
+  otherTab.watch(onOther, AbortSignal.abort());
+  assert.equal(onOther.mock.callCount(), 1);
+  store.setItem(hintKey(EVENT), '1');
+  assert.deepEqual([await holderAt(bought), await holderAt(seen)], ['guest-1', PROOF.email]);
+});
+
 test('only a guest who has something stays one when the settings change', async () => {
-  const { store, open, holderAt } = browser();
-  await open();
+  const { open, holderAt } = browser();
+  const { store } = await open();
   const afterChanges = async () => [await holderAt({ guest_checkout: false }), await holderAt({ confirm_email: true })];
   assert.deepEqual(await afterChanges(), ['', '']);
   store.setItem(hintKey(EVENT), '1');

@@ -42,7 +42,7 @@ export class KeptHolds {
     this.prefix = `${PREFIX}${usher.base ? `${usher.base}/` : ''}${eventId}/`;
     /** @internal @param {StorageEvent} e */
     this.onStorage = (e) => {
-      if (e.key === null || e.key.startsWith(this.prefix)) onChange();
+      if (e.key === null || e.key.includes(this.prefix)) onChange(); // the store may add a prefix
     };
     globalThis.addEventListener?.('storage', this.onStorage);
     this.#dropOld();

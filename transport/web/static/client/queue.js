@@ -80,7 +80,7 @@ export class Queue {
     /** @internal What is stored. */
     this.written = '';
     /** @internal */
-    this.onStorage = (/** @type {StorageEvent} */ e) => e.key === this.key && this.#changedInOtherTab();
+    this.onStorage = (/** @type {StorageEvent} */ e) => e.key?.endsWith(this.key) && this.#changedInOtherTab(); // the store may add a prefix
     globalThis.addEventListener?.('storage', this.onStorage);
   }
 

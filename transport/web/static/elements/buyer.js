@@ -42,9 +42,15 @@ export function forgetOtherBuyer(store, event, holderId) {
   }
 }
 
-/** Reports whether a holder was this browser's last buyer at an event, or at its series. @param {Storage} store @param {import('../usher.js').EventInfo} event @param {string} holderId */
-export function wasBuyer(store, event, holderId) {
-  return scopesOf(event).some((name) => store.getItem(`usher.buyer.${name}`) === digest(holderId));
+/**
+ * Reports whether a holder was this browser's last buyer at an event or, if that has had none, at its series.
+ *
+ * @param {Storage} store @param {import('../usher.js').EventInfo} event @param {string} holderId
+ * @param {boolean} seriesFirst  whether the series' last buyer takes precedence
+ */
+export function wasBuyer(store, event, holderId, seriesFirst) {
+  const [here, inSeries] = scopesOf(event).map((name) => store.getItem(`usher.buyer.${name}`));
+  return ((seriesFirst && inSeries) || here || inSeries) === digest(holderId);
 }
 
 /** @param {import('../usher.js').EventInfo} event */

@@ -11,6 +11,7 @@ import { Visitor } from '../event/visitor.js';
 import { Confirming } from '../guests/confirming.js';
 import { Guest } from '../guests/guest.js';
 import { NO_MAIL, mailAt } from '../guests/mail.js';
+import { guestStore } from '../guests/store.js';
 import { Crowd } from '../queue/crowd.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
@@ -70,6 +71,7 @@ export class Visit extends Topics {
   /** @type {Promise<void>|undefined} */
   #chartLoaded;
   #askedForVenue = false;
+  #session = pageStorage('sessionStorage');
   /** Set if the buyer's token comes from Usher and not from a shop. @type {Guest|undefined} */
   guest;
   /** @type {Confirming|undefined} */
@@ -207,7 +209,7 @@ export class Visit extends Topics {
     this.mail = mail;
     if (this.guest) this.openVenue();
     this.live = this.usher.live();
-    if (visitor.holderId) forgetOtherBuyer(store, event, visitor.holderId);
+    if (visitor.holderId) forgetOtherBuyer(this.store, event, visitor.holderId);
     this.holderId = visitor.holderId || browserHolder(store);
     this.#reportEvent();
     this.room = event.waiting_room && visitor.mayBuy
@@ -240,13 +242,18 @@ export class Visit extends Topics {
     this.confirming = new Confirming(this, pageStorage('sessionStorage'));
     if (guest.holderId) {
       Object.assign(visitor, { state: 'buyer', holderId: guest.holderId });
+      this.store = guest.store;
       this.usher = new Usher({ ...o.options, base: o.base, token: () => guest.token(), onTokenEnd: () => visitor.end() });
       if (!guest.mustConfirm) this.intent = this.confirming.finish();
     } else if (guest.event.guest_checkout) {
       visitor.state = 'unconfirmed';
       this.store = memoryStorage(); // the browser's holds and places in queues belong to somebody with a token
     } else return;
-    guest.watch(o.renew, signal);
+    this.#session = guestStore(this.#session);
+    guest.watch(() => {
+      if (guest.offer) this.tell('sign-out'); // in another tab; this one must drop its link
+      o.renew();
+    }, signal);
   }
 
   async #openMine() {
@@ -285,7 +292,7 @@ export class Visit extends Topics {
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, guest: this.guest, confirming: this.confirming, mail: this.mail, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, guest: this.guest, confirming: this.confirming, mail: this.mail, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);

@@ -1,6 +1,7 @@
 import { wasBuyer } from '../elements/buyer.js';
 import { hintKey } from '../event/mine.js';
 import { KeptGuests } from './keptguests.js';
+import { guestStore } from './store.js';
 
 /** A buyer at one event who has no token from a shop, and gets one from Usher. Draws nothing. */
 export class Guest {
@@ -25,7 +26,7 @@ export class Guest {
   constructor({ usher, event, store, offer = '' }) {
     this.usher = usher;
     this.event = event;
-    this.store = store;
+    this.store = guestStore(store);
     this.offer = offer;
     this.kept = new KeptGuests(store, usher.base, event.venue_id);
   }
@@ -62,8 +63,8 @@ export class Guest {
   /** Calls `onOther` once this browser is another guest: after a confirmation, a sign-out, a rotated secret, or a race of two tabs. @param {() => void} onOther @param {AbortSignal} signal */
   watch(onOther, signal) {
     const compare = () => {
-      const now = (this.mustConfirm && this.kept.get('confirmed')) || this.kept.get(this.#kind);
-      if (!this.offer && (now?.holder_id ?? '') !== this.holderId) onOther();
+      const now = ((this.mustConfirm || this.#hasVisited('confirmed')) && this.kept.get('confirmed')) || this.kept.get(this.#kind);
+      if (this.offer ? this.kept.forgotten : (now?.holder_id ?? '') !== this.holderId) onOther();
     };
     this.kept.watch(compare, signal);
     compare();
@@ -90,10 +91,11 @@ export class Guest {
     return !confirm_email || this.#hasItems('anonymous') ? 'anonymous' : 'confirmed';
   }
 
-  /** @param {import('./keptguests.js').Kind} kind */
+  /** A series' waiting room admits one holder to all nights, so they take over those at which this browser has nothing. @param {import('./keptguests.js').Kind} kind */
   #hasVisited(kind) {
     const known = this.kept.get(kind);
-    return Boolean(known) && wasBuyer(this.store, this.event, known.holder_id);
+    const { store, event } = this;
+    return Boolean(known) && wasBuyer(store, event, known.holder_id, event.waiting_room?.scope === 'series' && !store.getItem(hintKey(event)));
   }
 
   /** @param {import('./keptguests.js').Kind} kind */

@@ -1,3 +1,4 @@
+import { newKey } from '../client/backoff.js';
 import { entries } from '../client/kept.js';
 
 /**
@@ -19,6 +20,12 @@ export class KeptGuests {
   constructor(store, base, venueId) {
     this.store = store;
     this.prefix = `usher.guest.${base} ${venueId} `;
+    this.lastSignOut = store.getItem(`${this.prefix}out`);
+  }
+
+  /** Whether any tab has called forget() since this object was made. A tab that a link has opened has no stored guest to miss. */
+  get forgotten() {
+    return this.store.getItem(`${this.prefix}out`) !== this.lastSignOut;
   }
 
   /** @param {Kind} kind @returns {KeptGuest|undefined} */
@@ -44,11 +51,16 @@ export class KeptGuests {
   forget() {
     this.set('anonymous', null);
     this.set('confirmed', null);
+    try {
+      this.store.setItem(`${this.prefix}out`, newKey());
+    } catch {
+      // Storage is full, so no tab can save tickets either.
+    }
   }
 
-  /** @param {() => void} onChange  called when any tab may have changed a guest @param {AbortSignal} signal */
+  /** @param {() => void} onChange  called when any tab may have changed a guest, or the last buyer at an event @param {AbortSignal} signal */
   watch(onChange, signal) {
     thisTab.addEventListener('change', onChange, { signal });
-    globalThis.addEventListener?.('storage', ({ key }) => (key === null || key.startsWith(this.prefix)) && onChange(), { signal });
+    globalThis.addEventListener?.('storage', onChange, { signal });
   }
 }

@@ -31,14 +31,21 @@ export function showVenue(usher, venue, linked = true) {
   showTitle($('event-name').textContent);
 }
 
-/** Replaces the elements with an empty box that has their styles. @param {import('../texts/words.js').Words} words */
+/** Replaces the elements with an empty box that has their styles, until `close`. @param {import('../texts/words.js').Words} words */
 export function openSurface({ lang, dir }) {
   const [polite, urgent] = ['status', 'alert'].map((role) => h('div.visually-hidden', { role }));
   const [host, box] = [h('div', { id: 'surface' }), h('section.stack.surface')];
   const frame = h('div.frame', { lang, dir }, box, polite, urgent);
   host.attachShadow({ mode: 'open' }).append(frame);
   document.body.classList.add('scrolls');
-  document.querySelector('main').replaceChildren(host);
-  new Looks(host, ticketStyle + surfaceStyle).follow(frame, new AbortController().signal);
-  return { host, frame, box, announce: announcer(polite, urgent) };
+  const main = document.querySelector('main');
+  const [elements, ending] = [[...main.children], new AbortController()];
+  main.replaceChildren(host);
+  new Looks(host, ticketStyle + surfaceStyle).follow(frame, ending.signal);
+  const close = () => {
+    ending.abort();
+    document.body.classList.remove('scrolls');
+    main.replaceChildren(...elements);
+  };
+  return { host, frame, box, close, signal: ending.signal, announce: announcer(polite, urgent) };
 }

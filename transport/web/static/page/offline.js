@@ -17,10 +17,12 @@ export function keepPage(keep, server) {
 /** @param {string} scope  also names the cache */
 async function install(scope) {
   const [language] = document.documentElement.lang.split('-');
-  const own = [...document.querySelectorAll('head :is(script, link)')].map((tag) => tag.getAttribute('src') ?? tag.getAttribute('href'));
+  const page = await fetch(new URL(location.search, scope));
+  // Not this document's files: after a release, the page that is cached names other versions.
+  const own = (await page.clone().text()).match(/[^"]+\?v=[^"]+/g);
   const urls = [location.search, ...own, ...(CATALOGUE_NAMES.includes(language) ? [`texts/${language}.js`] : [])].map((url) => new URL(url, scope)).filter((url) => url.origin === location.origin);
   const cache = await caches.open(scope);
-  const files = await Promise.all(urls.map((url) => fetch(url)));
+  const files = await Promise.all([page, ...urls.slice(1).map((url) => fetch(url))]);
   if (!files.every((file) => file.ok && !file.redirected)) return;
   await Promise.all(files.map((file, k) => cache.put(urls[k].pathname, file))); // without the version, so that a release replaces the last
   const worker = new URL('tickets-worker.js', scope).href;

@@ -1,4 +1,5 @@
 import { readChart } from '../event/chart.js';
+import { KeptGuests } from '../guests/keptguests.js';
 import { Usher, UsherError } from '../usher.js';
 import { Night } from './night.js';
 
@@ -46,10 +47,14 @@ export class Order {
     }));
   }
 
-  /** Stops, and deletes the copies. */
-  forget() {
+  close() {
     this.#closed = true;
     for (const night of this.nights.splice(0)) night.close();
+  }
+
+  /** Stops, and deletes the copies. */
+  forget() {
+    this.close();
     this.copies.remove((copy) => copy.link === this.link);
   }
 
@@ -95,8 +100,9 @@ export class Order {
   /** @param {Partial<import('./copies.js').Copy>} copy */
   #newNight(copy) {
     const night = new Night(this.usher, copy, () => this.refresh());
+    const kept = new KeptGuests(this.copies.store, this.usher.base, copy.event.venue_id);
     night.on('tickets', () => {
-      if (!night.savedAt) this.copies.save(night.wallet, this.link);
+      if (!night.savedAt && !kept.forgotten) this.copies.save(night.wallet, this.link);
       this.onChange();
     }, night.signal);
     return night;

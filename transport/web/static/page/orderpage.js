@@ -22,6 +22,8 @@ export class OrderPage {
   #notice;
   /** @type {HTMLElement|undefined} */
   #find;
+  /** Of the venues whose tickets have been shown, by venue_id. @type {Map<string, KeptGuests>} */
+  #guests = new Map();
 
   /**
    * @param {object} o
@@ -38,18 +40,32 @@ export class OrderPage {
     this.isPressed = watchPress(this.surface.box);
     const links = link ? [link] : [...new Set(saved.map((copy) => copy.link).filter(Boolean))];
     this.orders = links.map((each) => new Order({ client: { base: usher.base }, link: each, copies, onChange: () => this.#render() }));
-    /** The copies that no order of this page keeps up to date. */
-    this.others = saved.filter((copy) => !links.includes(copy.link)).map((copy) => new Night(usher, copy));
+    /** The copies that no order of this page keeps up to date. A link begins with its booking's id. */
+    this.others = saved.filter((copy) => !links.includes(copy.link) && (!link || link.startsWith(`${copy.booking.booking_id}.`))).map((copy) => new Night(usher, copy));
     for (const night of this.others) night.on('tickets', () => this.#render(), night.signal);
     showTitle(words.text('page.tickets'));
     this.#render();
     this.#poll();
-    addEventListener('online', () => this.#poll());
-    document.addEventListener('visibilitychange', () => this.#poll());
+    const { signal } = this.surface;
+    addEventListener('online', () => this.#poll(), { signal });
+    addEventListener('storage', () => this.#followSignOut(), { signal });
+    document.addEventListener('visibilitychange', () => this.#poll(), { signal });
+  }
+
+  /** Gives the page back to the elements. */
+  close() {
+    for (const part of [...this.orders, ...this.others, this.surface]) part.close();
+  }
+
+  /** Leaves the page, whose address may have the link, if another tab has signed out. */
+  #followSignOut() {
+    const [venue] = [...this.#guests].find(([, kept]) => kept.forgotten) ?? [];
+    if (venue) location.replace(addressOf({ venue }));
   }
 
   async #poll() {
-    if (document.visibilityState === 'hidden') return;
+    if (document.visibilityState === 'hidden' || this.surface.signal.aborted) return;
+    this.#followSignOut(); // a suspended tab may have missed the event
     await Promise.all(this.orders.map((order) => order.refresh()));
     const error = this.orders.find((order) => order.error)?.error;
     clearTimeout(this.timer);
@@ -66,7 +82,7 @@ export class OrderPage {
     this.#render();
   }
 
-  /** Without a connection, nothing tells which order a new link is for, so the event's other copies stand in for it. */
+  /** Without a connection, a copy of the order that was saved without this link stands in for it. */
   get #nights() {
     const own = this.orders.flatMap((order) => order.nights);
     return !this.o.link || (own.length === 0 && this.orders[0].error?.retryable) ? [...own, ...this.others] : own;
@@ -123,6 +139,8 @@ export class OrderPage {
       this.#notice.scrollIntoView({ block: 'nearest' });
     };
     if (!this.#views.has(night)) {
+      const { venue_id } = night.event;
+      this.#guests.set(venue_id, new KeptGuests(this.o.copies.store, this.o.usher.base, venue_id));
       Object.assign(night, { announce, words: this.o.words.at(() => night.event) });
       this.#views.set(night, new TicketsView(night.wallet.visit, { element: host, frame, say }));
     }
@@ -131,10 +149,10 @@ export class OrderPage {
 
   /** Forgets the venues' guests too, who would get the tickets again, and the tab's address, which has the link. @param {Night[]} nights */
   #forget(nights) {
-    const { copies, usher } = this.o;
+    const { copies } = this.o;
     for (const order of this.orders) order.forget();
     for (const night of nights) {
-      new KeptGuests(copies.store, usher.base, night.event.venue_id).forget();
+      this.#guests.get(night.event.venue_id).forget();
       copies.remove(({ event }) => event.venue_id === night.event.venue_id);
     }
     location.replace(addressOf({ venue: nights[0].event.venue_id }));

@@ -18,7 +18,10 @@ async function networkFirst(request) {
   const fetched = fetch(request);
   const response = await Promise.race([fetched.catch(() => {}), new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS))]);
   if (response && response.status < 500) return response;
-  return (await caches.match(new URL(request.url).pathname, { cacheName: worker.registration.scope, ignoreVary: true })) ?? fetched;
+  const { pathname, search } = new URL(request.url);
+  const cached = await caches.match(pathname, { cacheName: worker.registration.scope, ignoreVary: true });
+  // The page is the same for every query. The query of any other file is its version.
+  return cached && (pathname.endsWith('/') || new URL(cached.url).search === search) ? cached : fetched;
 }
 
 export {};

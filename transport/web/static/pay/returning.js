@@ -8,7 +8,7 @@ const FROM_STRIPE = ['payment_intent', 'payment_intent_client_secret', 'redirect
 /** The key under which a tab stores that it has sent its buyer to a bank. */
 const LEFT = 'usher.redirected';
 
-/** Stripe's redirect_status by event, until the buyer has read the explanation. It outlasts a visit. @type {Map<string, string>} */
+/** Returns from the bank by event, until the buyer has read the explanation. It outlasts a visit. @type {Map<string, {failed: boolean, expected: boolean, offerEnded?: boolean}>} */
 const unexplained = new Map();
 
 /**
@@ -37,7 +37,7 @@ export function expectReturn(eventId, given) {
 function takeReturn(eventId) {
   const url = new URL(location.href);
   if (url.searchParams.get(MARK) !== eventId) return;
-  if (browserStorage('sessionStorage').getItem(LEFT) !== eventId) unexplained.set(eventId, url.searchParams.get('redirect_status'));
+  unexplained.set(eventId, { failed: url.searchParams.get('redirect_status') === 'failed', expected: browserStorage('sessionStorage').getItem(LEFT) === eventId });
   for (const name of [MARK, ...FROM_STRIPE]) url.searchParams.delete(name);
   history.replaceState(history.state, '', url);
 }
@@ -49,8 +49,9 @@ async function mailsTickets({ usher, event }) {
 }
 
 /**
- * Tells a buyer whose bank has opened another browser what happens next. That browser cannot read the hold, and anybody can write
- * the URL, so the text never confirms a payment. It is a dialog, because a waiting room or a sign-in may hide the basket.
+ * Tells a buyer what happens next if their bank has opened another browser, or their offer's link has ended meanwhile. The page then
+ * cannot read the hold, and anybody can write the URL, so the text never confirms a payment.
+ * It is a dialog, because a waiting room or a sign-in may hide the basket.
  *
  * @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal
  * @param {(open: boolean) => void} onToggle
@@ -58,8 +59,12 @@ async function mailsTickets({ usher, event }) {
 export async function explainReturn(frame, visit, signal, onToggle) {
   const { eventId } = visit.o;
   takeReturn(eventId);
-  if (!unexplained.has(eventId) || !(await visit.whenOpen)) return;
-  const keys = unexplained.get(eventId) === 'failed' ? ['payment.back.failed'] : ['payment.back.paid', await mailsTickets(visit) && 'payment.back.mail', 'payment.back.refund'];
+  const back = unexplained.get(eventId);
+  if (!back || !(await visit.whenOpen)) return;
+  back.offerEnded ||= visit.guest?.offerEnded;
+  if (back.expected && !back.offerEnded) return;
+  const [failed, paid] = back.offerEnded ? ['payment.back.offer_failed', 'payment.back.offer'] : ['payment.back.failed', 'payment.back.paid'];
+  const keys = back.failed ? [failed] : [paid, await mailsTickets(visit) && 'payment.back.mail', 'payment.back.refund'];
   const showsPurchase = () => visit.checkout && visit.checkout.phase !== 'choosing'; // it is only another tab
   if (signal.aborted) return;
   onToggle(true);

@@ -329,6 +329,8 @@ export default {
   'payment.cancel': 'Zahlung abbrechen',
   'payment.back.title': 'Ihre Zahlung',
   'payment.back.paid': 'Sie haben diesen Kauf in einem anderen Browser oder Tab begonnen. Wenn Sie bezahlt haben, zahlen Sie bitte nicht erneut: Ihre Buchung wird automatisch abgeschlossen, und Ihre Tickets erscheinen dort.',
+  'payment.back.offer': 'Dieses Angebot ist beendet. Wenn Sie rechtzeitig bezahlt haben, wird Ihre Buchung automatisch abgeschlossen. Bitte zahlen Sie nicht erneut.',
+  'payment.back.offer_failed': 'Die Zahlung wurde nicht abgeschlossen, und dieses Angebot ist beendet.',
   'payment.back.mail': 'Wenn Sie eine E-Mail-Adresse angegeben haben, senden wir die Tickets auch dorthin.',
   'payment.back.refund': 'Falls Ihre Zahlung zu spät kam und die Plätze vergeben sind, erhalten Sie Ihr Geld zurück.',
   'payment.back.failed': 'Die Zahlung wurde nicht abgeschlossen. Versuchen Sie es in dem Browser oder Tab erneut, in dem Sie Ihre Plätze gewählt haben.',

@@ -346,6 +346,8 @@ export default {
   'payment.cancel': 'Cancel the payment',
   'payment.back.title': 'Your payment',
   'payment.back.paid': 'You began this purchase in another browser or tab. If you have paid, do not pay again: your booking is completed automatically, and your tickets appear there.',
+  'payment.back.offer': 'This offer has ended. If you paid in time, your booking is completed automatically. Do not pay again.',
+  'payment.back.offer_failed': 'The payment was not completed, and this offer has ended.',
   'payment.back.mail': 'If you gave an email address, we also send the tickets to it.',
   'payment.back.refund': 'If your payment came too late and the seats are gone, you get your money back.',
   'payment.back.failed': 'The payment was not completed. To try again, go back to the browser or tab in which you chose your seats.',

@@ -329,6 +329,8 @@ export default {
   'payment.cancel': 'Cancelar el pago',
   'payment.back.title': 'Su pago',
   'payment.back.paid': 'Inició esta compra en otro navegador o pestaña. Si ya ha pagado, no vuelva a pagar: su compra se completa automáticamente y sus entradas aparecerán allí.',
+  'payment.back.offer': 'Esta oferta ha finalizado. Si ha pagado a tiempo, su compra se completará automáticamente. No vuelva a pagar.',
+  'payment.back.offer_failed': 'El pago no se ha completado y esta oferta ha finalizado.',
   'payment.back.mail': 'Si indicó una dirección de correo electrónico, también le enviamos las entradas a ella.',
   'payment.back.refund': 'Si su pago llegó demasiado tarde y los asientos ya no están libres, le devolvemos el dinero.',
   'payment.back.failed': 'El pago no se ha completado. Para intentarlo de nuevo, vuelva al navegador o a la pestaña donde eligió sus asientos.',

@@ -329,6 +329,8 @@ export default {
   'payment.cancel': 'Annuler le paiement',
   'payment.back.title': 'Votre paiement',
   'payment.back.paid': 'Vous avez commencé cet achat dans un autre navigateur ou onglet. Si vous avez payé, ne payez pas à nouveau\u00a0: votre commande est finalisée automatiquement et vos billets s’y afficheront.',
+  'payment.back.offer': 'Cette offre a pris fin. Si vous avez payé à temps, votre commande sera finalisée automatiquement. Ne payez pas une seconde fois.',
+  'payment.back.offer_failed': 'Le paiement n’a pas abouti et cette offre a pris fin.',
   'payment.back.mail': 'Si vous avez indiqué une adresse e-mail, nous y envoyons aussi les billets.',
   'payment.back.refund': 'Si votre paiement est arrivé trop tard et que les places ne sont plus libres, il vous sera remboursé.',
   'payment.back.failed': 'Le paiement n’a pas abouti. Pour réessayer, revenez au navigateur ou à l’onglet où vous avez choisi vos places.',
