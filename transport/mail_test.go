@@ -65,7 +65,7 @@ func TestFindMyTickets(t *testing.T) {
 		// Requests that cannot send anything leave the allowance alone.
 		find(name + "+1@example.org").is(202)
 		h.post("/v1/venues/arena/order-links", `{"email":"`+name+`@example.org"}`).is(202)
-		h.post("/v1/venues/hall/order-links", `{"language":"?","email":"`+name+`@example.org"}`).is(400)
+		h.post("/v1/venues/hall/order-links", `{"language":"?","email":"`+name+`@example.org"}`).fails(400, "bad_request")
 		find(name + "@example.org").is(202).has("{}")
 		find(" "+name+"@Example.org").fails(429, "rate_limited")
 	}
