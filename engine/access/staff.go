@@ -52,7 +52,7 @@ type NewStaff struct {
 // StaffChange changes the fields that are not nil.
 type StaffChange struct {
 	StaffID string
-	Email   *string
+	Email   *string   // where sign-in links go
 	Name    *string   // for the audit log
 	Role    *Role     // any of [Roles] but Gateway
 	Venues  *[]string // empty: all venues

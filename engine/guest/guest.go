@@ -75,7 +75,7 @@ type Rotation struct {
 
 // Secret describes the cluster's secret, without revealing it.
 type Secret struct {
-	Revision           int       `json:"revision"`
+	Revision           int       `json:"revision"` // 1, plus the number of rotations
 	CreatedAt          time.Time `json:"created_at"`
 	OldSecretExpiresAt time.Time `json:"old_secret_expires_at,omitzero"` // zero: there is no overlap
 }

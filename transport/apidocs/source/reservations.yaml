@@ -424,7 +424,8 @@ paths:
         payment, nothing happens. Then [track the payment](/docs/api/bookings#track-a-payment): it becomes `failed`, and the hold can be paid
         again, or `returned` if the hold has expired. If the buyer has already paid, it succeeds all the same.
 
-        If the payment is still pending after a few seconds, repeat the request, since a failover loses it.
+        If the payment is still pending after a few seconds, repeat the request, since a failover loses it. It always cancels the
+        newest payment, so stop repeating it before you pay again.
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       responses:
