@@ -308,6 +308,8 @@ export type TextKey =
   | 'payment.cancel'
   | 'payment.back.title'
   | 'payment.back.paid'
+  | 'payment.back.offer'
+  | 'payment.back.offer_failed'
   | 'payment.back.mail'
   | 'payment.back.refund'
   | 'payment.back.failed'
