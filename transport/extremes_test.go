@@ -105,7 +105,7 @@ func (x *extremes) sendAll(call string) {
 				}
 				continue
 			}
-			onlyListed := strings.HasPrefix(a.location(), "/v1/keys/") || strings.HasPrefix(a.location(), "/v1/sessions/")
+			onlyListed := strings.HasPrefix(a.location(), "/v1/keys/") || strings.HasPrefix(a.location(), "/v1/sessions/") || strings.HasPrefix(a.location(), "/v1/staff/")
 			if a.status < 300 && strings.HasPrefix(a.location(), "/v1/") && !onlyListed {
 				x.read(name, asked{path: a.location()})
 			}

@@ -47,7 +47,7 @@ func TestStaffRepairMail(t *testing.T) {
 	h.patch(path, `{"email":"ann@example.org"}`).is(200)
 	enginetest.Drain(t, h.engine)
 	box.Fail(func(*mail.Message) error { return errors.New("down") })
-	h.post(path+"/mail", "{}").is(202).field("items.0.to", nil).field("items.1.status", "sent").field("items.2.status", "queued")
+	h.post(path+"/mail", "").is(202).field("items.0.to", nil).field("items.1.status", "sent").field("items.2.status", "queued")
 
 	h.get("/v1/mail/failed", h.keyOf(access.Viewer, "hall")).is(200).count("items", 1)
 	h.get("/v1/mail/failed", h.keyOf(access.Viewer, "arena")).is(200).count("items", 0)
