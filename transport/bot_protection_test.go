@@ -15,6 +15,7 @@ import (
 	altcha "github.com/altcha-org/altcha-lib-go/v2"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // solve solves the challenge in a response, and returns the header with the solution.
@@ -73,7 +74,7 @@ func TestVerifier(t *testing.T) {
 		fmt.Fprintf(w, `{"success":%t,"error-codes":[],"action":"buy","hostname":%q}`, good, cmp.Or(host, "shop.example"))
 	}))
 	defer service.Close()
-	h := newServer(t, config(func(c *Config) {
+	h := newServer(t, func(s *setup) { s.engine.Mail = new(enginetest.Mailbox) }, config(func(c *Config) {
 		c.People = PeopleCheck{Hold: true, Join: true, Verifier: Verifier{URL: service.URL, Name: "turnstile", SiteKey: "site", Action: "buy", Hostnames: []string{"shop.example"}, Secret: func() string { return "s3cret" }}}
 	}))
 	_, queued := h.roomEvent("2030-05-02", "", `{"max_active":10,"new_per_minute":60}`)
@@ -108,6 +109,10 @@ func TestVerifier(t *testing.T) {
 	h.post(full.location()+"/seats", `{"action":"block","seat_ids":["s0"]}`, shop).is(200)
 	waits := h.post(full.location()+"/waitlist", `{"quantity":1}`, ann, CheckHeader+": human who waits").is(201)
 	waits.require(waits.header.Get(CheckHeader) != "", "want a pass")
+
+	h.patch(testEvent, `{"guest_checkout":true}`, shop).is(200)
+	code := fmt.Sprintf(`{"event_id":%q,"email":"ann@example.org"}`, testEventID)
+	h.post("/v1/guests/codes", code, passOf(h.post("/v1/guests/codes", code, CheckHeader+": human guest").is(202))).is(202)
 
 	// While the service is down, browsers solve a challenge instead.
 	down.Store(true)

@@ -70,6 +70,8 @@ func TestOrderLinkReachesNothingElse(t *testing.T) {
 			}
 		}
 	}
+	id := w.newBooking().BookingID
+	w.h.dial(live.ProtocolJSON).authenticate(1, w.h.openLink(w.linkTo(id)).str("token")).response(1, "caller").field("booking_id", id)
 	for name, row := range socketRights {
 		w.nextHolder()
 		c := w.h.dial(live.ProtocolJSON, tokenFor(w.newBooking().BookingID))

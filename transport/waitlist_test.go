@@ -12,12 +12,12 @@ import (
 func TestAnOfferIsTold(t *testing.T) {
 	h := newServer(t)
 	held := h.claim(testEventID, "sue", `"best":{"quantity":20,"adjacent":false}`).is(201)
-	entry := h.post(testEvent+"/waitlist", `{"holder_id":"ann","quantity":1,"category":"gold"}`).is(201).str("entry_id")
+	entry := h.post(testEvent+"/waitlist", `{"holder_id":"ann","email":"ann@example.org","quantity":1,"category":"gold"}`).is(201).str("entry_id")
 	c := h.dial("")
 	c.follow(1, "entry_id", entry).field("status", "waiting").field("category", "gold")
 	h.delete(held.location()).is(204)
 	h.pay(c.next("waitlist").field("status", "offered").str("hold_id")).is(201)
-	c.next("waitlist").field("status", "booked")
+	c.next("waitlist").field("status", "booked").field("email", "ann@example.org")
 	c.unsubscribe(2, "entry_id", entry)
 }
 
