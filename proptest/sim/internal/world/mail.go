@@ -113,7 +113,11 @@ func checkMail() error {
 			continue
 		}
 		var want letter
-		for _, t := range b.booking.Tickets {
+		// The response to the payment can lack the tickets of a group that has booked its part a moment later.
+		booking := read(b.holder+"'s tickets", func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
+			return e.BookingByID(ctx, b.booking.BookingID)
+		})
+		for _, t := range booking.Tickets {
 			want.tickets, want.postponed = append(want.tickets, t.TicketID), want.postponed || t.EventID == nights[len(nights)-1].id
 		}
 		slices.Sort(want.tickets)
