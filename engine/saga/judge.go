@@ -32,7 +32,10 @@ type Verdict struct {
 // continue, possibly after a delay.
 func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
 	m.Buyer, m.Other, m.voidNext = nil, nil, false
-	m.Redirected = a.Err == nil && a.Payment.Redirect && len(a.Payment.Next) > 0 && now.Log < c.Until+redirectWait
+	if a.Err == nil { // a failed call says nothing about where the buyer is
+		m.Redirected = a.Payment.Redirect && len(a.Payment.Next) > 0
+	}
+	m.Redirected = m.Redirected && now.Log < c.Until+redirectWait
 	if a.Err == nil && !canStore(&a.Payment) {
 		m.Later(now)
 		return Verdict{Alarm: "the provider's response is invalid"}

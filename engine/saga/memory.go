@@ -70,7 +70,7 @@ type Memory struct {
 	Spoken bool
 	// Cancelled is set if the buyer has given the payment up. It is then voided if it still waits for the buyer.
 	Cancelled bool
-	// Redirected is set if the last response was that the buyer is on another site, and may still pay.
+	// Redirected is set if the last successful response was that the buyer is on another site, and may still pay.
 	Redirected bool
 
 	voidNext, voidTried bool // see judge.cancel
