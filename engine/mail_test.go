@@ -243,6 +243,7 @@ func TestMailWaitsForItsServerAndObeysErasures(t *testing.T) {
 	r.wantLog(bob, "queued bob")
 	r.wantFailed(0)
 	must(r.e.Erase(t.Context(), engine.EraseRequest{Email: bob.Email}))(t)
+	enginetest.Drain(t, r.e) // an attempt that began before the erasure must still fail
 	r.box.Fail(nil)
 	r.clock.Advance(time.Hour)
 	r.want("ada tickets 1")
