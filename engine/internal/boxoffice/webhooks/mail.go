@@ -115,7 +115,7 @@ func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool
 func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
 	d.offersSeen = max(d.offersSeen, d.buf[len(d.buf)-1].Seq)
 	_, _ = d.outbox.firstChange(d.group, &d.view, d.offersSeen, func(f *inventory.FeedEntry) bool { // a halted replica has none
-		if d.offersSeen = f.Seq; f.Kind == inventory.NewsOffered {
+		if d.offersSeen = f.Seq; f.Kind == inventory.NewsOffered && !d.probed[f.Seq] {
 			offers = append(offers, *f)
 		}
 		return false
@@ -123,20 +123,28 @@ func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
 	return offers
 }
 
-// sendMailAhead sends the mail for the bookings in buf several at a time, while the server is up. A message that fails is left to
-// deliver, which tries it again at its turn.
+// sendMailAhead sends later offers, and then the mail for the bookings in buf. A message that fails is left to deliver, which tries
+// it again at its turn.
 func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 	if !d.to.isMail() || len(d.buf) < 2 {
 		return
 	}
-	changes := d.laterOffers()
+	if offers := d.laterOffers(); !d.sendMailTogether(ctx, feed, offers) {
+		d.offersSeen = offers[0].Seq - 1 // so that they overtake the next page
+	}
+	var changes []inventory.FeedEntry
 	for _, f := range d.buf {
 		if !f.Kind.IsNews() && !d.probed[f.Seq] {
 			changes = append(changes, f)
 		}
 	}
+	d.sendMailTogether(ctx, feed, changes)
+}
+
+// sendMailTogether sends several messages at a time, while the server is up. It reports whether all were accepted or rejected.
+func (d *delivery) sendMailTogether(ctx context.Context, feed Feed, changes []inventory.FeedEntry) bool {
 	done := make([]bool, len(changes))
-	var taken atomic.Int64
+	var taken, decided atomic.Int64
 	var senders sync.WaitGroup
 	for range mailAtOnce {
 		senders.Go(func() {
@@ -149,7 +157,9 @@ func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 				if err != nil {
 					return
 				}
-				done[i] = item == nil || res.accepted
+				if done[i] = item == nil || res.accepted; done[i] || res.refused {
+					decided.Add(1)
+				}
 			}
 		})
 	}
@@ -159,4 +169,5 @@ func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 			d.probed[changes[i].Seq] = true
 		}
 	}
+	return int(decided.Load()) == len(changes)
 }
