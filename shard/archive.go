@@ -174,6 +174,7 @@ func (s *State) feedToCheck(limit int) []inventory.FeedEntry {
 func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
+	e.WatchHolds(s.holdEnded)
 	if _, ok := s.archive.watched[no]; ok {
 		e.WatchFreed(&s.freed)
 	}

@@ -47,6 +47,14 @@ func (c *CreateEvent) Fields(f *fields.Fields) {
 	}
 }
 
+// MinVersion implements [opcode.Versioned].
+func (c *CreateEvent) MinVersion() uint32 {
+	if c.Limits.Types != nil {
+		return TaxVersion
+	}
+	return 0
+}
+
 // HasRules reports whether the event has a plan or rules.
 func (c *CreateEvent) HasRules() bool { return c.Plan != [32]byte{} || c.Rules != inventory.Rules{} }
 
@@ -119,6 +127,7 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 
 func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
+	e.WatchHolds(s.holdEnded)
 	s.writes.Note(e.No())
 	if e.Deleted() {
 		s.indexTombstone(e)

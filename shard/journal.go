@@ -28,6 +28,7 @@ const (
 	JournalPayout  JournalKind = 3 // refunds were made without a provider
 	JournalCovered JournalKind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
 	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
+	JournalTax     JournalKind = 6 // a change of tickets has changed the tax: see boxoffice.JournalRecord. From TaxVersion on
 )
 
 // RefundReason says why money is refunded or kept, or how it was paid out.
@@ -51,7 +52,7 @@ type JournalEntry struct {
 	Payment uint32 // the number of its booking record
 	Kind    JournalKind
 	Reason  RefundReason // 0 for JournalCovered, and for a JournalPayout by the method of the payment
-	Amount  int64        // minor units, above 0
+	Amount  int64        // minor units, above 0; 0 for JournalTax
 	At      int64        // unix ms
 	// For JournalPayout and JournalCovered, From is an offset in the payment's total refunds: the entry is about From…From+Amount.
 	From int64
@@ -61,7 +62,7 @@ type JournalEntry struct {
 // Fields lists the fields of the entry.
 func (e *JournalEntry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
-	fields.Enum(f, &e.Kind, JournalTender)
+	fields.Enum(f, &e.Kind, JournalTax)
 	fields.Enum(f, &e.Reason, RefundOfKept)
 	f.I64(&e.Amount)
 	f.I64(&e.At)
@@ -71,6 +72,9 @@ func (e *JournalEntry) Fields(f *fields.Fields) {
 
 // Valid reports whether the entry's values are in range.
 func (e *JournalEntry) Valid() bool {
+	if e.Kind == JournalTax {
+		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, At: e.At}
+	}
 	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
 	switch e.Reason {
 	case 0:

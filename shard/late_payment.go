@@ -65,6 +65,9 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	if s.office.VoucherIsGone(e.No(), t.r.hold) {
 		return 0, "paid after the hold had ended, and others have used up its voucher"
 	}
+	if s.office.TypesAreGone(e.No(), t.r.hold) {
+		return 0, "paid after the hold had ended, and its ticket type is sold out"
+	}
 	e = s.own(e.No())
 	s.endExpiredOn(e, t.now, seats)
 	var out inventory.Outcome

@@ -24,6 +24,12 @@ type Office interface {
 	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
+	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
+	TypesAreGone(event, hold uint32) bool
+	// HoldEnded is called when a hold of an event with inventory.TypeLimits is booked, released or has expired.
+	HoldEnded(event, hold uint32)
+	// BookingChanged is called when a booking is made or cancelled.
+	BookingChanged(event, booking uint32)
 	// Record adds an entry to an event's journal.
 	Record(event uint32, e JournalEntry)
 	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
@@ -39,6 +45,9 @@ func (noOffice) PaidFor(_, _ uint32) uint32         { return 0 }
 func (noOffice) PaymentsOf(_, _ uint32) []uint32    { return nil }
 func (noOffice) Resells(_, _ uint32) bool           { return false }
 func (noOffice) VoucherIsGone(_, _ uint32) bool     { return false }
+func (noOffice) TypesAreGone(_, _ uint32) bool      { return false }
+func (noOffice) HoldEnded(_, _ uint32)              {}
+func (noOffice) BookingChanged(_, _ uint32)         {}
 func (noOffice) Record(uint32, JournalEntry)        {}
 
 func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
@@ -47,6 +56,8 @@ func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
 
 // SetOffice connects the box office. From then on the state lists its sales for TakeSales, which must be called after each command.
 func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
+
+func (s *State) holdEnded(event, hold uint32) { s.office.HoldEnded(event, hold) }
 
 // Once runs a command about an event, unless the event already has a result for its idempotency key. do gets the event
 // for writing, and writes the result to out. A result without an error is remembered.
@@ -124,6 +135,7 @@ func (s *State) SellerOf(sale Sale) string {
 // sell books a hold, and returns the booking's number.
 func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sale) uint32 {
 	n := e.Sell(now, hold, c)
+	s.office.BookingChanged(e.No(), n)
 	if s.watchSales {
 		s.sales = append(s.sales, Sale{e.No(), hold, n})
 	}

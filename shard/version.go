@@ -108,3 +108,6 @@ func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 	}
 	return f.Read()
 }
+
+// TaxVersion is the cluster version with taxes, fees that depend on the sale, and ticket types with dates and caps.
+const TaxVersion = 17

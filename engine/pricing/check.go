@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -17,7 +18,8 @@ import (
 const (
 	MaxAmount = 1e12      // minor units of a price, fee or voucher
 	MaxUses   = 1_000_000 // of a voucher, and its tickets
-	maxFees   = 20
+	maxFees   = boxoffice.MaxFees
+	maxTaxes  = 5 // on one ticket or fee
 )
 
 // Problem describes an invalid setting.
@@ -52,7 +54,7 @@ func (s *Settings) Check(v *Venue) error {
 		}
 		currency = m.Currency
 	}
-	for _, check := range []func(*Venue) error{s.checkCategories, s.checkSeats, s.checkNames, s.checkFees, s.checkVouchers, s.checkRules} {
+	for _, check := range []func(*Venue) error{s.checkCategories, s.checkSeats, s.checkNames, s.checkFees, s.checkTaxes, s.checkVouchers, s.checkRules} {
 		if err := check(v); err != nil {
 			return err
 		}
@@ -196,12 +198,62 @@ func (s *Settings) checkFees(*Venue) error {
 			return bad(field, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
 		case fee.Per != PerTicket && fee.Per != PerBooking:
 			return bad(field+".per", "%q is not %s or %s", fee.Per, PerTicket, PerBooking)
+		case fee.Only != "" && fee.Only != Online && fee.Only != Counter:
+			return bad(field+".only", "%q is not %s or %s", fee.Only, Online, Counter)
 		}
 		if err := checkEither(field, fee.Amount, fee.Percent); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// allTaxes returns the taxes of the event, of its ticket types and of its fees, with the paths of their fields, in a fixed order.
+func (s *Settings) allTaxes() iter.Seq2[tax.Rates, string] {
+	return func(yield func(tax.Rates, string) bool) {
+		if !yield(s.Taxes, "taxes") {
+			return
+		}
+		for _, name := range sorted(s.TypeTaxes) {
+			if !yield(s.TypeTaxes[name], "ticket_type_info."+name+".taxes") {
+				return
+			}
+		}
+		for _, name := range sorted(s.Fees) {
+			if own := s.Fees[name].Taxes; own != nil && !yield(*own, "fees."+name+".taxes") {
+				return
+			}
+		}
+	}
+}
+
+func (s *Settings) checkTaxes(*Venue) error {
+	for rates, field := range s.allTaxes() {
+		if len(rates) > maxTaxes {
+			return bad(field, "%d, but the maximum is %d", len(rates), maxTaxes)
+		}
+		seen := make(map[string]string)
+		for _, name := range sorted(rates) {
+			switch p, other := rates[name].Percent, seen[normalized(name)]; {
+			case !isName(name, boxoffice.MaxTypeName):
+				return bad(field+"."+name, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
+			case other != "": // a patch that misspells a tax would otherwise charge it twice
+				return bad(field+"."+name, "differs from %q only in letter case or spaces, and both would be charged", other)
+			case p < 0 || p > tax.MaxPercent:
+				return bad(field+"."+name+".percent", "%v is not between 0 and 100", p)
+			}
+			seen[normalized(name)] = name
+		}
+	}
+	return nil
+}
+
+// CheckFee returns a problem of the field if the event has no such fee.
+func (s *Settings) CheckFee(field, name string) error {
+	if _, ok := s.Fees[name]; ok {
+		return nil
+	}
+	return &Problem{field, suggest(name, sorted(s.Fees), "the event has no fee", "the event has no fees")}
 }
 
 // checkEither rejects a fee or voucher unless it has exactly one of an amount and a percentage.

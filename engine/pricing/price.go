@@ -3,7 +3,8 @@ package pricing
 import (
 	"slices"
 
-	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/internal/core/decimal"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // Place is a seat, or one place in an area.
@@ -15,11 +16,13 @@ type Place struct {
 	Type     string // the ticket type, if any
 }
 
-// Price is the breakdown of a total: the prices of all Places and the Fees, minus the Discounts.
+// Price is the breakdown of a total: the prices of all Places and the Fees, minus the Discounts, plus the taxes that they
+// do not include.
 type Price struct {
-	Places    []PlacePrice `json:"places"` // one for each: seats in the order of the chart, then places in areas
-	Fees      []FeePrice   `json:"fees,omitempty"`
-	Discounts []Discount   `json:"discounts,omitempty"` // at most one for each event
+	Places    []PlacePrice   `json:"places"` // one for each: seats in the order of the chart, then places in areas
+	Fees      []FeePrice     `json:"fees,omitempty"`
+	Discounts []Discount     `json:"discounts,omitempty"` // at most one for each event
+	Tax       *tax.Breakdown `json:"tax,omitempty"`       // of the total; nil if no event has taxes
 }
 
 // PlacePrice is the price of one place, before fees and discount.
@@ -29,13 +32,16 @@ type PlacePrice struct {
 	AreaID     string `json:"area_id,omitempty"`  // empty for a seat
 	TicketType string `json:"ticket_type,omitempty"`
 	Price      Money  `json:"price"`
+	TaxAmount  int64  `json:"tax_amount,omitempty"` // on the discounted price, included or added, in minor units
 }
 
 // FeePrice is the amount charged for one fee.
 type FeePrice struct {
-	EventID string `json:"event_id,omitempty"` // as in PlacePrice
-	Name    string `json:"name"`
-	Amount  Money  `json:"amount"`
+	EventID   string `json:"event_id,omitempty"` // as in PlacePrice
+	Name      string `json:"name"`
+	Amount    Money  `json:"amount"`
+	TaxAmount int64  `json:"tax_amount,omitempty"` // included or added, in minor units
+	Waived    bool   `json:"waived,omitempty"`     // by staff, so Amount is 0
 }
 
 // Discount is the amount deducted by a voucher.
@@ -49,37 +55,12 @@ type Discount struct {
 type Bill struct {
 	Price
 	Amount Money   // of everything
-	Paid   []int64 // each place's price with its fees, minus its share of the discount; excludes per-booking fees
+	Paid   []int64 // each place's price with its fees and taxes, minus its share of the discount; excludes per-booking fees
 }
 
 // Price computes the price of places that are bought together, applying the voucher code if it is not empty.
 func (s *Settings) Price(places []Place, voucher string) *Bill {
 	return s.List().Price(places, voucher)
-}
-
-// List is Settings prepared for pricing many claims. The Settings must not change while it is in use.
-type List struct {
-	*Settings
-	currency string
-	step     int64      // discounts and fees are multiples of it
-	fees     []namedFee // in the order of their names
-}
-
-type namedFee struct {
-	name string
-	Fee
-}
-
-// List returns the settings as a List.
-func (s *Settings) List() *List {
-	l := &List{Settings: s, currency: s.Currency(), step: 1}
-	if !s.AnyAmount {
-		l.step = payment.Step(l.currency)
-	}
-	for _, name := range sorted(s.Fees) {
-		l.fees = append(l.fees, namedFee{name, s.Fees[name]})
-	}
-	return l
 }
 
 // Price is Settings.Price.
@@ -94,7 +75,7 @@ func (s *List) Price(places []Place, voucher string) *Bill {
 // PriceWith is like Price, with a voucher that need not be in the settings. A voucher with an empty Code is ignored.
 func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: s.currency} }
-	b := newBill(len(places), len(s.fees))
+	b := s.newBill(len(places))
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
@@ -109,38 +90,62 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		spread(b.Paid, sum, off, step)
 		sum -= off
 	}
-	total := sum
-	prices := append(make([]int64, 0, 8), b.Paid...) // the base for percentage fees
-	for _, fee := range s.fees {
-		charged := int64(0)
-		if fee.Per == PerBooking {
-			charged = fee.on(sum, s.step)
-		} else {
-			for i := range b.Paid {
-				one := fee.on(prices[i], s.step)
-				b.Paid[i] += one
-				charged += one
-			}
-		}
-		b.Fees = append(b.Fees, FeePrice{Name: fee.name, Amount: money(charged)})
-		total += charged
+	for i := range s.fees {
+		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived})
 	}
-	b.Amount = money(total)
+	lines, total := make([]Line, 0, 4), int64(0)
+	for i := range places {
+		b.Paid[i] = s.charge(b, &b.Places[i], s.TicketLines(lines, b.Paid[i], places[i].Type))
+		total += b.Paid[i]
+	}
+	b.Amount = money(total + s.charge(b, nil, s.BookingLines(lines, sum)))
+	if sum == 0 {
+		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived })
+	}
 	return b
 }
 
-// newBill returns a bill for the given number of places, with room for the fees. The common case, a pair, takes one
-// allocation.
-func newBill(places, fees int) *Bill {
-	memory := new(struct {
-		Bill
-		paid   [2]int64
-		places [2]PlacePrice
-		fees   [1]FeePrice
-	})
+// charge adds the lines of a place, or of the booking, to a bill. It returns what they cost with their taxes.
+func (s *List) charge(b *Bill, place *PlacePrice, lines []Line) (total int64) {
+	for _, line := range lines {
+		gross, taxAmount := line.price, int64(0)
+		if b.Tax != nil {
+			gross, taxAmount = b.Tax.Charge(line.price, line.taxes, s.step)
+		}
+		if total += gross; line.IsFee() {
+			fee := &b.Fees[line.fee]
+			fee.Amount.Amount, fee.TaxAmount = fee.Amount.Amount+line.price, fee.TaxAmount+taxAmount
+		} else {
+			place.TaxAmount = taxAmount
+		}
+	}
+	return total
+}
+
+// billMemory lets the common case, a pair of places, take one allocation.
+type billMemory struct {
+	Bill
+	paid   [2]int64
+	places [2]PlacePrice
+	fees   [1]FeePrice
+}
+
+// newBill returns a bill for the given number of places, with room for the fees and the taxes.
+func (s *List) newBill(places int) *Bill {
+	var memory *billMemory
+	if s.taxed {
+		m := new(struct {
+			billMemory
+			tax   tax.Breakdown
+			rates [2]tax.Item
+		})
+		memory, m.Tax, m.tax.Rates = &m.billMemory, &m.tax, m.rates[:0]
+	} else {
+		memory = new(billMemory)
+	}
 	b := &memory.Bill
 	b.Places, b.Paid = slices.Grow(memory.places[:0], places)[:places], slices.Grow(memory.paid[:0], places)[:places]
-	if fees > 0 {
+	if len(s.fees) > 0 {
 		b.Fees = memory.fees[:0]
 	}
 	return b
@@ -177,19 +182,6 @@ func (s *List) Deduct(v *Voucher, prices []int64) {
 	spread(prices, sum, v.off(sum, step), step)
 }
 
-// FeesOn returns the fees on a discounted price. Use perTicket if price is that of one ticket, and perBooking if it is the total
-// of a booking.
-func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
-	for _, fee := range s.fees {
-		if fee.Per == PerBooking {
-			perBooking += fee.on(price, s.step)
-		} else {
-			perTicket += fee.on(price, s.step)
-		}
-	}
-	return perTicket, perBooking
-}
-
 // off returns the voucher's discount on a sum, capped at the sum.
 func (v *Voucher) off(sum, step int64) int64 {
 	switch {
@@ -199,14 +191,6 @@ func (v *Voucher) off(sum, step int64) int64 {
 		return min(round(v.Amount.Amount, step), sum)
 	}
 	return sum
-}
-
-// on returns the fee on a price.
-func (f *Fee) on(price, step int64) int64 {
-	if f.Amount != nil {
-		return round(f.Amount.Amount, step)
-	}
-	return f.Percent.of(price, step)
 }
 
 // spread distributes the discount off proportionally over the amounts, which add up to sum. No amount becomes negative.
@@ -221,7 +205,7 @@ func spread(amounts []int64, sum, off, step int64) {
 	before, taken := int64(0), int64(0)
 	for i, amount := range amounts {
 		before += amount
-		until := share(before, off, sum*step, 0) * step
+		until := decimal.Share(before, off, sum*step, 0) * step
 		amounts[i] -= until - taken
 		taken = until
 	}

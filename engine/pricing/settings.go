@@ -1,6 +1,9 @@
 package pricing
 
-import "github.com/usherhq/usher/engine/payment"
+import (
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
+)
 
 // Money is an amount in minor units.
 type Money = payment.Money
@@ -14,6 +17,8 @@ type Settings struct {
 	Fees          map[string]Fee              // by name
 	Vouchers      map[string]Voucher          // by code, as Code returns it
 	TicketRules   map[string]TicketRule       // by ticket type
+	Taxes         tax.Rates                   // of all tickets and fees that have none of their own
+	TypeTaxes     map[string]tax.Rates        // by ticket type, in place of Taxes
 	// AnyAmount rounds discounts and fees to the minor unit, and not to payment.Step. It is for settings from before cluster
 	// version 17, whose bookings must keep their prices.
 	AnyAmount bool
@@ -38,7 +43,22 @@ type Fee struct {
 	Percent Percent `json:"percent,omitempty"`
 	// DisplayName is what buyers see in place of the fee's name, up to 128 bytes.
 	DisplayName string `json:"display_name,omitempty"`
+	// Only limits the fee to one kind of sale; empty: it applies to all.
+	Only SaleKind `json:"only,omitempty"`
+	// SkipFree leaves out tickets that cost nothing after the discount. A fee per booking is left out if all tickets are free.
+	SkipFree bool `json:"skip_free,omitempty"`
+	// Taxes apply to the fee in place of the event's; nil: the event's apply. With an empty map the fee has no tax.
+	Taxes *tax.Rates `json:"taxes,omitempty"`
 }
+
+// SaleKind says where a sale is made.
+type SaleKind string
+
+// The kinds of sales.
+const (
+	Online  SaleKind = "online"  // every sale but those at the counter
+	Counter SaleKind = "counter" // see engine.HoldRequest.AtCounter
+)
 
 // Per says how often a fee is charged.
 type Per string
@@ -82,7 +102,17 @@ type TicketRule struct {
 
 // OnlyByPlace reports whether each place's price is independent of the rest of its hold and of the buyer.
 func (s *Settings) OnlyByPlace() bool {
-	return len(s.Fees) == 0 && len(s.ChannelPrices) == 0 && len(s.TicketRules) == 0
+	return len(s.Fees) == 0 && len(s.ChannelPrices) == 0 && len(s.TicketRules) == 0 && !s.HasTaxes()
+}
+
+// HasTaxes reports whether a tax applies to any ticket or fee.
+func (s *Settings) HasTaxes() bool {
+	for rates := range s.allTaxes() {
+		if len(rates) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // Currency returns the event's currency, or "" if nothing has a price.

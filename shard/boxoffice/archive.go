@@ -24,6 +24,7 @@ type archivedFile struct {
 	cancelled  bool
 	pastCharts shard.Sums // of its past settings, with their plans, except for the present ones
 	hasExtras  bool       // some of the event's booking records are extra payments
+	issued     []uint32   // see TicketsIssued
 }
 
 // load returns an archived file for reading.
@@ -104,6 +105,7 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	for _, l := range list {
 		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
+			into.issued = f.issued.totals()
 			o.slots[f.event] = slot{archived: &into}
 			done++
 		}

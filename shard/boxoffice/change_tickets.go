@@ -42,12 +42,15 @@ type ChangeTickets struct {
 	Refund  int64          // minor units
 	Keep    int64          // ActionCancel: as in shard.CancelSeats
 	Payment Payment        // ActionExchange
-	// Override lets the holder exceed its limit. Claims of the same holder race with this command, so only the log can check that.
+	// Override lets the holder exceed its limit, and lifts the dates of ticket types. Only the log can check these.
 	Override bool
 	Key      inventory.Key
 	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of them it was priced with.
 	Channel     string
 	FromChannel uint32
+	// Tax says how the change alters the booking's tax; empty: not at all, or the booking ends. It is opaque to the state machine,
+	// which puts it into the journal when the money moves.
+	Tax string
 }
 
 var opChangeTickets = opcode.Define[ChangeTickets](opcode.Op{Number: 80, Since: shard.TicketsVersion, Office: true})
@@ -73,11 +76,12 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 	f.Text(&c.Channel, inventory.MaxChannelName)
 	f.U32(&c.FromChannel)
+	f.Text(&c.Tax, maxTaxNote)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeTickets) MinVersion() uint32 {
-	if c.Channel != "" || c.FromChannel != 0 {
+	if c.Channel != "" || c.FromChannel != 0 || c.Tax != "" {
 		return shard.LineageVersion
 	}
 	return 0
@@ -134,6 +138,9 @@ func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketLis
 func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	after := c.After(o, now, before.List)
 	free, take := TicketDifference(before.List, after)
+	if c.Action != ActionGiveBack { // its money moves when a ticket is resold
+		o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
+	}
 	switch c.Action {
 	case ActionCancel:
 		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Keep: c.Keep})
@@ -141,7 +148,7 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 			return // a cancelled booking still lists its last seats, and so its last tickets
 		}
 	case ActionGiveBack:
-		o.write(c.Event).resale.list(o.gen, now, c.Booking, before.List, c.Changes)
+		o.write(c.Event).resale.list(o.gen, now, c.Booking, before.List, c.Changes, c.Tax != "")
 		o.seats.GiveBack(now, c.Event, c.Booking, free, after.Seats())
 	case ActionTakeBack:
 		o.write(c.Event).resale.withdraw(o.gen, now, c.Resales)
@@ -172,7 +179,8 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 //
 // Errors: ErrBookingChanged and ErrSettingsChanged if the change must be worked out again; inventory.ErrNotOfBooking if the booking
 // is cancelled; ErrEventCancelled; inventory.ErrSaleOver; inventory.ErrSeatsUnavailable with out.Conflicts;
-// inventory.ErrLimitExceeded as for a claim; ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
+// inventory.ErrLimitExceeded, ErrTypeSoldOut and ErrTypeNotOnSale as for a claim;
+// ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
 // exchange is being paid; shard.ErrRefundTooHigh.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
@@ -189,6 +197,11 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 	after := c.After(o, now, before)
 	if seats := after.Seats(); len(seats) > 0 {
 		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
+			return err
+		}
+	}
+	if c.Action == ActionExchange {
+		if err := o.refuseTypes(now, c.Event, after.types(), before.types(), !c.Override, &out.Outcome); err != nil {
 			return err
 		}
 	}

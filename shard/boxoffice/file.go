@@ -26,6 +26,8 @@ type file struct {
 	sellers  sellers
 	mail     mailLogs
 	ledgers  []anyLedger // the ledgers of those above, in the order of their frames
+
+	issued *issued // derived; nil unless the file is in memory, and its event limits ticket types
 }
 
 // header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
@@ -45,9 +47,9 @@ func newFile(event uint32) *file {
 	f := &file{event: event}
 	f.terms.init()
 	f.orders.init()
-	f.paid.init()
+	f.paid.init(f.recount)
 	f.waitlist.init()
-	f.resale.init()
+	f.resale.init(f.recount)
 	f.checkins.init()
 	f.vouchers.init()
 	f.journal.init()
@@ -121,7 +123,7 @@ func (o *Office) checkFile(f *file) error {
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), f.checkins.check(e), f.vouchers.check(),
-		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e),
+		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.issued.check(),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

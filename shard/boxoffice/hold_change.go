@@ -71,11 +71,12 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Raw(c.Channel[:])
 	f.Bool(&c.Shrink)
 	f.Bool(&c.AllowOrphans)
+	listCounter(f, &c.Terms.Counter)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeHold) MinVersion() uint32 {
-	if c.Shrink || c.AllowOrphans {
+	if c.Shrink || c.AllowOrphans || c.Terms.Counter != nil {
 		return shard.LineageVersion
 	}
 	return 0
@@ -96,7 +97,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, &out.Outcome)
 		f := o.write(event)
 		if c.Shrink {
-			f.terms.add(o.gen, c.keptTerms(o, now, out.Number))
+			o.addTerms(f, c.keptTerms(o, now, out.Number))
 		}
 		if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
 			return
@@ -107,7 +108,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		}
 		p := *f.waitlist.get(party)
 		delete(f.waitlist.byHold, p.Hold)
-		p.Hold, p.Terms, p.VoucherLost = out.Number, Terms{Events: []EventTerms{t}}, false
+		p.Hold, p.Terms, p.VoucherLost, p.TypesLost = out.Number, Terms{Events: []EventTerms{t}}, false, false
 		o.noteOffer(now, f, party, p)
 	})
 }
@@ -157,7 +158,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Resu
 			return err
 		}
 	}
-	if out.Count, err = o.refuseTerms(now, t, c.Hold); err != nil {
+	if err := o.refuseTerms(now, t, c.Hold, &out.Outcome); err != nil {
 		return err
 	}
 	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer}

@@ -79,20 +79,35 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 	return nil
 }
 
-// journalRecord is an entry in its table.
-type journalRecord struct{ shard.JournalEntry }
+// maxTaxNote is the maximum size in bytes of JournalRecord.Tax.
+const maxTaxNote = 64 << 10
 
-func (r *journalRecord) keptUntil() int64 { return never }
+// JournalRecord is an entry in its table. A shard.JournalTax has one of the other fields. It precedes the entries for the money
+// that its change refunds or keeps. Its Payment is the extra payment for the change, or else the booking.
+type JournalRecord struct {
+	shard.JournalEntry
+	Tax    string // as in ChangeTickets
+	Resold uint32 // as Resale.Ticket
+}
+
+// Fields lists the fields of the record.
+func (r *JournalRecord) Fields(f *fields.Fields) {
+	r.JournalEntry.Fields(f)
+	f.Text(&r.Tax, maxTaxNote)
+	f.U32(&r.Resold)
+}
+
+func (r *JournalRecord) keptUntil() int64 { return never }
 
 // entries stores an event's journal: what became of its payments after the sale (see shard/journal.go).
 type entries struct {
-	ledger[journalRecord]
+	ledger[JournalRecord]
 	byPayment map[uint32][]uint32 // record numbers, ascending
 }
 
 func (t *entries) init() {
 	t.byPayment = make(map[uint32][]uint32)
-	t.ledger = newLedger(frameJournal, func(n uint32, r *journalRecord) { addTo(t.byPayment, r.Payment, n) }, nil)
+	t.ledger = newLedger(frameJournal, func(n uint32, r *JournalRecord) { addTo(t.byPayment, r.Payment, n) }, nil)
 }
 
 func (t *entries) of(payment uint32) iter.Seq[*shard.JournalEntry] {
@@ -107,12 +122,35 @@ func (t *entries) of(payment uint32) iter.Seq[*shard.JournalEntry] {
 
 // Record implements shard.Office.
 func (o *Office) Record(event uint32, e shard.JournalEntry) {
-	o.write(event).journal.add(o.gen, journalRecord{e})
+	o.write(event).journal.add(o.gen, JournalRecord{JournalEntry: e})
 }
 
 // Journal implements shard.Office.
 func (o *Office) Journal(event, payment uint32) iter.Seq[*shard.JournalEntry] {
 	return o.read(event).journal.of(payment)
+}
+
+// recordTax adds a shard.JournalTax, unless r is empty.
+func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
+	if r != (JournalRecord{}) {
+		r.JournalEntry = shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, At: now}
+		o.write(event).journal.add(o.gen, r)
+	}
+}
+
+// JournalOfAll returns the records about some payments, in the order in which they were made. Callers must not change them.
+// Read-only.
+func (o *Office) JournalOfAll(event uint32, payments []uint32) (all []*JournalRecord) {
+	var numbers []uint32
+	t := &o.read(event).journal
+	for _, payment := range payments {
+		numbers = append(numbers, t.byPayment[payment]...)
+	}
+	slices.Sort(numbers)
+	for _, n := range numbers {
+		all = append(all, t.get(n))
+	}
+	return all
 }
 
 // check verifies that no payment has more kept or paid out than its amount.

@@ -37,7 +37,7 @@ func (p *Payment) list(f *fields.Fields) {
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
-	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes}, &c.Payment, take, c.Channel, out)
+	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes, Tax: c.Tax}, &c.Payment, take, c.Channel, out)
 	if out.Err == nil {
 		o.write(c.Event).paid.setTickets(o.gen, c.Booking, listed)
 	}
@@ -102,6 +102,7 @@ type moveRecord struct {
 	// Of a ChangeTickets:
 	Revision uint32 // that the booking's tickets must still have; 0: the move is a MoveBooking
 	Changes  []TicketChange
+	Tax      string
 }
 
 // Fields lists the fields of the record.
@@ -114,6 +115,7 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	r.Exchange.list(f)
 	f.U32(&r.Revision)
 	listTicketChanges(f, &r.Changes)
+	f.Text(&r.Tax, maxTaxNote)
 }
 
 // keptUntil is later than that of the checkout, which a late payment could still revive.
@@ -184,6 +186,7 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 		}
 	}
 	o.moves.put(o.gen, n, r)
+	o.BookingChanged(r.Event, r.Booking)
 }
 
 // completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
@@ -206,6 +209,7 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 		after := tickets.List.Exchange(r.Changes, issueStepFor(e.Salt()))
 		o.write(r.Event).paid.setTickets(o.gen, r.Booking, tickets.next(after))
 		o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
+		o.recordTax(now, r.Event, paid.Booking, JournalRecord{Tax: r.Tax})
 		o.reseat(now, r.Event, r.Booking, after)
 	}
 }

@@ -95,6 +95,7 @@ func (o *Office) install(f *file) {
 		o.slots = append(o.slots, make([]slot, more)...)
 	}
 	o.slots[f.event] = slot{file: f}
+	f.issued = o.countIssued(f)
 	if len(f.waitlist.lines) > 0 {
 		o.seats.WatchFreed(f.event)
 	}
@@ -137,6 +138,7 @@ func (o *Office) After(now int64) {
 			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: o.PriceTerms(sale.Event, paidHold).HoldTerms, Instead: paidHold})
 		}
 		f.terms.noteSale(o.gen, e, sale)
+		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
 		f.cancelToo(sale.Booking)
 		o.noteResold(now, f, e.BookingSeats(sale.Booking))

@@ -119,13 +119,14 @@ type paid struct {
 	byPayment map[uint32]uint32 // the booking that an extra payment is for
 }
 
-func (m *paid) init() {
+func (m *paid) init(changed func(booking uint32)) {
 	m.byBooking, m.byPayment = make(map[uint32]uint32), make(map[uint32]uint32)
 	m.ledger = newLedger(framePaid, func(n uint32, r *paidRecord) {
 		m.byBooking[r.Booking] = n
 		for _, extra := range r.Payments {
 			m.byPayment[extra] = r.Booking
 		}
+		changed(r.Booking)
 	}, nil)
 }
 

@@ -54,6 +54,9 @@ func (o *Office) resell(now int64, f *file, n uint32) {
 	r := *f.resale.get(n)
 	r.Status, r.EndedAt = ResaleCancelled, now
 	if o.seats.Event(f.event).Booking(r.Booking).State == inventory.BookingBooked {
+		if r.Taxed {
+			o.recordTax(now, f.event, r.Booking, JournalRecord{Resold: r.Ticket})
+		}
 		r.Status, r.Refunded = ResaleSold, o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
 	}
 	f.resale.put(o.gen, n, r)
@@ -81,6 +84,7 @@ type Resale struct {
 	Status   ResaleStatus
 	Ticket   uint32 // 1 + its index in the booking's tickets; 0: the older command GiveBack made the record
 	Code     uint32 // that the ticket had, if Ticket is set
+	Taxed    bool   // its sale adds a shard.JournalTax
 }
 
 // Fields lists the fields of the record.
@@ -93,6 +97,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 	fields.Enum(f, &r.Status, ResaleCancelled)
 	f.U32(&r.Ticket)
 	f.U32(&r.Code)
+	f.Bool(&r.Taxed)
 }
 
 func (r *Resale) keptUntil() int64 {
@@ -132,7 +137,7 @@ type resale struct {
 	open      map[uint32][]uint32 // numbers of open records, by Place.Seat: a seat has at most one, an area any number
 }
 
-func (t *resale) init() {
+func (t *resale) init(changed func(booking uint32)) {
 	t.byBooking, t.open = make(map[uint32][]uint32), make(map[uint32][]uint32)
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if r.Status == 0 {
@@ -144,18 +149,19 @@ func (t *resale) init() {
 		} else {
 			removeFrom(t.open, r.Seat, n)
 		}
+		changed(r.Booking)
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
 // list puts some of a booking's tickets up for resale.
-func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList, changes []TicketChange) {
+func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList, changes []TicketChange, taxed bool) {
 	given := make([]Place, len(changes))
 	for i, c := range changes {
 		given[i] = Place{Seat: tickets[c.Index].Seat, Type: tickets[c.Index].Type, Amount: tickets[c.Index].Amount}
 	}
 	t.supersede(gen, booking, given)
 	for i, c := range changes {
-		t.add(gen, Resale{Booking: booking, Place: given[i], GivenAt: now, Status: ResaleOpen, Ticket: c.Index + 1, Code: tickets[c.Index].Code})
+		t.add(gen, Resale{Booking: booking, Place: given[i], GivenAt: now, Status: ResaleOpen, Ticket: c.Index + 1, Code: tickets[c.Index].Code, Taxed: taxed})
 	}
 }
 

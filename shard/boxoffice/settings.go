@@ -67,6 +67,9 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.Limits.Types != nil {
+		return shard.TaxVersion
+	}
 	if c.Limits != (inventory.HoldLimits{}) || c.DropOverrides || len(c.Vouchers) > 0 {
 		return max(shard.IsolationVersion, versionOf(c.Vouchers))
 	}
@@ -91,7 +94,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrTooManySettings
 		default:
 			e.ChangeSettings(c.Meta, c.OnsaleAt, c.OffsaleAt, c.Rules)
-			e.SetHoldLimits(c.Limits)
+			o.setLimits(e, c.Limits)
 			e.ChangeChannels(c.Channels)
 			if c.DropOverrides {
 				o.write(c.Event).vouchers.dropOverrides(o.gen)
@@ -127,7 +130,7 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrSettingsChanged
 			return
 		}
-		e.SetHoldLimits(c.Limits)
+		o.setLimits(e, c.Limits)
 	})
 }
 

@@ -3,7 +3,6 @@ package boxoffice
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -15,6 +14,7 @@ import (
 const (
 	MaxTypeName = MaxTicketType // bytes of a ticket type's name
 	MaxVoucher  = 64            // bytes of a voucher's code
+	MaxFees     = 20            // of an event
 )
 
 // Errors of claims with a voucher.
@@ -53,8 +53,25 @@ func (t *EventTerms) SetTickets(n uint32) {
 // HoldTerms are the terms that a hold keeps.
 type HoldTerms struct {
 	Types    []TicketType
-	Voucher  string   // empty: none
-	Discount Discount // of the voucher. The method list leaves it out, because it is encoded last
+	Voucher  string       // empty: none
+	Discount Discount     // of the voucher. The method list leaves it out, like Counter, because they are encoded last
+	Counter  *CounterSale // nil: the fees are those of an online sale
+}
+
+// CounterSale says that a hold has the fees of a sale at the counter. It needs shard.TaxVersion, and never changes.
+type CounterSale struct {
+	Waived []string // names of fees, ascending
+}
+
+func listCounter(f *fields.Fields, sale **CounterSale) {
+	atCounter := *sale != nil
+	if f.Bool(&atCounter); !atCounter {
+		return
+	}
+	if f.Reading() {
+		*sale = new(CounterSale)
+	}
+	fields.List(f, &(*sale).Waived, MaxFees, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
 }
 
 // TicketType says how many places are of a type of ticket.
@@ -86,6 +103,9 @@ func (t *Terms) Fields(f *fields.Fields) {
 		t.Events[i].Limits.list(f)
 		f.U32(&t.Events[i].Tickets)
 	}
+	for i := range t.Events {
+		listCounter(f, &t.Events[i].Counter)
+	}
 }
 
 func (t *HoldTerms) list(f *fields.Fields) {
@@ -105,24 +125,43 @@ func listTypes(f *fields.Fields, types *[]TicketType) {
 // Refuses reports whether a claim with these terms cannot be granted at now, and then writes the rejection to out. Read-only.
 func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
-		if covered, err := o.refuseTerms(now, &t.Events[i], 0); err != nil {
+		if err := o.refuseTerms(now, &t.Events[i], 0, &out.Outcome); err != nil {
+			number, count := out.Number, out.Count
 			out.Reset(now)
-			out.Event, out.Count, out.Err = t.Events[i].Event, covered, err
+			out.Event, out.Number, out.Count, out.Err = t.Events[i].Event, number, count, err
 			return true
 		}
 	}
 	return false
 }
 
-// RefusesAfterOffers is Refuses for terms that were valid before BeforeClaim, whose offers may have used their voucher. Read-only.
+// RefusesAfterOffers is Refuses for terms that were valid before BeforeClaim, whose offers may have used their voucher or
+// their ticket types. Read-only.
 func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
-	contested := func(e EventTerms) bool { return e.Voucher != "" && o.read(e.Event).waitlist.last() > 0 }
-	return slices.ContainsFunc(t.Events, contested) && o.Refuses(now, t, out)
+	for i := range t.Events {
+		if e := &t.Events[i]; (e.Voucher != "" || len(e.Types) > 0) && o.read(e.Event).waitlist.last() > 0 {
+			return o.Refuses(now, t, out)
+		}
+	}
+	return false
 }
 
-// refuseTerms returns why a new hold cannot have these terms, or nil. The hold replaced (0: none) does not count as a use of the
-// voucher. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
-func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
+// refuseTerms returns why a new hold cannot have these terms, or nil. What the hold replaced (0: none) has does not count. With
+// an error it sets out.Number and out.Count.
+func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inventory.Outcome) (err error) {
+	out.Number = 0
+	if out.Count, err = o.refuseVoucher(now, t, replaced); err != nil {
+		return err
+	}
+	var has []TicketType
+	if replaced != 0 {
+		has = o.read(t.Event).terms.typesOf(replaced)
+	}
+	return o.refuseTypes(now, t.Event, t.Types, has, t.Instead == 0, out)
+}
+
+// refuseVoucher is refuseTerms without the ticket types. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
+func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:
 		return 0, shard.ErrUnknownEvent
@@ -169,20 +208,21 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 }
 
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
-	kept := &o.write(t.Event).terms
+	f := o.write(t.Event)
 	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
-	if t.Voucher != "" || t.Discount != (Discount{}) || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
+	if t.Voucher != "" || t.Discount != (Discount{}) || t.Counter != nil || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
 		r.rest = &moreTerms{
 			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
+			Counter: t.Counter,
 		}
 	}
-	if ended := kept.of(t.Instead); ended != nil {
+	if ended := f.terms.of(t.Instead); ended != nil {
 		m := r.change()
 		m.Channel, m.Instead = ended.more().Channel, cmp.Or(ended.more().Instead, t.Instead)
 	} else if channel := channelOf(o.seats.Event(t.Event), hold); channel.Seats != nil {
 		r.change().Channel = channel
 	}
-	kept.add(o.gen, r)
+	o.addTerms(f, r)
 }
 
 // ChannelSeats are those seats of a hold that were kept for a channel when it was made. A hold keeps them with its terms, because

@@ -28,8 +28,9 @@ type termsRecord struct {
 
 // moreTerms is the part of a termsRecord that few new holds have. Without it, a record takes a third of the memory.
 type moreTerms struct {
-	Voucher     string // as in HoldTerms, like the next one
+	Voucher     string // as in HoldTerms, like the next two
 	Discount    Discount
+	Counter     *CounterSale
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
 	VoucherUses uint32   // as in EventTerms
@@ -57,7 +58,7 @@ func (r *termsRecord) change() *moreTerms {
 }
 
 func (r *termsRecord) holdTerms() HoldTerms {
-	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount}
+	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter}
 }
 
 // Fields lists the fields of the record.
@@ -84,6 +85,7 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	f.U32(&m.VoucherTickets)
 	f.U32(&m.Tickets)
 	f.U32(&m.ReplacedBy)
+	listCounter(f, &m.Counter)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -132,6 +134,14 @@ func (t *terms) note(n uint32, r *termsRecord) {
 // of returns the terms of a hold; nil: it has none.
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
+// typesOf returns the ticket types of a hold.
+func (t *terms) typesOf(hold uint32) []TicketType {
+	if r := t.of(hold); r != nil {
+		return r.Types
+	}
+	return nil
+}
+
 // noteSale stores which booking a hold with terms has become, because the hold is forgotten before the booking.
 func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	n := t.byHold.Get(uint64(sale.Hold))
@@ -168,7 +178,7 @@ func (f *file) usage(e *inventory.Event, code string, except uint32) (u Usage) {
 }
 
 // refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
-// Office.refuseTerms. It scans the voucher's records only if a limit may have been reached.
+// Office.refuseVoucher. It scans the voucher's records only if a limit may have been reached.
 func (f *file) refuseUse(e *inventory.Event, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
 	records, most := uint32(len(f.terms.byVoucher[t.Voucher])), t.Limits.Tickets

@@ -19,7 +19,7 @@ import (
 // has replaced it.
 
 // MaxTicketType is the maximum size in bytes of a ticket type's name.
-const MaxTicketType = 64
+const MaxTicketType = inventory.MaxTypeName
 
 // Ticket is the right of a booking to one seat, or to one place in an area.
 type Ticket struct {

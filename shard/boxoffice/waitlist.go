@@ -244,6 +244,7 @@ type partyRecord struct {
 
 	Terms       Terms // as in JoinWaitlist. Its voucher is not used before the offer
 	VoucherLost bool  // the voucher could not be used for the offer
+	TypesLost   bool  // as in Party
 	Contact     Contact
 }
 
@@ -263,6 +264,7 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	f.Bool(&r.VoucherLost)
 	r.Terms.Fields(f)
 	r.Contact.list(f)
+	f.Bool(&r.TypesLost)
 }
 
 func (r *partyRecord) keptUntil() int64 {
@@ -372,6 +374,7 @@ type Party struct {
 
 	Terms       HoldTerms // that it has asked for; callers must not change them
 	VoucherLost bool      // its offer has no voucher, although Terms has one
+	TypesLost   bool      // some ticket types were not available for its offer, and are no longer in Terms
 	Contact     Contact
 }
 
@@ -421,7 +424,8 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	e := o.seats.Event(event)
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
-		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost, Contact: r.Contact,
+		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms,
+		VoucherLost: r.VoucherLost, TypesLost: r.TypesLost, Contact: r.Contact,
 	}
 	switch p.Status {
 	case PartyWaiting:

@@ -134,6 +134,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 		o.seats.Offer(now, it, p.Holder, until-now, &out)
 		if err = out.Err; err == nil {
 			p.Hold, p.OfferedAt = out.Number, now
+			o.dropUnavailableTypes(now, f.event, &p)
 			o.noteOffer(now, f, party, p)
 			return nil
 		}
@@ -142,6 +143,14 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 		}
 	}
 	return err
+}
+
+// dropUnavailableTypes leaves a party only the ticket types that it can have now. Its other tickets get the standard price.
+func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
+	if t := p.terms(); o.refuseTypes(now, event, t.Types, nil, true, new(inventory.Outcome)) != nil {
+		t.Types = o.availableTypes(now, event, t.Types)
+		p.Terms.Events, p.TypesLost = []EventTerms{t}, true
+	}
 }
 
 // noteOffer stores a party that has got a hold, gives the hold the party's terms, and notifies the feed. If the voucher can no
@@ -154,11 +163,11 @@ func (o *Office) noteOffer(now int64, f *file, party uint32, p partyRecord) {
 			t.SetTickets(p.Wish.Quantity)
 		}
 		o.worked += len(f.terms.byVoucher[t.Voucher]) / usesInWork
-		if _, err := o.refuseTerms(now, &t, 0); err != nil {
-			t, p.VoucherLost = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types}}, true
+		if _, err := o.refuseVoucher(now, &t, 0); err != nil {
+			t, p.VoucherLost = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types, Counter: t.Counter}}, true
 		}
 	}
-	if t.Voucher != "" || len(t.Types) > 0 {
+	if t.Voucher != "" || len(t.Types) > 0 || t.Counter != nil {
 		o.storeTerms(now, p.Hold, &t)
 	}
 	f.waitlist.put(o.gen, party, p)
@@ -174,8 +183,8 @@ func (r *partyRecord) terms() (t EventTerms) {
 	return t
 }
 
-// refusePartyTerms returns why a party cannot ask for these terms now, or nil. It sets out.Count for ErrVoucherTooSmall.
-func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) (err error) {
+// refusePartyTerms returns why a party cannot ask for these terms now, or nil. It sets out as refuseTerms does.
+func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) error {
 	if len(terms.Events) == 0 {
 		return nil
 	}
@@ -184,8 +193,10 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 		return inventory.ErrBadRequest
 	}
 	t.SetTickets(p.Wish.Quantity)
-	out.Count, err = o.refuseTerms(now, &t, p.Hold)
-	return err
+	if p.Hold == 0 { // a type that is sold out now may be available at the offer
+		t.Types = nil
+	}
+	return o.refuseTerms(now, &t, p.Hold, &out.Outcome)
 }
 
 // distrustSettings is called when vouchers in the event's settings are rewritten. The state machine cannot read their new limits,
@@ -232,7 +243,7 @@ func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		p, f := *r, o.write(c.Event)
-		p.Terms, p.VoucherLost, out.Number = c.Terms, false, c.Party
+		p.Terms, p.VoucherLost, p.TypesLost, out.Number = c.Terms, false, false, c.Party
 		if p.Hold == 0 {
 			f.waitlist.put(o.gen, c.Party, p)
 			return

@@ -179,6 +179,9 @@ func (f *Reader) InOrder(no uint32) {
 	f.last = at
 }
 
+// More reports whether the frame has bytes left.
+func (f *Reader) More() bool { return f.Err == nil && len(f.buf) > 0 }
+
 // Done fails if the frame has unread bytes.
 func (f *Reader) Done() {
 	if f.Err == nil && len(f.buf) != 0 {

@@ -1,6 +1,9 @@
 package inventory
 
-import "github.com/usherhq/usher/shard/frame"
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+)
 
 // Digest returns a hash of the event's state, by which replicas are compared. It is cheap, because every change updates e.sum: it
 // subtracts a record's old hash and adds the new one. The sum functions below compute those hashes.
@@ -22,6 +25,9 @@ func (e *Event) Digest() uint64 {
 	}
 	if e.limits != (HoldLimits{}) {
 		h = frame.Mix(h^frame.K2, uint64(e.limits.Life)<<32|uint64(e.limits.BuyerSeats))
+	}
+	if e.limits.Types != nil {
+		h = frame.MixBytes(h, fields.Append(nil, e.limits.Types))
 	}
 	if e.planSum == [32]byte{} && e.rules == (Rules{}) {
 		return h // as for offsale

@@ -119,6 +119,9 @@ func (e *Event) finishHold(now int64, n uint32, end HoldState, endOrBooking int6
 	if p.active == 0 {
 		e.lowerDue(n, now+Retention)
 	}
+	if e.limits.Types != nil && e.holdEnded != nil {
+		e.holdEnded(e.no, n)
+	}
 }
 
 // SetExpiry sets when a hold expires, in unix milliseconds.

@@ -19,14 +19,26 @@ const (
 
 // HoldLimits are an event's limits on holds. Zero fields mean the defaults.
 type HoldLimits struct {
-	Life       uint32 // seconds from a hold's grant to its latest expiry, for buyers and everybody else
-	BuyerSeats uint32 // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
+	Life       uint32      // seconds from a hold's grant to its latest expiry, for buyers and everybody else
+	BuyerSeats uint32      // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
+	Types      *TypeLimits // nil or not empty; from cluster version 17 on
 }
 
 // Fields lists the fields of the limits in the log.
 func (l *HoldLimits) Fields(f *fields.Fields) {
 	f.U32(&l.Life)
 	f.U32(&l.BuyerSeats)
+	types := l.types()
+	if types.Fields(f); f.Reading() && len(types) > 0 {
+		l.Types = &types
+	}
+}
+
+func (l *HoldLimits) types() TypeLimits {
+	if l.Types == nil {
+		return nil
+	}
+	return *l.Types
 }
 
 // HoldLimits returns the event's limits on holds.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -339,7 +340,13 @@ func (e *Event) readKeys(f *frame.Reader) {
 
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0)
-	if e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}); e.limits == (HoldLimits{}) {
+	if e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}); f.More() {
+		e.limits.Types = new(TypeLimits)
+		if err := fields.Read(f.Str(MaxMetaLen), e.limits.Types); err != nil || len(*e.limits.Types) == 0 {
+			f.Fail("the limits of ticket types are empty or damaged: %v", err)
+		}
+	}
+	if e.limits == (HoldLimits{}) {
 		f.Fail("event %q has a frame of limits, and none in it", e.id)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -83,6 +84,9 @@ func (e *Event) Write(f *frame.Writer) {
 		f.Begin(frameLimits)
 		f.U32(e.limits.Life)
 		f.U32(e.limits.BuyerSeats)
+		if e.limits.Types != nil {
+			f.Str(fields.Append(nil, e.limits.Types))
+		}
 		f.End()
 	}
 	e.writeEnds(f)

@@ -1,0 +1,51 @@
+// Package decimal has the exact integer arithmetic of percentages and shares of money.
+package decimal
+
+import (
+	"math/bits"
+	"strconv"
+	"strings"
+)
+
+// Parse reads a number such as 12.5, scaled by 10^decimals. It returns false if the number is negative, has more decimals, or
+// exceeds 31 bits.
+func Parse(text string, decimals int) (int, bool) {
+	whole, part, _ := strings.Cut(text, ".")
+	if part = strings.TrimRight(part, "0"); whole == "" || len(part) > decimals {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(whole+part+strings.Repeat("0", decimals-len(part)), 10, 31)
+	return int(n), err == nil
+}
+
+// Append is the inverse of Parse, for a number that is scaled by unit, a power of 10. It writes no trailing zeros.
+func Append(to []byte, n int, unit uint64) []byte {
+	size := uint64(n)
+	if n < 0 {
+		to, size = append(to, '-'), -size
+	}
+	if to = strconv.AppendUint(to, size/unit, 10); size%unit != 0 {
+		to = append(to, '.')
+	}
+	for size %= unit; size != 0; size %= unit {
+		unit /= 10
+		to = append(to, byte('0'+size/unit))
+	}
+	return to
+}
+
+// Share returns (amount × part + half) / whole, without overflow. No operand is negative, and part is at most whole.
+func Share(amount, part, whole, half int64) int64 {
+	hi, lo := bits.Mul64(uint64(amount), uint64(part))
+	lo, carry := bits.Add64(lo, uint64(half), 0)
+	n, _ := bits.Div64(hi+carry, lo, uint64(whole))
+	return int64(n)
+}
+
+// Round returns amount × part / whole, rounded half away from zero to a multiple of step. 0 ≤ part ≤ whole.
+func Round(amount, part, whole, step int64) int64 {
+	if amount < 0 {
+		return -Round(-amount, part, whole, step)
+	}
+	return Share(amount, part, whole*step, whole*step/2) * step
+}

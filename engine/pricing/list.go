@@ -1,0 +1,126 @@
+package pricing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// List is Settings prepared for pricing many claims of one kind of sale. The Settings must not change while it is in use.
+type List struct {
+	*Settings
+	currency  string
+	step      int64      // discounts, fees and taxes are multiples of it
+	fees      []namedFee // those of this kind of sale, in the order of their names
+	taxed     bool
+	taxes     *tax.Set
+	typeTaxes map[string]*tax.Set
+}
+
+type namedFee struct {
+	name string
+	Fee
+	taxes  *tax.Set
+	waived bool
+}
+
+// List returns the settings as a List for online sales.
+func (s *Settings) List() *List {
+	l := &List{Settings: s, currency: s.Currency(), step: 1, taxes: s.Taxes.Set(), typeTaxes: make(map[string]*tax.Set)}
+	if l.taxed = l.currency != "" && s.HasTaxes(); !s.AnyAmount {
+		l.step = payment.Step(l.currency)
+	}
+	for name, rates := range s.TypeTaxes {
+		l.typeTaxes[name] = rates.Set()
+	}
+	l.fees = l.feesOf(Online, nil)
+	return l
+}
+
+// AtCounter returns the list for a sale at the counter, in which the named fees are waived.
+func (s *List) AtCounter(waived []string) *List {
+	l := *s
+	l.fees = s.feesOf(Counter, waived)
+	return &l
+}
+
+func (s *List) feesOf(kind SaleKind, waived []string) (fees []namedFee) {
+	for _, name := range sorted(s.Fees) {
+		fee := namedFee{name, s.Fees[name], s.taxes, slices.Contains(waived, name)}
+		if fee.Taxes != nil {
+			fee.taxes = fee.Taxes.Set()
+		}
+		if fee.Only == "" || fee.Only == kind {
+			fees = append(fees, fee)
+		}
+	}
+	return fees
+}
+
+// Taxed reports whether the list's bills have a Tax.
+func (s *List) Taxed() bool { return s.taxed }
+
+// Line is an amount whose tax is rounded by itself: the discounted price of one ticket, or one fee.
+type Line struct {
+	price int64
+	taxes *tax.Set
+	fee   int // index in List.fees; -1: the line is a ticket
+}
+
+// IsFee reports whether the line is a fee.
+func (l Line) IsFee() bool { return l.fee >= 0 }
+
+// TicketLines appends the lines of a ticket with a discounted price: the ticket, and then its fees.
+func (s *List) TicketLines(lines []Line, price int64, ticketType string) []Line {
+	taxes := s.taxes
+	if len(s.typeTaxes) > 0 {
+		if own, ok := s.typeTaxes[ticketType]; ok {
+			taxes = own
+		}
+	}
+	return s.feeLines(append(lines, Line{price, taxes, -1}), price, false)
+}
+
+// BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
+func (s *List) BookingLines(lines []Line, sum int64) []Line { return s.feeLines(lines, sum, true) }
+
+func (s *List) feeLines(lines []Line, price int64, perBooking bool) []Line {
+	for i := range s.fees {
+		if fee := &s.fees[i]; (fee.Per == PerBooking) == perBooking && !fee.waived && (price > 0 || !fee.SkipFree) {
+			lines = append(lines, Line{fee.on(price, s.step), fee.taxes, i})
+		}
+	}
+	return lines
+}
+
+// Total returns what some lines cost, with their taxes.
+func (s *List) Total(lines ...Line) (total tax.Breakdown) {
+	for _, line := range lines {
+		total.Charge(line.price, line.taxes, s.step)
+	}
+	return total
+}
+
+// Gross returns Total(lines...).Gross.
+func (s *List) Gross(lines ...Line) int64 { return s.Total(lines...).Gross }
+
+// FeesOn returns the fees on a discounted price, without added tax. Use perTicket if price is that of one ticket, and perBooking
+// if it is the total of a booking.
+func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
+	for _, line := range s.feeLines(nil, price, false) {
+		perTicket += line.price
+	}
+	for _, line := range s.BookingLines(nil, price) {
+		perBooking += line.price
+	}
+	return perTicket, perBooking
+}
+
+// on returns the fee on a price.
+func (f *Fee) on(price, step int64) int64 {
+	if f.Amount != nil {
+		return round(f.Amount.Amount, step)
+	}
+	return f.Percent.of(price, step)
+}

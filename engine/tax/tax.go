@@ -1,0 +1,80 @@
+// Package tax has tax rates, and splits amounts into net and tax. Package pricing applies it to each ticket and each fee.
+//
+// Amounts are exact integers in minor units. Start reading at [Breakdown.Charge].
+package tax
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/decimal"
+)
+
+// Percent is a percentage with four decimals: 8_8750 is 8.875 %. In JSON it is the number 8.875.
+type Percent int
+
+// MaxPercent is 100 %.
+const MaxPercent = 100_0000
+
+// ParsePercent reads a percentage such as 8.875.
+func ParsePercent(text string) (Percent, error) {
+	n, ok := decimal.Parse(text, 4)
+	if !ok || n > MaxPercent {
+		return 0, fmt.Errorf("%s is not between 0 and 100 with at most four decimals", text)
+	}
+	return Percent(n), nil
+}
+
+// String returns the percentage without its sign, such as 8.875.
+func (p Percent) String() string { return string(p.Append(nil)) }
+
+// Append appends what String returns.
+func (p Percent) Append(to []byte) []byte { return decimal.Append(to, int(p), 1_0000) }
+
+// MarshalJSON writes the percentage as a number.
+func (p Percent) MarshalJSON() ([]byte, error) { return p.Append(nil), nil }
+
+// UnmarshalJSON reads a number with at most four decimals.
+func (p *Percent) UnmarshalJSON(data []byte) (err error) {
+	*p, err = ParsePercent(string(data))
+	return err
+}
+
+// Rate is one tax.
+type Rate struct {
+	Percent  Percent `json:"percent"`  // of the net amount; 0 is a rate of its own in reports
+	Included bool    `json:"included"` // prices include the tax; otherwise it is added to them
+}
+
+// Rates are taxes that apply together, by the name that buyers see. None of them is charged on another.
+type Rates map[string]Rate
+
+// MarshalJSON writes a nil map as an empty object. As the taxes of a fee or a ticket type, null would mean the event's.
+func (r Rates) MarshalJSON() ([]byte, error) {
+	if r == nil {
+		return []byte("{}"), nil
+	}
+	return json.Marshal(map[string]Rate(r))
+}
+
+// Set is Rates prepared for many prices. A nil Set has no taxes.
+type Set struct {
+	keys     []Key // sorted
+	included int64 // the sum of the included percentages
+}
+
+// Set returns the rates as a Set.
+func (r Rates) Set() *Set {
+	if len(r) == 0 {
+		return nil
+	}
+	s := new(Set)
+	for name, rate := range r {
+		if s.keys = append(s.keys, Key{name, rate}); rate.Included {
+			s.included += int64(rate.Percent)
+		}
+	}
+	slices.SortFunc(s.keys, Key.Compare)
+	return s
+}

@@ -1,0 +1,249 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file enforces the dates and caps of ticket types (inventory.TypeLimits). A ticket counts against its type's cap while it
+// is held, booked, for resale, or being paid for in an exchange. The counts are derived from the records, so a new cap includes
+// earlier sales. They are kept up to date, because a sold-out type rejects claims at the full rate of an on-sale.
+
+// Errors of claims with a limited ticket type. Outcome.Number is the type's index in the event's inventory.TypeLimits.
+var (
+	// ErrTypeNotOnSale means that the log's time is outside of the type's dates.
+	ErrTypeNotOnSale = errors.New("usher: the ticket type is not on sale")
+	// ErrTypeSoldOut means that too few tickets of the type are left. Outcome.Count says how many more can be had.
+	ErrTypeSoldOut = errors.New("usher: too few tickets of the type are left")
+)
+
+// refuseTypes returns why a hold or a booking that has some tickets cannot have the wanted ones instead, or nil. Only the tickets
+// that it gains are checked, and their dates only if dated is set. Read-only.
+func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, dated bool, out *inventory.Outcome) error {
+	if len(wanted) == 0 {
+		return nil
+	}
+	limits := o.seats.Event(event).TypeLimits()
+	for i := range limits {
+		limit := &limits[i]
+		switch more := int(countOf(wanted, limit.Name)) - int(countOf(has, limit.Name)); {
+		case more <= 0:
+		case dated && !limit.OnSale(now):
+			out.Number = uint32(i)
+			return ErrTypeNotOnSale
+		case limit.Tickets > 0:
+			if left := limit.Tickets - min(o.TicketsIssued(event)[i], limit.Tickets); more > int(left) {
+				out.Number, out.Count = uint32(i), left
+				return ErrTypeSoldOut
+			}
+		}
+	}
+	return nil
+}
+
+// TypesAreGone implements shard.Office. The dates do not count: the hold was made within them.
+func (o *Office) TypesAreGone(event, hold uint32) bool {
+	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
+}
+
+// availableTypes returns as many of the wanted tickets as can have their types now.
+func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
+	for _, t := range wanted {
+		var out inventory.Outcome
+		if o.refuseTypes(now, event, append(types, t), nil, true, &out) != nil {
+			t.Count = out.Count - countOf(types, t.Name)
+		}
+		if t.Count > 0 {
+			types = append(types, t)
+		}
+	}
+	return types
+}
+
+// TicketsIssued returns how many tickets count against each of an event's inventory.TypeLimits, in their order. Callers must not
+// change or keep the result. Read-only.
+func (o *Office) TicketsIssued(event uint32) []uint32 {
+	limits := o.seats.Event(event).TypeLimits()
+	switch s := o.slot(event); {
+	case len(limits) == 0, s == slot{}:
+		return make([]uint32, len(limits))
+	case s.file != nil:
+		return s.file.issued.total
+	default:
+		return s.archived.issued
+	}
+}
+
+// setLimits gives an event new limits. It counts the tickets again only if other types are limited.
+func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
+	before := e.TypeLimits()
+	e.SetHoldLimits(l)
+	if !slices.EqualFunc(before, e.TypeLimits(), func(a, b inventory.TypeLimit) bool { return a.Name == b.Name }) {
+		f := o.write(e.No())
+		f.issued = o.countIssued(f)
+	}
+}
+
+// issued counts the tickets of an event's limited types.
+type issued struct {
+	office    *Office
+	file      *file
+	limits    inventory.TypeLimits    // only their names are current
+	total     []uint32                // by index in limits
+	byBooking map[uint32][]TicketType // what each booking has added to total
+}
+
+// countIssued counts from scratch. It returns nil if no type is limited. Read-only.
+func (o *Office) countIssued(f *file) *issued {
+	e := o.seats.Event(f.event)
+	limits := e.TypeLimits()
+	if len(limits) == 0 {
+		return nil
+	}
+	c := &issued{o, f, limits, make([]uint32, len(limits)), make(map[uint32][]TicketType)}
+	for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {
+		c.add(f.terms.typesOf(n), 1)
+	}
+	for n := range e.Bookings() {
+		c.recount(e, n+1)
+	}
+	return c
+}
+
+// totals returns a copy of the counts. c may be nil.
+func (c *issued) totals() []uint32 {
+	if c == nil {
+		return nil
+	}
+	return slices.Clone(c.total)
+}
+
+// add adds tickets (sign 1), or takes them away (sign -1). It reports whether any is of a limited type.
+func (c *issued) add(types []TicketType, sign int32) (limited bool) {
+	for _, t := range types {
+		if i := c.limits.Index(t.Name); i >= 0 {
+			c.total[i] += uint32(sign) * t.Count
+			limited = true
+		}
+	}
+	return limited
+}
+
+// recount replaces what a booking has added by what it has now. It is idempotent, so no ticket is returned twice.
+func (c *issued) recount(e *inventory.Event, booking uint32) {
+	c.add(c.byBooking[booking], -1)
+	if types := c.ofBooking(e, booking); c.add(types, 1) {
+		c.byBooking[booking] = types
+	} else {
+		delete(c.byBooking, booking)
+	}
+}
+
+// ofBooking returns the tickets of a booking that count.
+func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
+	b, paid := e.Booking(booking), c.file.paid.of(booking)
+	switch {
+	case b.State != inventory.BookingBooked:
+		return nil
+	case paid.Tickets.Revision == 0 && !paid.Listed:
+		return c.file.terms.typesOf(b.Hold)
+	}
+	types := paid.Tickets.List.types()
+	if move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}]); move != nil && move.Revision == paid.Tickets.Revision {
+		for _, t := range paid.Tickets.List.Exchange(move.Changes, 1).types() {
+			types = withTickets(types, t.Name, t.Count-min(countOf(types, t.Name), t.Count))
+		}
+	}
+	for _, p := range paid.Places {
+		types = withTickets(types, p.Type, 1)
+	}
+	for _, n := range c.file.resale.byBooking[booking] {
+		if r := c.file.resale.get(n); r.Status == ResaleOpen {
+			types = withTickets(types, r.Type, 1)
+		}
+	}
+	return types
+}
+
+// check verifies the counts. c may be nil.
+func (c *issued) check() error {
+	if c == nil {
+		return nil
+	}
+	if want := c.office.countIssued(c.file).totals(); !slices.Equal(c.total, want) {
+		return fmt.Errorf("its limited ticket types are counted as %v, but have %v tickets", c.total, want)
+	}
+	return nil
+}
+
+// addTerms stores the terms of a new hold, and counts its tickets. The hold of a late payment is booked already.
+func (o *Office) addTerms(f *file, r termsRecord) {
+	if f.terms.add(o.gen, r); f.issued != nil && len(r.Types) > 0 {
+		if state, _, _ := o.seats.Event(f.event).HoldState(r.Hold); state == inventory.HoldHeld {
+			f.issued.add(r.Types, 1)
+		}
+	}
+}
+
+// HoldEnded implements shard.Office.
+func (o *Office) HoldEnded(event, hold uint32) {
+	if f := o.counting(event); f != nil {
+		f.issued.add(f.terms.typesOf(hold), -1)
+	}
+}
+
+// BookingChanged implements shard.Office.
+func (o *Office) BookingChanged(event, booking uint32) {
+	if f := o.counting(event); f != nil {
+		f.recount(booking)
+	}
+}
+
+// counting returns an event's file if its counts must follow a change that has just been made, and otherwise nil.
+func (o *Office) counting(event uint32) *file {
+	switch s := o.slot(event); {
+	case s.file != nil && s.file.issued != nil:
+		return s.file
+	case s.archived != nil && s.archived.issued != nil:
+		o.write(event) // counts from scratch
+	}
+	return nil
+}
+
+// recount must be called when the tickets of a booking have changed.
+func (f *file) recount(booking uint32) {
+	if c := f.issued; c != nil {
+		c.recount(c.office.seats.Event(f.event), booking)
+	}
+}
+
+// types counts the valid tickets by type.
+func (l TicketList) types() (types []TicketType) {
+	for i := range l {
+		if !l[i].Ended {
+			types = withTickets(types, l[i].Type, 1)
+		}
+	}
+	return types
+}
+
+// withTickets adds n tickets to a list that has each type once.
+func withTickets(types []TicketType, name string, n uint32) []TicketType {
+	if i := slices.IndexFunc(types, func(t TicketType) bool { return t.Name == name }); i >= 0 {
+		types[i].Count += n
+		return types
+	}
+	return append(types, TicketType{Name: name, Count: n})
+}
+
+func countOf(types []TicketType, name string) (n uint32) {
+	for i := range types {
+		if types[i].Name == name {
+			n += types[i].Count
+		}
+	}
+	return n
+}
