@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -77,6 +78,8 @@ type Booking struct {
 	Imported      bool          `json:"imported,omitempty"`     // the booking came from another system, which has its money
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
+	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
 	Ledger   *ledger.Ledger   `json:"ledger,omitempty"`
 	Disputes []ledger.Dispute `json:"disputes,omitempty"`
@@ -117,10 +120,15 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		}
 		if sold {
 			b.Amount = billing.Money(s.PaidAmount(v.Inventory().Booking(n)), info.Currency)
-		} else if account = billing.AccountOf(v, n); forBuyer {
+		} else if account, err = billing.TaxedAccountOf(v, n); err != nil {
+			return err
+		} else if forBuyer {
 			account.HideStaff()
 		}
-		if info.Bundle == 0 {
+		if info.Bundle == 0 && sold {
+			b.Tax, err = billing.TaxOfSale(v, n)
+		}
+		if info.Bundle == 0 && err == nil {
 			err = addTickets(&b, v, n, 0, &order.Order, sold || b.Status == BookingBooked)
 		}
 		return err
@@ -151,6 +159,7 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 
 func setMoney(b *Booking, a *billing.Account) {
 	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
+	b.Tax = a.Tax()
 	if b.PaymentMethod = a.Method; a.Ledger != nil && a.Ledger.Owed > 0 {
 		b.Owed = billing.Money(a.Ledger.Owed, a.Currency)
 	}
@@ -201,20 +210,34 @@ func addBookingParts(ctx context.Context, b *Booking, ref *catalog.Event, bundle
 	if err != nil {
 		return err
 	}
+	if account != nil {
+		account.SplitByEvent(bundle, parts)
+	}
 	for i, p := range parts {
 		b.Items = append(b.Items, holdItem(p))
 		if p.Booking != 0 {
 			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
-				return addTickets(b, v, p.Booking, i, order, account == nil || b.Status == BookingBooked)
+				return cmp.Or(addTickets(b, v, p.Booking, i, order, account == nil || b.Status == BookingBooked), addTaxOfPart(b, v, p.Booking, account))
 			}); err != nil {
 				return err
 			}
 		}
 	}
-	if account != nil {
-		account.SplitByEvent(bundle, parts)
-	}
 	return nil
+}
+
+// addTaxOfPart adds the tax of one event to a multi-event booking, or to its account if it has one.
+func addTaxOfPart(b *Booking, v txn.View, booking uint32, account *billing.Account) error {
+	if account != nil {
+		part, err := billing.TaxOfPart(v, booking)
+		account.AddTaxOfPart(part)
+		return err
+	}
+	part, err := billing.TaxOfSale(v, booking)
+	if b.Amount != nil {
+		b.Tax = tax.Sum(b.Amount.Amount, b.Tax, part)
+	}
+	return err
 }
 
 // OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white

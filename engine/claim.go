@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/router"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -289,7 +288,7 @@ func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
 	if c.slab != nil {
 		return errMustWait
 	}
-	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.HoldLimits()}
+	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
 	_, err := c.e.replicas.Commit(ctx, ref.Group, cmd)
 	if _, hasOutcome := errors.AsType[*outcome.Error](err); hasOutcome {
 		return replicas.NotApplied(err) // whatever became of the command, the claim was not made
@@ -397,43 +396,6 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	err = c.respond(ctx, &r.Result.Result, h)
 	r.Free()
 	return err
-}
-
-// makeTerms makes the terms (ticket types and voucher) of part i, if it needs any. It rejects what the event's current settings do
-// not allow. oldBill is the bill of the hold that is being changed, or nil.
-func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
-	p := &c.parts[i]
-	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" {
-		return err
-	}
-	if m := c.memory(); i == 0 {
-		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
-		p.terms = &m.terms
-	} else {
-		p.terms = new(boxoffice.EventTerms)
-	}
-	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
-	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill}
-	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
-		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
-			return err
-		}
-	}
-	return b.build(int(p.people))
-}
-
-// termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
-func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
-	for i := range c.parts {
-		if p := &c.parts[i]; p.terms != nil && p.ref.Group == group {
-			if t == nil {
-				t = &c.memory().allTerms
-				t.Events = c.more.fewTerms[:0]
-			}
-			t.Events = append(t.Events, *p.terms)
-		}
-	}
-	return t
 }
 
 func checkTTL(field string, d time.Duration) error {

@@ -311,6 +311,8 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 		return &LimitError{EventID: ref.ID, Limit: limit, Has: res.HolderSeats(), AtATime: errors.Is(res.Err, inventory.ErrHeldLimit)}
 	case errors.Is(res.Err, ErrVoucherTooSmall):
 		return &VoucherTooSmallError{EventID: ref.ID, Limit: int(res.Count)}
+	case res.Err == ErrTicketTypeSoldOut || res.Err == ErrTicketTypeNotOnSale:
+		return ticketTypeError(ref, res)
 	case errors.Is(res.Err, ErrNotExtendable):
 		return &NotExtendableError{ExpiresAt: ref.Settings.Local(unixMilli(res.Expires)), MaxHoldSeconds: res.HoldLife()}
 	case errors.Is(res.Err, ErrOrphanSeats):

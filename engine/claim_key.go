@@ -37,6 +37,9 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 		}
 		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as input.AppendFingerprint does
 	}
+	if len(r.WaiveFees) > 0 {
+		b = input.AppendFingerprint(input.AppendFingerprint(b, "", "waive_fees"), r.WaiveFees...)
+	}
 	c.key.Hash, c.key.Print, c.former = hash, sha256.Sum256(b), former
 	key.NameBuyer(c.parts[0].ref, &c.key)
 	return nil

@@ -145,6 +145,8 @@ type Event struct {
 	Version         uint64      `json:"version"` // grows with each change of seats
 	Seats           SeatCounts  `json:"seats"`
 	Areas           []AreaCount `json:"areas,omitempty"` // in chart order
+	// TicketTypeStates has the ticket types with dates or a cap that the caller may see.
+	TicketTypeStates map[string]TicketTypeState `json:"ticket_type_states,omitempty"`
 	// Stale means that this process has not heard from a leader of the event's group for a few seconds; see Engine.Stale.
 	Stale  bool        `json:"stale,omitempty"`
 	Status EventStatus `json:"status"`
@@ -192,7 +194,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
-		ev.Uniform = isUniform(v.Event)
+		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
 		if withChannels {
 			ev.Channels = channelCounts(v.Inventory())
 		}

@@ -169,6 +169,9 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	if r.Best != nil {
 		fields = append(fields, r.Best)
 	}
+	if r.WaiveFees != nil {
+		fields = append(fields, r.WaiveFees)
+	}
 	asked, err := json.Marshal(fields)
 	if err != nil {
 		return Hold{}, input.Invalid("best.near", "is not a finite point")
@@ -196,6 +199,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	var oldBill *pricing.Bill
 	var wanted HoldRequest
 	var voucher string
+	var waived []string
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
 			return err
@@ -209,7 +213,9 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		oldBill, voucher, wanted = sale.Bill, terms.Voucher, applyHoldChange(r, v.Event, old.Seats, sale.Bill, terms.Voucher)
 		if r.AtCounter {
 			wanted.Channels = slices.Concat(r.Channels, v.Inventory().ChannelsOf(cmd.Hold, old.Seats))
+			waived = waivedFees(v.Event, &terms.HoldTerms)
 		}
+		wanted.WaiveFees = slices.Sorted(slices.Values(*cmp.Or(r.WaiveFees, &waived)))
 		return err
 	}); err != nil {
 		return err
@@ -231,7 +237,8 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	}
 	cmd.Seats = slices.Clone(p.item.Seats)
 	dropped, added := inventory.Difference(old.Seats, cmd.Seats)
-	if len(added) == 0 && len(dropped) > 0 && !r.Reprice && pricing.Code(wanted.Voucher) == voucher && c.e.replicas.Supports(shard.LineageVersion) {
+	sameTerms := pricing.Code(wanted.Voucher) == voucher && slices.Equal(wanted.WaiveFees, waived)
+	if len(added) == 0 && len(dropped) > 0 && !r.Reprice && sameTerms && c.e.replicas.Supports(shard.LineageVersion) {
 		if s, ok := shrinkTo(ref, &wanted, old.Seats, oldBill); ok {
 			return s.prepare(ctx, cmd, r.AtCounter)
 		}
@@ -251,7 +258,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	if cmd.Channel, cmd.Terms = p.item.Channel, p.termsOrUsual(); r.Reprice {
 		return nil
 	}
-	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old, cmd) })
+	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old, cmd, r.AtCounter) })
 }
 
 // admitChange checks that the caller may get more seats of the event, and adds its admission to the command.
@@ -268,8 +275,8 @@ func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *Hol
 }
 
 // refuseRise returns a *PricesChangedError if a change would make what the hold has already more expensive.
-func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) error {
-	if risen, err := billing.HasRisen(v, old, &cmd.Terms.HoldTerms); err != nil || !risen {
+func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold, atCounter bool) error {
+	if risen, err := billing.HasRisen(v, old, &cmd.Terms.HoldTerms, atCounter); err != nil || !risen {
 		return err
 	}
 	channel := v.Inventory().ChannelWithKey(cmd.Channel)

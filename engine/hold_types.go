@@ -60,9 +60,11 @@ type HoldRequest struct {
 	// same Best, and all events the same chart.
 	SameSeats bool
 
-	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room. It needs the
-	// permission to run sales.
+	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room, and has the fees of
+	// the counter. It needs the permission to run sales.
 	AtCounter bool
+	// WaiveFees are the names of fees that are not charged. It needs AtCounter.
+	WaiveFees []string
 
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key returns the
 	// original response, for 24 h of log time.
@@ -213,8 +215,10 @@ type HoldChange struct {
 	AdmissionToken string
 
 	// AtCounter is as in HoldRequest, and also opens the channel that the hold has seats of. Seats can then be given back regardless of
-	// ticket rules, the minimum size of a claim, and orphans.
+	// ticket rules, the minimum size of a claim, and orphans. A change without it has the fees of an online sale, unless it only
+	// gives seats back.
 	AtCounter bool
+	WaiveFees *[]string // all fees that are to be waived, as in HoldRequest
 
 	IdempotencyKey string // as in HoldRequest
 }

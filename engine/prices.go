@@ -41,7 +41,7 @@ type (
 	TicketRule = pricing.TicketRule
 	// ReservedType says who may have a ticket type besides staff.
 	ReservedType = eventspec.ReservedType
-	// TicketTypeInfo describes a ticket type to buyers.
+	// TicketTypeInfo has the display name, the taxes, the dates and the cap of a ticket type.
 	TicketTypeInfo = eventspec.TicketTypeInfo
 	// Percent is a percentage in hundredths: 1250 is 12.5 %.
 	Percent = pricing.Percent
@@ -55,7 +55,7 @@ const (
 
 // The parts of a hold's amount.
 type (
-	// Price is the breakdown of an amount: the prices of all Places and the Fees, minus the Discounts.
+	// Price is the breakdown of an amount: the prices of all Places and the Fees, minus the Discounts, plus added taxes.
 	Price = pricing.Price
 	// PlacePrice is the price of one place, before fees and discount.
 	PlacePrice = pricing.PlacePrice
@@ -80,6 +80,7 @@ type QuoteRequest struct {
 	HolderID       string // optional; AdmissionToken must then be theirs
 	AdmissionToken string // needed for an event with a waiting room, if NeedsAdmission
 	AtCounter      bool
+	WaiveFees      []string
 }
 
 // NeedsAdmission reports whether the quote reveals more than the event's public prices: whether a code or a key is right, or which
@@ -142,7 +143,7 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	}
 	wanted := HoldRequest{
 		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
-		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter,
+		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees,
 	}
 	if ref.Gated && r.NeedsAdmission() && c.e.cfg.Admission != nil && !(r.AtCounter && identityFrom(ctx).May(access.Run)) {
 		return q, fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -29,9 +30,11 @@ type Ticket struct {
 	// TicketType is that of the claim, such as child; empty: none.
 	TicketType string `json:"ticket_type,omitempty"`
 	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
-	// Price is what was paid for the ticket, with its fees and minus its share of a discount. It is nil if the event has
+	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has
 	// no prices, if the booking was imported without any, and at the door.
 	Price *Money `json:"price,omitempty"`
+	// Tax is the tax in Price; nil if the sale had no taxes.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 
 	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
 }
@@ -71,6 +74,10 @@ func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffi
 	if err != nil {
 		return err
 	}
+	charges, err := billing.ChargesOf(v, booking, new(v.Office.PriceTerms(v.No, cmp.Or(all.SoldAs, record.Hold))))
+	if err != nil {
+		return err
+	}
 	valid, currency := all.List.Valid(), list.Currency
 	if record.Money == inventory.MoneyElsewhere { // an imported booking has its own currency, and may have no prices
 		if currency = ""; slices.ContainsFunc(valid, func(t boxoffice.Ticket) bool { return t.Amount > 0 }) {
@@ -83,7 +90,7 @@ func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffi
 	for i := range valid {
 		t := ticketOf(v, booking, &valid[i])
 		if currency != "" {
-			t.Price = &Money{Amount: valid[i].Amount, Currency: currency}
+			t.Price, t.Tax = &Money{Amount: valid[i].Amount, Currency: currency}, charges.TaxOf(&valid[i])
 		}
 		if t.Name = order.NameOn(part, valid[i].Key); t.Name != "" {
 			if b.Names == nil {

@@ -82,6 +82,9 @@ type OfferTickets struct {
 type EntryTickets struct {
 	Types   map[string]int `json:"ticket_types,omitempty"`
 	Voucher VoucherStatus  `json:"voucher,omitempty"` // empty: the party has none
+	// TypesDropped means that some types were sold out or not on sale for the offer. Those tickets have the standard price, and
+	// are not in Types.
+	TypesDropped bool `json:"types_dropped,omitempty"`
 }
 
 // VoucherStatus says what has become of a party's voucher.
@@ -491,9 +494,9 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 }
 
 func entryTickets(p *boxoffice.Party) *EntryTickets {
-	var t EntryTickets
+	t := EntryTickets{TypesDropped: p.TypesLost}
 	switch {
-	case p.Terms.Voucher == "" && len(p.Terms.Types) == 0:
+	case p.Terms.Voucher == "" && len(p.Terms.Types) == 0 && !p.TypesLost:
 		return nil
 	case p.Terms.Voucher == "":
 	case p.Hold == 0:

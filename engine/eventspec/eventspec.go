@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // Spec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
@@ -139,6 +140,8 @@ type PriceSettings struct {
 	SeatPrices map[string]pricing.SeatPrice `json:"seat_prices,omitempty"`
 	// Fees are by name. Each appears under this name in a hold's price breakdown.
 	Fees map[string]pricing.Fee `json:"fees,omitempty"`
+	// Taxes apply to every ticket and fee that has none of its own.
+	Taxes tax.Rates `json:"taxes,omitempty"`
 	// Vouchers are by code, in capital letters. Buyers' input is matched case-insensitively. For more than a few hundred, use
 	// Engine.AddVouchers.
 	Vouchers map[string]pricing.Voucher `json:"vouchers,omitempty"`
@@ -146,13 +149,24 @@ type PriceSettings struct {
 	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
 	// ReservedTypes are the ticket types that not every buyer may have. For the others they do not exist.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitempty"`
-	// TicketTypeInfo describes ticket types to buyers, by ticket type. The key "" is the base type: that of tickets without one.
+	// TicketTypeInfo has what ticket types have besides prices. The key "" is the base type: that of tickets without one.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitempty"`
 }
 
-// TicketTypeInfo describes a ticket type to buyers.
+// TicketTypeInfo describes a ticket type. The base type can have only DisplayName and Taxes.
 type TicketTypeInfo struct {
 	DisplayName string `json:"display_name,omitempty"` // shown in place of the type's name, up to 128 bytes
+	// Taxes apply to the type's tickets in place of the event's; nil: the event's apply. With an empty map they have no tax.
+	Taxes *tax.Rates `json:"taxes,omitempty"`
+	// From and Until limit when holds get the type; empty: no limit. They have the forms of pricing.Voucher.ValidUntil, and a date
+	// includes that day.
+	From  string `json:"from,omitempty"`
+	Until string `json:"until,omitempty"`
+	// Tickets is how many tickets of holds and bookings may have the type at once; 0 means unlimited.
+	Tickets int `json:"tickets,omitempty"`
+	// Preselect makes pages show and choose the type in place of the base type while it is on sale, as for an early-bird price. Of
+	// several, they take the cheapest. A claim must still name it.
+	Preselect bool `json:"preselect,omitempty"`
 }
 
 // ReservedType says who may have a ticket type besides staff: see access.Identity.IsStaffOf.

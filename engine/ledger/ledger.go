@@ -5,6 +5,8 @@ package ledger
 import (
 	"slices"
 	"time"
+
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // Ledger lists the money of one booking. Its totals follow from its entries, and are in minor units of Currency.
@@ -18,6 +20,8 @@ type Ledger struct {
 	Kept        int64   `json:"kept"`                 // the part of Net that was paid for cancelled tickets
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
+	// Tax is the tax in Net; nil if no entry has any.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 // Entry is one line of a ledger. A booking over several events has entries for each event's share.
@@ -36,6 +40,8 @@ type Entry struct {
 	PaidOutBy string    `json:"paid_out_by,omitempty"`
 	// PaidOutWith is "cash" or "card" if whoever paid the refund out has said so. Otherwise it was paid out by Method.
 	PaidOutWith string `json:"paid_out_with,omitempty"`
+	// Tax is the tax in Amount; nil if its payment has none. A move to another rate has negative values for the old one.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 // Type says what an entry does.
@@ -48,6 +54,7 @@ const (
 	Kept               Type = "kept" // money for cancelled tickets that is not refunded. Its state is Cancelled if it is returned later
 	Chargeback         Type = "chargeback"
 	ChargebackReversal Type = "chargeback_reversal"
+	TaxAdjustment      Type = "tax_adjustment" // a move has changed the tax, but not the total. Its Amount is 0
 )
 
 // Reason says why an entry was made.
@@ -79,10 +86,30 @@ func New(currency string, entries []Entry) *Ledger {
 	for i := range entries {
 		l.add(&entries[i])
 	}
+	if l.Tax != nil {
+		l.Tax.AddUntaxed(l.Net - l.Tax.Gross)
+	}
 	return l
 }
 
+// Sign returns 1 if the entry adds to its ledger's Net and Tax, -1 if it subtracts from them, and otherwise 0.
+func (e *Entry) Sign() int64 {
+	switch {
+	case e.State == Cancelled || e.Type == Kept:
+		return 0
+	case e.Type == Refund || e.Type == Chargeback:
+		return -1
+	}
+	return 1
+}
+
 func (l *Ledger) add(e *Entry) {
+	if e.Tax != nil {
+		if l.Tax == nil {
+			l.Tax = new(tax.Breakdown)
+		}
+		l.Tax.Add(e.Tax, e.Sign())
+	}
 	if e.State == Cancelled {
 		return
 	}

@@ -1,5 +1,9 @@
 package ledger
 
+import (
+	"github.com/usherhq/usher/engine/tax"
+)
+
 // Preview says what a change of a booking would add to its ledger. Amounts are in minor units of Currency.
 type Preview struct {
 	Currency string `json:"currency,omitempty"` // empty if nothing has a price
@@ -10,4 +14,6 @@ type Preview struct {
 	Covered int64 `json:"covered,omitempty"`
 	// Fees is the part of Refund, Covered and Kept that was paid as fees. Only a cancellation has it.
 	Fees int64 `json:"fees"`
+	// Tax is the tax in Due or in Refund; nil if there is none.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }

@@ -63,9 +63,15 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	b := booking{number: n, voucher: terms.Voucher, tickets: make([]soldTicket, max(len(sold.List), 1))}
 	b.imported = record.Money == inventory.MoneyElsewhere
 	if record.Bundle == 0 {
-		b.sale, b.ledger = billing.SaleOf(v, n), billing.AccountOf(v, n).Ledger
+		var account *billing.Account
+		account, err = billing.TaxedAccountOf(v, n)
+		b.sale, b.ledger = billing.SaleOf(v, n), account.Ledger
 	} else {
 		b.part = partOf(v, record)
+		b.part.tax, err = billing.TaxOfPart(v, n)
+	}
+	if err != nil {
+		return booking{}, err
 	}
 	booked := record.State == inventory.BookingBooked
 	admits := booked && !v.Office.IsCancelled(v.No)

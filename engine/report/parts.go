@@ -20,6 +20,7 @@ import (
 type part struct {
 	group        int    // the group that coordinates the bundle
 	bundle, hold uint32 // the bundle's number in that group, and the hold of this event's part
+	tax          billing.PartTax
 
 	first     catalog.Key // the first event; zero until its group has booked the bundle
 	record    uint32      // the booking in the first event
@@ -134,6 +135,7 @@ func readShares(first txn.View, eventID string, bookings []*booking, from source
 		}
 		account := billing.AccountOf(first, p.record)
 		account.KeepShare(&bundle, p.index, eventID)
+		account.AddTaxOfPart(p.tax)
 		b.sale, b.ledger, p.bookingID = billing.SaleOf(first, p.record), account.Ledger, first.BookingID(p.record)
 	}
 }

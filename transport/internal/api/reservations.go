@@ -109,7 +109,7 @@ func readCounterClaim(c *Request) engine.HoldRequest {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel") // before the body
 	r := readClaim(c)
-	r.AtCounter, r.Channels = true, channels
+	r.AtCounter, r.Channels, r.WaiveFees = true, channels, readWaivedFees(c)
 	return r
 }
 
@@ -117,15 +117,24 @@ func readCounterChange(c *Request) engine.HoldChange {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel")
 	r := readHoldChange(c)
-	r.AtCounter, r.Channels = true, channels
+	if r.AtCounter, r.Channels = true, channels; c.Body().Has("waive_fees") {
+		r.WaiveFees = new(readWaivedFees(c))
+	}
 	return r
 }
 
 func readCounterQuote(c *Request) engine.QuoteRequest {
 	channels := c.Query().Texts("channel")
 	r := readQuote(c)
-	r.AtCounter, r.Channels = true, channels
+	r.AtCounter, r.Channels, r.WaiveFees = true, channels, readWaivedFees(c)
 	return r
+}
+
+func readWaivedFees(c *Request) []string {
+	if body := c.Body(); body.Has("waive_fees") && !body.TakeEmptyList("waive_fees") {
+		return body.Texts("waive_fees")
+	}
+	return nil
 }
 
 func quoteInScope(c *Request, r engine.QuoteRequest) error {

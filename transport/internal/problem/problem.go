@@ -105,6 +105,8 @@ var kinds = []struct {
 	{engine.ErrVoucherTooSmall, Kind{409, "voucher_too_small", "The voucher covers fewer tickets", false}},
 	{engine.ErrTooManyVouchers, Kind{409, "too_many_vouchers", "The event has reached its voucher limit", false}},
 	{engine.ErrTicketsMissing, Kind{409, "tickets_missing", "Some tickets are only sold together with others", false}},
+	{engine.ErrTicketTypeSoldOut, Kind{409, "ticket_type_sold_out", "Too few tickets of this type are left", false}},
+	{engine.ErrTicketTypeNotOnSale, Kind{409, "ticket_type_not_on_sale", "The ticket type is not on sale", false}},
 	{engine.ErrNoPlan, Kind{409, "no_seating_plan", "Best-available search is not supported for this event", false}},
 	{engine.ErrAdmissionRequired, Kind{403, "admission_required", "An admission is required", false}},
 	{engine.ErrAdmissionInvalid, Kind{403, "admission_invalid", "The admission token is not valid", false}},

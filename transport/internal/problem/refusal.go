@@ -28,6 +28,7 @@ func withExtra(p *Problem) *Problem {
 	var declined *engine.PaymentDeclinedError
 	var voucherTooSmall *engine.VoucherTooSmallError
 	var missing *engine.TicketsMissingError
+	var ticketType *engine.TicketTypeError
 	var checkedIn *engine.CheckedInError
 	var exceeded *quota.Error
 	switch err := p.Cause; {
@@ -79,6 +80,8 @@ func withExtra(p *Problem) *Problem {
 		}
 	case errors.As(err, &voucherTooSmall):
 		p.Extra = map[string]any{"event_id": voucherTooSmall.EventID, "limit": voucherTooSmall.Limit}
+	case errors.As(err, &ticketType):
+		p.Extra = ticketTypeFields(ticketType)
 	case errors.As(err, &missing):
 		p.Extra = map[string]any{"event_id": missing.EventID, "ticket_type": missing.TicketType}
 		if len(missing.Rule.Needs) > 0 {
@@ -99,6 +102,19 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"field": "seat_ids"}
 	}
 	return p
+}
+
+func ticketTypeFields(e *engine.TicketTypeError) map[string]any {
+	extra := map[string]any{"event_id": e.EventID, "ticket_type": e.TicketType}
+	switch e.Status {
+	case engine.TypeUpcoming:
+		extra["from"] = e.At.UTC()
+	case engine.TypeEnded:
+		extra["until"] = e.At.UTC()
+	default:
+		extra["left"] = e.Left
+	}
+	return extra
 }
 
 func unavailable(e *engine.SeatsUnavailableError) map[string]any {

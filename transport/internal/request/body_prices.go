@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // MaxUses is how many holds and bookings, or tickets, a voucher can be limited to.
@@ -17,6 +19,7 @@ func readPriceSettings(body *Fields) engine.PriceSettings {
 		ChannelPrices:  named(body, "channel_prices", readChannelPrices),
 		SeatPrices:     named(body, "seat_prices", readSeatPrice),
 		Fees:           named(body, "fees", readFee),
+		Taxes:          named(body, "taxes", readTax),
 		Vouchers:       named(body, "vouchers", Voucher),
 		TicketRules:    named(body, "ticket_rules", readTicketRule),
 		ReservedTypes:  named(body, "reserved_types", readReservedType),
@@ -57,7 +60,26 @@ func readFee(body *Fields) engine.Fee {
 		body.Refuse("per", "is missing: ticket or booking")
 	}
 	fee.Amount, fee.Percent = readAmountOrPercent(body)
+	fee.Only, fee.SkipFree, fee.Taxes = Choice(body, "only", pricing.Online, pricing.Counter), body.Flag("skip_free", false), readOwnTaxes(body)
 	return fee
+}
+
+func readTax(body *Fields) (rate tax.Rate) {
+	if raw := body.Any("percent"); raw == nil {
+		body.Refuse("percent", "is missing")
+	} else if err := rate.Percent.UnmarshalJSON(raw); err != nil {
+		body.Refuse("percent", err.Error())
+	}
+	rate.Included = body.Flag("included", false)
+	return rate
+}
+
+// readOwnTaxes reads the taxes of a fee or a ticket type; nil: it has the event's.
+func readOwnTaxes(body *Fields) *tax.Rates {
+	if rates := tax.Rates(named(body, "taxes", readTax)); rates != nil {
+		return &rates
+	}
+	return nil
 }
 
 // Voucher reads a voucher without its code.
@@ -99,7 +121,10 @@ func readTicketRule(body *Fields) engine.TicketRule {
 }
 
 func readTicketTypeInfo(body *Fields) engine.TicketTypeInfo {
-	return engine.TicketTypeInfo{DisplayName: body.OptionalText("display_name")}
+	return engine.TicketTypeInfo{
+		DisplayName: body.OptionalText("display_name"), Taxes: readOwnTaxes(body), From: body.OptionalText("from"), Until: body.OptionalText("until"),
+		Tickets: int(body.OptionalInteger("tickets", 1, engine.MaxTypeTickets)), Preselect: body.Flag("preselect", false),
+	}
 }
 
 func readReservedType(body *Fields) (r engine.ReservedType) {

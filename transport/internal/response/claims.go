@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -75,28 +76,57 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 		to = appendOptional(to, `"seat_id":`, p.SeatID)
 		to = appendOptional(to, `"area_id":`, p.AreaID)
 		to = appendOptional(to, `"ticket_type":`, p.TicketType)
-		to = append(appendMoney(append(to, `"price":`...), p.Price), "},"...)
+		to = append(appendNonzero(appendMoney(append(to, `"price":`...), p.Price), `,"tax_amount":`, p.TaxAmount), "},"...)
 	}
 	if len(price.Fees) > 0 {
 		to = append(CloseList(to), `,"fees":[`...)
 	}
 	for _, f := range price.Fees {
-		to = appendAmount(to, f.EventID, `"name":`, f.Name, f.Amount)
+		to = appendNonzero(appendAmount(to, f.EventID, `"name":`, f.Name, f.Amount), `,"tax_amount":`, f.TaxAmount)
+		if f.Waived {
+			to = append(to, `,"waived":true`...)
+		}
+		to = append(to, "},"...)
 	}
 	if len(price.Discounts) > 0 {
 		to = append(CloseList(to), `,"discounts":[`...)
 	}
 	for _, d := range price.Discounts {
-		to = appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount)
+		to = append(appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount), "},"...)
+	}
+	if to = CloseList(to); price.Tax != nil {
+		to = appendTax(append(to, `,"tax":`...), price.Tax)
+	}
+	return append(to, '}')
+}
+
+func appendTax(to []byte, b *tax.Breakdown) []byte {
+	to = AppendInt(AppendInt(AppendInt(to, `{"net":`, b.Net), `,"amount":`, b.Amount), `,"gross":`, b.Gross)
+	if to = appendNonzero(to, `,"untaxed":`, b.Untaxed); len(b.Rates) == 0 {
+		return append(to, '}')
+	}
+	to = append(to, `,"rates":[`...)
+	for i := range b.Rates {
+		it := &b.Rates[i]
+		to = it.Percent.Append(append(AppendString(to, `{"name":`, it.Name), `,"percent":`...))
+		to = strconv.AppendBool(append(to, `,"included":`...), it.Included)
+		to = append(AppendInt(AppendInt(to, `,"base":`, it.Base), `,"amount":`, it.Amount), "},"...)
 	}
 	return append(CloseList(to), '}')
 }
 
-// appendAmount appends a fee or a discount, and a comma.
+func appendNonzero(to []byte, field string, n int64) []byte {
+	if n == 0 {
+		return to
+	}
+	return AppendInt(to, field, n)
+}
+
+// appendAmount appends a fee or a discount, without its closing brace.
 func appendAmount(to []byte, eventID, field, name string, amount engine.Money) []byte {
 	to = appendOptional(append(to, '{'), `"event_id":`, eventID)
 	to = AppendString(to, field, name)
-	return append(appendMoney(append(to, `,"amount":`...), amount), "},"...)
+	return appendMoney(append(to, `,"amount":`...), amount)
 }
 
 // appendOptional appends a field and a comma, unless the value is empty.

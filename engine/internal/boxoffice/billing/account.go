@@ -30,7 +30,9 @@ type Account struct {
 	Disputes []dispute.Record
 
 	entries []ledger.Entry
-	byShop  bool // the shop has collected the sale's payment
+	byShop  bool  // the shop has collected the sale's payment
+	trail   trail // these two are zero unless TaxedAccountOf has found tax
+	sources taxSources
 }
 
 // Debt is the part of one payment's refunds that the shop, or the system that a booking was imported from, has yet to pay out.
@@ -39,12 +41,15 @@ type Debt struct {
 	Payout shard.JournalEntry // the entry that settles it
 }
 
-// AccountOf returns the account of a booking. For a booking over several events, call SplitByEvent next.
-func AccountOf(v txn.View, booking uint32) *Account {
+// AccountOf returns the account of a booking, without its tax. For a booking over several events, call SplitByEvent next.
+func AccountOf(v txn.View, booking uint32) *Account { return new(Account).build(v, booking) }
+
+func (a *Account) build(v txn.View, booking uint32) *Account {
 	ev := v.Inventory()
 	sale := paymentOf(v, booking, ledger.Sale)
-	a := &Account{Method: sale.entry.Method, Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
+	a.Method, a.Currency, a.Amount, a.State, a.byShop = sale.entry.Method, sale.Currency, sale.entry.Amount, sale.Money, sale.byShop
 	a.addPayment(v, &sale, true)
+	a.addAdjustments(sale.entry)
 	spent := v.Seats().ExtraPayments(v.No, booking) // the payments for moves that were carried out
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
 		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
@@ -140,6 +145,7 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 		return
 	}
 	first := p.entry
+	first.Tax, p.entry.Tax = a.taxOfPayment(p.number)
 	if first.Reason == ledger.Sale {
 		first.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, p.number)).Voucher
 	}
@@ -154,11 +160,12 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 		next.Reason, next.Amount, next.At = reasons[e.Reason], e.Amount, localtime.FromLog(e.At)
 		switch e.Kind {
 		case shard.JournalKept:
-			next.Type, next.State = ledger.Kept, ledger.Succeeded
+			next.Type, next.State, next.Tax = ledger.Kept, ledger.Succeeded, a.taxOfNext(p.number)
 			r.entries = append(r.entries, next)
 		case shard.JournalTender:
 			methodThen = tenders[e.Reason]
 		case shard.JournalRefund:
+			next.Tax = a.taxOfNext(p.number)
 			r.add(next, p.byShop || p.Money == inventory.MoneyElsewhere)
 		case shard.JournalPayout:
 			r.payOut(e, methodThen)

@@ -2,8 +2,8 @@
 // (ticket types, voucher and channel), so both are computed from the price list that the hold was made with. Package pricing has
 // the arithmetic. A code is a seat's number, or an area with a count: see inventory.SplitCode.
 //
-// account.go builds the ledger of a booking, reprice.go prices an exchange, and orders.go validates what a shop stores with a
-// booking. The amount of a refund is computed in bookings/refund.go.
+// account.go builds the ledger of a booking, and tax_ledger.go adds its tax. reprice.go prices an exchange, and orders.go validates
+// what a shop stores with a booking. The amount of a refund is computed in bookings/refund.go.
 package billing
 
 import (
@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -43,7 +44,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 		}
 	}
 	assignTypes(places, s.codes, terms.Types)
-	s.Bill = priceOn(list.List, places, &terms.HoldTerms)
+	s.Bill = priceOn(list.For(&terms.HoldTerms), places, &terms.HoldTerms)
 	if list.Chart != ref.Chart { // seats may have got other ids since
 		for i, code := range s.codes {
 			if no, _, ok := inventory.SplitCode(code); ok {
@@ -179,6 +180,7 @@ func Add(total payment.Money, price *pricing.Price, eventID string, b *pricing.B
 		price = new(pricing.Price)
 	}
 	total.Amount += b.Amount.Amount
+	price.Tax = tax.Sum(total.Amount, price.Tax, b.Tax)
 	if b.Amount.Currency != "" {
 		total.Currency = b.Amount.Currency
 	}

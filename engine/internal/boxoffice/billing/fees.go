@@ -3,20 +3,19 @@ package billing
 import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Fees returns the fees in the amount of each ticket, and the fees per booking that were neither refunded nor kept. terms are those
-// of the sale.
+// Fees returns the fees in the amount of each ticket, and the fees per booking that were neither refunded nor kept. Both include
+// their taxes. terms are those of the sale.
 func Fees(v txn.View, booking uint32, tickets boxoffice.TicketList, terms *boxoffice.PriceTerms) (perTicket []int64, perBooking int64, _ error) {
 	b, perTicket := v.Inventory().Booking(booking), make([]int64, len(tickets))
-	pricesAtSale, err := v.PricesAt(terms.Hold)
-	if err != nil || len(pricesAtSale.Fees) == 0 || b.Money == inventory.MoneyElsewhere {
+	c, err := ChargesOf(v, booking, terms)
+	if err != nil || len(c.Fees) == 0 {
 		return perTicket, 0, err
 	}
-	p, ticketsTotal := Pricer{list: pricesAtSale.List}, int64(0)
+	ticketsTotal := int64(0)
 	for i, t := range tickets {
-		perTicket[i], ticketsTotal = t.Amount-p.withoutFees(t.Amount), ticketsTotal+t.Amount
+		perTicket[i], ticketsTotal = t.Amount-c.withoutFees(&t), ticketsTotal+t.Amount
 	}
 	if b.Bundle != 0 { // a multi-event booking: its tickets never change, and FeesPaid would count the money of all events
 		return perTicket, max(b.Amount-ticketsTotal, 0), nil
@@ -41,16 +40,9 @@ func FeesPaid(v txn.View, booking uint32, tickets boxoffice.TicketList) int64 {
 // BarePrice returns what some tickets of a booking cost without the fees per ticket. An imported ticket's fees are unknown, so
 // its whole amount counts.
 func BarePrice(v txn.View, booking uint32, tickets boxoffice.TicketList) (sum int64, err error) {
-	p, err := NewPricer(v, booking, v.Office.SoldAs(v.No, booking))
-	if err != nil {
-		return 0, err
+	c, err := ChargesOf(v, booking, TermsOfSale(v, booking))
+	for i := range tickets {
+		sum += c.withoutFees(&tickets[i])
 	}
-	for _, t := range tickets {
-		if p.foreign {
-			sum += t.Amount
-		} else {
-			sum += p.withoutFees(t.Amount)
-		}
-	}
-	return sum, nil
+	return sum, err
 }

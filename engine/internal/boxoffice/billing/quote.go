@@ -32,12 +32,15 @@ func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string
 
 // HasRisen reports whether a hold's total, or any of its places, would cost more in a hold that is made now with the terms next. A place
 // that got cheaper does not make up for another, since the change may drop it. The hold's voucher counts only if next keeps it.
-func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms) (bool, error) {
+func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, atCounter bool) (bool, error) {
 	oldTerms := v.Office.PriceTerms(v.No, hold.Number)
 	newTerms := oldTerms
 	if newTerms.Hold, newTerms.Discount = nextHold, next.Discount; oldTerms.Voucher != next.Voucher {
-		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types}
+		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types, Counter: oldTerms.Counter}
 		newTerms.HoldTerms = oldTerms.HoldTerms
+	}
+	if newTerms.Counter = next.Counter; atCounter { // staff choose the fees themselves
+		oldTerms.Counter = next.Counter
 	}
 	oldSale, err := Compute(v.Event, hold.Seats, &oldTerms)
 	if err != nil {

@@ -5,16 +5,18 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Pricer works out what the tickets of a booking would cost with other places or types: at today's prices, with the fees and the
-// voucher of its sale.
+// Pricer works out what the tickets of a booking would cost with other places or types: at today's prices, with the fees, the
+// taxes and the voucher of its sale.
 type Pricer struct {
-	list  *pricing.List
+	today *pricing.List
+	list  Charges // those of the sale, or today's if foreign
 	chart *chart.Index
 	terms boxoffice.PriceTerms
 	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
@@ -29,14 +31,23 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Pricer{list: v.Prices.List, chart: v.Chart, terms: terms}
+	p := &Pricer{today: v.Prices.List, list: Charges{v.Prices.List}, chart: v.Chart, terms: terms}
 	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || pricesAtSale.Currency != v.Prices.Currency
-	if pricesAtSale != v.Prices && !p.foreign {
-		s := *v.Prices.Settings
-		s.Fees, s.Vouchers, s.AnyAmount = pricesAtSale.Fees, pricesAtSale.Vouchers, pricesAtSale.AnyAmount
-		p.list = s.List()
+	if !p.foreign {
+		p.list = Charges{pricesAtSale.For(&terms.HoldTerms)}
 	}
 	return p, nil
+}
+
+// CheckTypes rejects an exchange to a ticket type whose taxes the booking cannot have, because they were unknown at its sale.
+func (p *Pricer) CheckTypes(before, after boxoffice.TicketList) error {
+	for i, t := range after {
+		_, ownTaxes := p.today.TypeTaxes[t.Type]
+		if _, known := p.list.TicketTypes[t.Type]; ownTaxes && !known && t.Type != "" && t.Type != before[i].Type && p.list.Taxed() {
+			return input.Invalid("ticket_types", "%s has taxes of its own, and was added after this sale, whose rates the booking keeps. Cancel the ticket and sell it again", t.Type)
+		}
+	}
+	return nil
 }
 
 // Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
@@ -48,15 +59,17 @@ func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ 
 	for i := range after {
 		if price, differs := p.newPrice(&before[i], &after[i], p.channels[i]); differs {
 			prices[i] = price
+		} else if old, t := &before[i], &after[i]; t.Type != old.Type && !p.foreign && p.list.Taxed() { // the type may have other taxes
+			t.Amount = p.list.amountOf(p.list.priceIn(old.Amount, old.Type), t.Type)
+			t.Off = p.list.amountOf(p.usualPrice(old), t.Type) - t.Amount
 		}
 	}
 	switch {
 	case len(prices) == 0:
-		return after, 0
 	case p.foreign: // such a booking paid no fees per booking, so none may be refunded
 		p.keepDiscounts(before, after, prices)
 	default:
-		p.applyVoucher(after, prices)
+		p.applyVoucher(after, prices, p.voucherLeft(before))
 		more = max(p.bookingFees(after)-p.bookingFees(before), -feesPaid)
 	}
 	for i := range after {
@@ -79,7 +92,7 @@ func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannel
 func (p *Pricer) priceOf(t *boxoffice.Ticket, channel string) int64 {
 	places := AppendPlaces(nil, p.chart, []uint32{t.Seat})
 	places[0].Type, places[0].Channel = t.Type, channel
-	return p.list.Price(places, "").Places[0].Price.Amount
+	return p.today.Price(places, "").Places[0].Price.Amount
 }
 
 // keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even
@@ -87,14 +100,14 @@ func (p *Pricer) priceOf(t *boxoffice.Ticket, channel string) int64 {
 func (p *Pricer) keepDiscounts(before, after boxoffice.TicketList, prices map[int]int64) {
 	for i, price := range prices {
 		t := &after[i]
-		t.Off = max(t.Off, p.withFees(p.priceOf(&before[i], ""))-t.Amount)
-		t.Amount = max(p.withFees(price)-t.Off, 0)
+		t.Off = max(t.Off, p.list.amountOf(p.priceOf(&before[i], ""), before[i].Type)-t.Amount)
+		t.Amount = max(p.list.amountOf(price, t.Type)-t.Off, 0)
 	}
 }
 
 // applyVoucher gives some tickets new prices, less their share of the sale's voucher. A voucher for a fixed amount is spread
 // over all valid tickets again.
-func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64) {
+func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64, voucher pricing.Voucher) {
 	var valid []int // in the order of a sale, which decides how a discount is rounded
 	for i := range tickets {
 		if !tickets[i].Ended {
@@ -106,15 +119,15 @@ func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64
 	for n, i := range valid {
 		price, isNew := prices[i]
 		if usual[n] = price; !isNew {
-			usual[n] = p.withoutFees(tickets[i].Amount + tickets[i].Off)
+			usual[n] = p.usualPrice(&tickets[i])
 		}
 	}
-	voucher, discounted := p.voucherLeft(tickets), slices.Clone(usual)
+	discounted := slices.Clone(usual)
 	p.list.Deduct(&voucher, discounted)
 	for n, i := range valid {
 		if _, isNew := prices[i]; isNew || voucher.Amount != nil {
-			tickets[i].Amount = p.withFees(discounted[n])
-			tickets[i].Off = p.withFees(usual[n]) - tickets[i].Amount
+			tickets[i].Amount = p.list.amountOf(discounted[n], tickets[i].Type)
+			tickets[i].Off = p.list.amountOf(usual[n], tickets[i].Type) - tickets[i].Amount
 		}
 	}
 }
@@ -130,7 +143,7 @@ func (p *Pricer) voucherLeft(tickets boxoffice.TicketList) pricing.Voucher {
 	}
 	var ofValid, ofEnded int64
 	for _, t := range tickets {
-		if share := p.withoutFees(t.Amount+t.Off) - p.withoutFees(t.Amount); t.Ended {
+		if share := p.usualPrice(&t) - p.list.priceIn(t.Amount, t.Type); t.Ended {
 			ofEnded += share
 		} else {
 			ofValid += share
@@ -143,31 +156,30 @@ func (p *Pricer) voucherLeft(tickets boxoffice.TicketList) pricing.Voucher {
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}
 }
 
-// bookingFees returns the fees per booking on some tickets. Those that have ended count, because their fees were not refunded.
+// bookingFees returns the fees per booking on some tickets, with their taxes.
 func (p *Pricer) bookingFees(tickets boxoffice.TicketList) int64 {
-	sum := int64(0)
-	for _, t := range tickets {
-		sum += p.withoutFees(t.Amount)
-	}
-	_, fees := p.list.FeesOn(sum)
-	return fees
+	return p.list.Gross(p.list.bookingLines(tickets)...)
 }
 
-// withFees adds the fees per ticket to a price.
-func (p *Pricer) withFees(price int64) int64 {
-	fees, _ := p.list.FeesOn(price)
-	return price + fees
-}
+// usualPrice returns a ticket's price before its discount.
+func (p *Pricer) usualPrice(t *boxoffice.Ticket) int64 { return p.list.priceIn(t.Amount+t.Off, t.Type) }
 
-// withoutFees is the inverse of withFees, which is strictly increasing.
-func (p *Pricer) withoutFees(amount int64) int64 {
-	low, high := int64(0), amount
-	for low < high {
-		if middle := low + (high-low)/2; p.withFees(middle) < amount {
-			low = middle + 1
-		} else {
-			high = middle
+// TaxNote returns ChangeTickets.Tax for the results of Reprice. The tax of foreign tickets is unknown, so only a surcharge has one,
+// in the proportion of the new tickets.
+func (p *Pricer) TaxNote(before, after boxoffice.TicketList, more int64) string {
+	var change pool
+	switch {
+	case !p.list.Taxed():
+	case !p.foreign:
+		change = p.list.poolOf(after, true)
+		change.add(p.list.poolOf(before, true), -1)
+	case more > 0:
+		for i := range after {
+			if after[i].Amount > before[i].Amount {
+				change.add(p.list.poolOf(after[i:i+1], false), 1)
+			}
 		}
+		change = change.take(more)
 	}
-	return low
+	return change.note()
 }

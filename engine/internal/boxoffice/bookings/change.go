@@ -100,7 +100,7 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if err := p.checkRules(cmd.After(v.Office, v.Now, p.tickets.List)); err != nil {
 		return nil, err
 	}
-	if out.Command = cmd; p.positional {
+	if out.Command = cmd; p.positional && cmd.Tax == "" {
 		out.Command = p.asPositional(cmd)
 	}
 	return out, nil

@@ -20,8 +20,24 @@ func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 		return p.priceCancellation(cmd)
 	case boxoffice.ActionExchange:
 		return p.priceExchange(cmd)
+	case boxoffice.ActionGiveBack:
+		return p.noteTax(cmd)
 	}
 	return nil
+}
+
+// noteTax records the tax that was charged on the tickets that the command ends.
+func (p *planner) noteTax(cmd *boxoffice.ChangeTickets) (err error) {
+	cmd.Tax, err = billing.TaxNote(p.View, p.Booking, changedBy(cmd, p.tickets.List))
+	return err
+}
+
+// changedBy returns the tickets that a command names, as they are before it.
+func changedBy(cmd *boxoffice.ChangeTickets, all boxoffice.TicketList) (tickets boxoffice.TicketList) {
+	for _, c := range cmd.Changes {
+		tickets = append(tickets, all[c.Index])
+	}
+	return tickets
 }
 
 // priceCancellation refunds what was paid for the cancelled tickets, less what the organizer keeps. The fees per booking are
@@ -33,6 +49,8 @@ func (p *planner) priceCancellation(cmd *boxoffice.ChangeTickets) (err error) {
 	refund := cmd.Refund
 	if endsBooking(p.View, p.Booking, p.tickets.List, len(cmd.Changes)) {
 		refund = billing.WholeBooking
+	} else if err := p.noteTax(cmd); err != nil {
+		return err
 	}
 	cmd.Keep, err = billing.ToKeep(p.View, p.Booking, refund, p.Keep, p.KeepAll)
 	cmd.Refund = max(cmd.Refund-cmd.Keep, 0)
@@ -48,6 +66,9 @@ func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
 	}
 	before, b := p.tickets.List, p.Inventory().Booking(p.Booking)
 	after := cmd.After(p.Office, p.Now, before)
+	if err := pricer.CheckTypes(before, after); err != nil {
+		return err
+	}
 	taken := p.openChannel(cmd, after)
 	pricer.SetChannels(p.Inventory(), b.Hold, before, after, cmd.Channel, taken)
 	after, more := pricer.Reprice(before, after, billing.FeesPaid(p.View, p.Booking, before))
@@ -55,6 +76,7 @@ func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
 		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid.Currency, p.Prices.Currency)
 	}
 	cmd.Changes = boxoffice.ChangedTickets(before, after, cmd.Changes)
+	cmd.Tax = pricer.TaxNote(before, after, more)
 	if cmd.Refund = max(-more, 0); more > 0 {
 		cmd.Payment = p.Payment
 		cmd.Payment.Amount, cmd.Payment.TTL = more, int64(p.Settings.HoldSeconds)*1000

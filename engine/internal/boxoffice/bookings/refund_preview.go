@@ -10,32 +10,37 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Preview returns what a planned cancellation or exchange would refund, keep or charge.
-func Preview(v txn.View, plan *PlannedChange) (ledger.Preview, error) {
-	p := ledger.Preview{Currency: currencyOf(v, plan.Booking), Due: plan.Payment.Amount, Refund: plan.Refund, Kept: plan.Keep}
-	if plan.Action != boxoffice.ActionCancel {
-		offsetChargebacks(v, plan.Booking, &p)
-		return p, nil
+func Preview(v txn.View, plan *PlannedChange) (p ledger.Preview, err error) {
+	p = ledger.Preview{Currency: currencyOf(v, plan.Booking), Due: plan.Payment.Amount, Refund: plan.Refund, Kept: plan.Keep}
+	if plan.Action == boxoffice.ActionCancel {
+		if err := addFees(v, plan, &p); err != nil {
+			return p, err
+		}
 	}
+	offsetChargebacks(v, plan.Booking, &p)
+	p.Tax, err = billing.TaxOfChange(v, plan.Booking, plan.Tax, plan.Keep, p.Refund)
+	return p, err
+}
+
+// addFees completes the preview of a cancellation.
+func addFees(v txn.View, plan *PlannedChange, p *ledger.Preview) error {
 	all, err := billing.Tickets(v, plan.Booking)
 	if err != nil {
-		return p, err
+		return err
 	}
-	var ended boxoffice.TicketList
-	for _, c := range plan.Changes {
-		ended = append(ended, all.List[c.Index])
-	}
+	ended := changedBy(&plan.ChangeTickets, all.List)
 	if left := v.Seats().Refundable(v.No, plan.Booking) - p.Kept; p.Refund > left || endsBooking(v, plan.Booking, all.List, len(ended)) {
 		p.Refund = left // the booking ends with its last ticket, and its own fees are refunded too
 	}
 	bare, err := billing.BarePrice(v, plan.Booking, ended)
 	p.Fees = max(p.Refund+p.Kept-bare, 0)
-	offsetChargebacks(v, plan.Booking, &p)
-	return p, err
+	return err
 }
 
 // offsetChargebacks moves the money that a chargeback has already returned from Refund and Kept to Covered. Like
@@ -67,6 +72,7 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.
 		return ledger.Preview{}, err
 	}
 	fees := p.Refund + p.Covered + p.Kept
+	earlier := int64(0) // the amounts of the earlier events of a multi-event booking
 	err = records.EachPart(ctx, records.Ref{Event: ref, Number: r.Booking}, func(v txn.View, booking uint32) error {
 		all, err := billing.Tickets(v, booking)
 		if err != nil {
@@ -75,11 +81,21 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.
 		unrefunded := append(boxoffice.TicketList(nil), all.List.Valid()...)
 		for _, listing := range v.Office.Resales(v.No, booking) {
 			if listing.Status == boxoffice.ResaleOpen {
-				unrefunded = append(unrefunded, boxoffice.Ticket{Amount: listing.Amount})
+				unrefunded = append(unrefunded, boxoffice.Ticket{Type: listing.Type, Amount: listing.Amount})
 			}
 		}
 		bare, err := billing.BarePrice(v, booking, unrefunded)
-		fees -= bare
+		if fees -= bare; err != nil {
+			return err
+		}
+		kept, refund := p.Kept, p.Refund
+		if b := v.Inventory().Booking(booking); b.Bundle != 0 { // the events' shares are used up in order, as in the ledger
+			within := func(amount int64) int64 { return min(max(amount-earlier, 0), b.Amount) }
+			kept, refund = within(p.Covered+p.Kept)-within(p.Covered), b.Amount-within(p.Covered+p.Kept)
+			refund, earlier = min(refund, p.Refund), earlier+b.Amount
+		}
+		part, err := billing.TaxOfChange(v, booking, "", kept, refund)
+		p.Tax = tax.Sum(p.Refund, p.Tax, part)
 		return err
 	})
 	p.Fees = max(fees, 0)

@@ -211,11 +211,8 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // now, so that no guest has to write to the log
 		return err
 	}
-	if set.IDSuffix != 0 {
-		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
-	}
-	if _, named := set.TicketTypeInfo[""]; named { // an older node would reject every later change of the event
-		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "names for the base ticket type")
+	if what := set.NeedsVersion17(); what != "" {
+		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, what)
 	}
 	if what := set.NeedsVersion16(); what != "" {
 		return m.Replicas.AwaitVersion(ctx, raftfsm.Version16, what)
@@ -226,7 +223,7 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 // holdLimits returns the limits on holds to store with an event. During an upgrade it returns none, unless they limit a hold's
 // lifetime, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
-	if l := set.HoldLimits(); l.Life != 0 || m.Replicas.Supports(raftfsm.Version16) {
+	if l := set.LimitsToStore(); l.Life != 0 || l.Types != nil || m.Replicas.Supports(raftfsm.Version16) {
 		return l
 	}
 	return inventory.HoldLimits{}

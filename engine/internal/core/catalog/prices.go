@@ -21,10 +21,11 @@ type PriceList struct {
 	// NeedsTerms means that a price depends on more than the seat, so every claim must carry its ticket types and voucher.
 	NeedsTerms bool
 	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
+	TypeLimits inventory.TypeLimits
 }
 
 func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
-	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c}
+	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c, TypeLimits: s.TypeLimits()}
 	p.Currency, p.NeedsTerms = p.List.Currency(), !p.OnlyByPlace()
 	if p.Currency == "" || p.NeedsTerms {
 		return p
@@ -39,6 +40,14 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 		}
 	}
 	return p
+}
+
+// For returns the list with the fees that apply to a hold.
+func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
+	if t.Counter == nil {
+		return p.List
+	}
+	return p.AtCounter(t.Counter.Waived)
 }
 
 // pastPrices caches the price lists of an event's earlier settings. Each is built on first use.

@@ -226,7 +226,7 @@ func IsRefusal(err error) bool {
 	for _, refusal := range []error{
 		inventory.ErrSeatsUnavailable, inventory.ErrVersionConflict, inventory.ErrLimitExceeded, inventory.ErrOrphanSeats, inventory.ErrNotOnSale,
 		inventory.ErrPartOfWhole, inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
-		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall,
+		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall, boxoffice.ErrTypeNotOnSale, boxoffice.ErrTypeSoldOut,
 	} {
 		if errors.Is(err, refusal) {
 			return true

@@ -17,7 +17,7 @@ import (
 // onlyByCategory reports whether only Prices decide what places cost.
 func (s *Settings) onlyByCategory() bool {
 	p := &s.PriceSettings
-	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules) == 0
+	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules)+len(p.Taxes)+len(s.typeTaxes()) == 0
 }
 
 // clonePrices returns a copy whose maps the caller may change, but not what is in them.
@@ -25,7 +25,7 @@ func clonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 	return eventspec.PriceSettings{
 		TicketTypes: maps.Clone(p.TicketTypes), ChannelPrices: maps.Clone(p.ChannelPrices), SeatPrices: maps.Clone(p.SeatPrices),
 		Fees: maps.Clone(p.Fees), Vouchers: maps.Clone(p.Vouchers), TicketRules: maps.Clone(p.TicketRules), ReservedTypes: maps.Clone(p.ReservedTypes),
-		TicketTypeInfo: maps.Clone(p.TicketTypeInfo),
+		TicketTypeInfo: maps.Clone(p.TicketTypeInfo), Taxes: maps.Clone(p.Taxes),
 	}
 }
 
@@ -33,7 +33,7 @@ func clonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 func (s *Settings) Pricing() *pricing.Settings {
 	return &pricing.Settings{
 		Prices: s.Prices, TicketTypes: s.TicketTypes, ChannelPrices: s.ChannelPrices, SeatPrices: s.SeatPrices, Fees: s.Fees,
-		Vouchers: s.Vouchers, TicketRules: s.TicketRules, AnyAmount: !s.Rounded,
+		Vouchers: s.Vouchers, TicketRules: s.TicketRules, Taxes: s.Taxes, TypeTaxes: s.typeTaxes(), AnyAmount: !s.Rounded,
 	}
 }
 

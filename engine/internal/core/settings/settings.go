@@ -67,6 +67,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		checkLimits(s.Limits),
 		s.fillRoom(),
 		s.fillCheckout(),
+		s.fillTypeLimits(),
 	)
 }
 
@@ -197,6 +198,29 @@ func (s *Settings) NeedsVersion16() string {
 		return "unpublished events"
 	case len(s.ReservedTypes) > 0:
 		return "reserved ticket types"
+	}
+	return ""
+}
+
+// NeedsVersion17 is like NeedsVersion16, for the next cluster version. It leaves out the settings for guests.
+func (s *Settings) NeedsVersion17() string {
+	for name, t := range s.TicketTypeInfo {
+		if t != (eventspec.TicketTypeInfo{DisplayName: t.DisplayName}) {
+			return "ticket types with taxes, dates, a cap or preselect"
+		} else if name == "" { // an older node would reject every later change of the event
+			return "names for the base ticket type"
+		}
+	}
+	for _, fee := range s.Fees {
+		if fee.Only != "" || fee.SkipFree || fee.Taxes != nil {
+			return "fees with only, skip_free or taxes"
+		}
+	}
+	switch {
+	case s.IDSuffix != 0:
+		return "events with id_suffix"
+	case len(s.Taxes) > 0:
+		return "taxes"
 	}
 	return ""
 }

@@ -12,20 +12,37 @@ import (
 
 // NormalizeVoucherEnd replaces a voucher's ValidUntil, as it was typed, by its stored form. path prefixes field names in errors.
 func (s *Settings) NormalizeVoucherEnd(v *pricing.Voucher, path string) error {
-	if v.ValidUntil == "" {
+	return s.normalizeTime(&v.ValidUntil, path+"valid_until", true)
+}
+
+// normalizeTime replaces the start or the end of a period, as it was typed, by its stored form. A date includes that day.
+func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
+	if *text == "" {
 		return nil
 	}
-	end, err := time.Parse(time.DateOnly, strings.TrimSpace(v.ValidUntil))
+	at, err := time.Parse(time.DateOnly, strings.TrimSpace(*text))
 	if err == nil {
-		end = localtime.NextDay(end, localtime.Zone(s.Timezone))
-	} else if end, err = localtime.Parse(v.ValidUntil, s.Timezone); err != nil {
-		return input.Invalid(path+"valid_until", "%q %v. A date such as 2026-12-01 includes that day", v.ValidUntil, err)
+		if !isEnd {
+			at = at.AddDate(0, 0, -1)
+		}
+		at = localtime.NextDay(at, localtime.Zone(s.Timezone))
+	} else if at, err = localtime.Parse(*text, s.Timezone); err != nil {
+		return input.Invalid(field, "%q %v. A date such as 2026-12-01 includes that day", *text, err)
 	}
-	if year := s.Local(end).Year(); year < 2000 || year > 9999 {
-		return input.Invalid(path+"valid_until", "%q does not end between the years 2000 and 9999. For no end, leave it out", v.ValidUntil)
+	if year := s.Local(at).Year(); year < 2000 || year > 9999 {
+		return input.Invalid(field, "%q is not between the years 2000 and 9999. For no limit, leave it out", *text)
 	}
-	v.ValidUntil = s.VoucherEnd(end.UnixMilli())
+	*text = s.VoucherEnd(at.UnixMilli())
 	return nil
+}
+
+// storedTime returns a result of normalizeTime in unix ms; 0 if it is empty.
+func storedTime(text string) int64 {
+	if text == "" {
+		return 0
+	}
+	at, _ := time.Parse(time.RFC3339, text)
+	return at.UnixMilli()
 }
 
 // VoucherEnd returns the stored form of an end in unix ms: RFC 3339, with the offset of the event's time zone. 0 means no end.
@@ -38,12 +55,7 @@ func (s *Settings) VoucherEnd(end int64) string {
 
 // VoucherLimits returns the limits of a stored voucher in the form of the log.
 func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
-	l := boxoffice.VoucherLimits{Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
-	if v.ValidUntil != "" {
-		end, _ := time.Parse(time.RFC3339, v.ValidUntil) // NormalizeVoucherEnd has written it
-		l.Until = end.UnixMilli()
-	}
-	return l
+	return boxoffice.VoucherLimits{Until: storedTime(v.ValidUntil), Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
 }
 
 // normalizeVouchers gives the vouchers their stored form, in a new map.

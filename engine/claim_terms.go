@@ -1,0 +1,100 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// makeTerms makes the terms (ticket types, voucher, fees) of part i, if it needs any. It rejects what the event's current settings do
+// not allow. oldBill is the bill of the hold that is being changed, or nil.
+func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
+	p := &c.parts[i]
+	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 {
+		return err
+	}
+	if m := c.memory(); i == 0 {
+		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
+		p.terms = &m.terms
+	} else {
+		p.terms = new(boxoffice.EventTerms)
+	}
+	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
+	if r.AtCounter || len(r.WaiveFees) > 0 {
+		if err := c.setCounterFees(ctx, p, r); err != nil {
+			return err
+		}
+	}
+	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill}
+	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
+		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
+			return err
+		}
+	}
+	return b.build(int(p.people))
+}
+
+// termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
+func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
+	for i := range c.parts {
+		if p := &c.parts[i]; p.terms != nil && p.ref.Group == group {
+			if t == nil {
+				t = &c.memory().allTerms
+				t.Events = c.more.fewTerms[:0]
+			}
+			t.Events = append(t.Events, *p.terms)
+		}
+	}
+	return t
+}
+
+// setCounterFees gives a part the fees of a sale at the counter. If they are those of an online sale, the terms stay as nodes before
+// shard.TaxVersion know them.
+func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest) error {
+	if c.slab != nil {
+		return errMustWait // ctx is not the caller's
+	}
+	if !r.AtCounter || !identityFrom(ctx).May(access.Run) {
+		if len(r.WaiveFees) > 0 {
+			return input.Invalid("waive_fees", "is only for sales at the counter")
+		}
+		return nil
+	}
+	for _, name := range r.WaiveFees {
+		known := slices.ContainsFunc(c.parts, func(q claimPart) bool { return hasFee(q.ref, name) })
+		if problem, ok := errors.AsType[*pricing.Problem](p.ref.Prices.CheckFee("", name)); ok && !known {
+			return input.Invalid("waive_fees", "%s", problem.What)
+		}
+	}
+	sale, differs := new(boxoffice.CounterSale), false
+	for _, name := range input.SortedKeys(p.ref.Prices.Fees) {
+		if differs = differs || p.ref.Prices.Fees[name].Only != ""; slices.Contains(r.WaiveFees, name) {
+			sale.Waived, differs = append(sale.Waived, name), true
+		}
+	}
+	if !differs {
+		return nil
+	}
+	p.terms.Counter = sale
+	return c.e.replicas.AwaitVersion(ctx, shard.TaxVersion, "waived fees")
+}
+
+func hasFee(ref *catalog.Event, name string) bool {
+	_, has := ref.Prices.Fees[name]
+	return has
+}
+
+// waivedFees returns the fees that a hold's terms waive, and that its event still has, ascending.
+func waivedFees(ref *catalog.Event, t *boxoffice.HoldTerms) []string {
+	if t.Counter == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(t.Counter.Waived), func(name string) bool { return !hasFee(ref, name) })
+}

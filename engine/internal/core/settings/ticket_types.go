@@ -1,0 +1,76 @@
+package settings
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// MaxTypeTickets is the largest cap of a ticket type.
+const MaxTypeTickets = 100_000_000
+
+func isLimited(t *eventspec.TicketTypeInfo) bool {
+	return t.From != "" || t.Until != "" || t.Tickets != 0
+}
+
+// fillTypeLimits rejects invalid dates and caps of ticket types, and gives the dates their stored form, in a new map.
+func (s *Settings) fillTypeLimits() error {
+	s.TicketTypeInfo = maps.Clone(s.TicketTypeInfo)
+	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
+		t, field := s.TicketTypeInfo[name], "ticket_type_info."+name
+		if name == "" && (isLimited(&t) || t.Preselect) {
+			return input.Invalid(field, "is the base type, which is on sale whenever the event is: it cannot have from, until, tickets or preselect")
+		}
+		if err := cmp.Or(
+			s.normalizeTime(&t.From, field+".from", false), s.normalizeTime(&t.Until, field+".until", true),
+			input.InRange(field+".tickets", cmp.Or(t.Tickets, 1), 1, MaxTypeTickets),
+		); err != nil {
+			return err
+		}
+		if t.Until != "" && storedTime(t.Until) <= storedTime(t.From) {
+			return input.Invalid(field+".until", "%s is not after from, %s", t.Until, t.From)
+		}
+		s.TicketTypeInfo[name] = t
+	}
+	if n := len(s.TypeLimits()); n > inventory.MaxLimitedTypes {
+		return input.Invalid("ticket_type_info", "%d types have dates or a cap, but the maximum is %d", n, inventory.MaxLimitedTypes)
+	}
+	return nil
+}
+
+// TypeLimits returns the dates and caps of ticket types in the log's form, in the order of their names.
+func (s *Settings) TypeLimits() (limits inventory.TypeLimits) {
+	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
+		if t := s.TicketTypeInfo[name]; isLimited(&t) {
+			limits = append(limits, inventory.TypeLimit{Name: name, From: storedTime(t.From), Until: storedTime(t.Until), Tickets: uint32(t.Tickets)})
+		}
+	}
+	return limits
+}
+
+// LimitsToStore returns HoldLimits with TypeLimits, which are too costly to compute for each claim.
+func (s *Settings) LimitsToStore() inventory.HoldLimits {
+	l := s.HoldLimits()
+	if types := s.TypeLimits(); len(types) > 0 {
+		l.Types = &types
+	}
+	return l
+}
+
+// typeTaxes returns the taxes of the ticket types that have their own; nil: none has.
+func (s *Settings) typeTaxes() (all map[string]tax.Rates) {
+	for name, t := range s.TicketTypeInfo {
+		if t.Taxes == nil {
+			continue
+		}
+		if all == nil {
+			all = make(map[string]tax.Rates)
+		}
+		all[name] = *t.Taxes
+	}
+	return all
+}

@@ -1,0 +1,122 @@
+package engine
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// MaxTypeTickets is the largest TicketTypeInfo.Tickets.
+const MaxTypeTickets = settings.MaxTypeTickets // 100,000,000
+
+// TicketTypeStatus says whether a ticket type can be had.
+type TicketTypeStatus string
+
+// The states of a ticket type. The dates take precedence over the cap.
+const (
+	TypeUpcoming TicketTypeStatus = "upcoming"
+	TypeOnSale   TicketTypeStatus = "on_sale"
+	TypeSoldOut  TicketTypeStatus = "sold_out" // until a hold ends unpaid, or a ticket is cancelled
+	TypeEnded    TicketTypeStatus = "ended"
+)
+
+// TicketTypeState is the state of a ticket type with dates or a cap.
+type TicketTypeState struct {
+	Status TicketTypeStatus `json:"status"`
+	Left   *int             `json:"left,omitempty"` // of TicketTypeInfo.Tickets; nil: the type has no cap
+}
+
+// typeStates returns the states of those limited types that are in visible; nil: there are none.
+func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[string]TicketTypeState) {
+	issued := v.Office.TicketsIssued(v.No)
+	for i, limit := range v.Inventory().TypeLimits() {
+		if _, ok := visible[limit.Name]; !ok {
+			continue
+		}
+		s := TicketTypeState{Status: statusByDates(&limit, v.Now)}
+		if limit.Tickets > 0 {
+			if s.Left = new(max(int(limit.Tickets)-int(issued[i]), 0)); *s.Left == 0 && s.Status == TypeOnSale {
+				s.Status = TypeSoldOut
+			}
+		}
+		if states == nil {
+			states = make(map[string]TicketTypeState)
+		}
+		states[limit.Name] = s
+	}
+	return states
+}
+
+// statusByDates returns a type's status at now, in unix ms, if it is not sold out.
+func statusByDates(limit *inventory.TypeLimit, now int64) TicketTypeStatus {
+	switch {
+	case limit.OnSale(now):
+		return TypeOnSale
+	case now < limit.From:
+		return TypeUpcoming
+	}
+	return TypeEnded
+}
+
+// Errors of claims and exchanges with a limited ticket type; *TicketTypeError has the details.
+var (
+	// ErrTicketTypeNotOnSale means that it is before TicketTypeInfo.From, or after Until.
+	ErrTicketTypeNotOnSale = boxoffice.ErrTypeNotOnSale
+	// ErrTicketTypeSoldOut means that too few of TicketTypeInfo.Tickets are left.
+	ErrTicketTypeSoldOut = boxoffice.ErrTypeSoldOut
+)
+
+// TicketTypeError says why a ticket type cannot be had.
+type TicketTypeError struct {
+	EventID    string
+	TicketType string
+	Status     TicketTypeStatus // TypeUpcoming, TypeEnded, or TypeSoldOut if too few are left
+	Left       int              // with TypeSoldOut: how many can be had, besides those that the hold or booking has
+	At         time.Time        // otherwise: when its sale begins, or has ended, in the event's time zone
+}
+
+func (e *TicketTypeError) Error() string {
+	what := "is sold out"
+	switch {
+	case e.Status == TypeUpcoming:
+		what = "goes on sale at " + FormatTime(e.At)
+	case e.Status == TypeEnded:
+		what = "was on sale until " + FormatTime(e.At)
+	case e.Left > 0:
+		what = fmt.Sprintf("has only %d left", e.Left)
+	}
+	return fmt.Sprintf("usher: ticket type %s of %s %s", e.TicketType, e.EventID, what)
+}
+
+// Unwrap returns ErrTicketTypeSoldOut or ErrTicketTypeNotOnSale.
+func (e *TicketTypeError) Unwrap() error {
+	if e.Status == TypeSoldOut {
+		return ErrTicketTypeSoldOut
+	}
+	return ErrTicketTypeNotOnSale
+}
+
+// ticketTypeError describes the log's rejection of a ticket type. The log has checked that it has the settings of ref, except for a
+// late payment.
+func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
+	if int(res.Number) >= len(ref.Prices.TypeLimits) {
+		return res.Err
+	}
+	limit := &ref.Prices.TypeLimits[res.Number]
+	e := &TicketTypeError{EventID: ref.ID, TicketType: limit.Name}
+	switch {
+	case res.Err == ErrTicketTypeSoldOut:
+		e.Status, e.Left = TypeSoldOut, int(res.Count)
+	case res.Now < limit.From:
+		e.Status, e.At = TypeUpcoming, ref.Settings.Local(unixMilli(limit.From))
+	default:
+		e.Status, e.At = TypeEnded, ref.Settings.Local(unixMilli(limit.Until))
+	}
+	return e
+}
