@@ -147,7 +147,7 @@ tags:
     ticket. Listing a ticket for resale only suspends it: if the buyer withdraws it unsold, the same ID admits.
 
     **Prices.** After a move or a change of type, a ticket costs what it would cost if it were bought that way: its current price,
-    with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
+    with the fees, the tax rates and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
     same current price, nothing is charged or refunded, regardless of what was paid, and of the prices of the channel that sold it.
     Other tickets keep their prices. A voucher for a fixed amount is spread over the tickets again, but the share of one that was
     cancelled or listed for resale is not granted a second time. An imported ticket that cost less than the event's price keeps
@@ -161,6 +161,8 @@ tags:
     | `limits.per_holder`, and the seats of an invitation | 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded) | These add no tickets |
     | `ticket_rules` | Rejected as for a hold | Allowed, with a warning, because only staff can make them |
     | A table that is sold whole | 400 [`bad_request`](/docs/api/errors#bad_request) | The same |
+    | The dates of a ticket type | These do not apply | 409 [`ticket_type_not_on_sale`](/docs/api/errors#ticket_type_not_on_sale) if the booking gains a ticket of the type |
+    | The cap of a ticket type | A listed ticket still counts | 409 [`ticket_type_sold_out`](/docs/api/errors#ticket_type_sold_out), even with `override` |
 
     With `override`, staff can make a change that would be rejected. The response's `warnings` then name the rules that the booking
     breaks. `override` has no effect with a buyer's token.
@@ -989,6 +991,8 @@ paths:
       - payment_declined
       - payment_failed
       - payment_in_progress
+      - ticket_type_sold_out
+      - ticket_type_not_on_sale
       - seats_unavailable
       - booking_changed
       - ticket_ended
@@ -1023,7 +1027,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/ChangePreview'}
               example: {currency: EUR, due: 0, refund: 0, kept: 0, fees: 0}
-      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_ended, event_cancelled, unknown_booking, unknown_seat, unknown_area]
+      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, event_cancelled, unknown_booking, unknown_seat, unknown_area]
 components:
   parameters:
     BookingID:
@@ -1235,6 +1239,7 @@ components:
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere, disputed, charged_back]
           description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.'}
         owed: {$ref: '#/components/schemas/Money', description: 'The refunds that the buyer does not have yet, because you have to [pay them out](#record-a-payout). Absent if it is 0.'}
         seller: {type: string, description: 'Who [sold](#the-ledger) the booking.'}
@@ -1273,7 +1278,8 @@ components:
         category: {type: string}
         ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
         name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
-        price: {$ref: '#/components/schemas/Money', description: 'The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.'}
+        price: {$ref: '#/components/schemas/Money', description: 'The amount paid for the ticket, including its fees and taxes, minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `price`. Absent if the sale had no taxes.'}
         checked_in_at: {type: string, format: date-time, description: 'When the ticket was [checked in](/docs/api/door).'}
     Ledger:
       type: object
@@ -1289,11 +1295,12 @@ components:
         kept: {type: integer, format: int64, description: 'The part of `net` that was paid for cancelled tickets.'}
         for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.'}
         entries: {type: array, items: {$ref: '#/components/schemas/LedgerEntry'}, description: Oldest first.}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in the ledger''s `net`. Absent if no entry has `tax`.'}
     LedgerEntry:
       type: object
       required: [type, state, amount, event_id, method]
       properties:
-        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal], description: '`kept` moves no money.'}
+        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal, tax_adjustment], description: '`kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.'}
         reason: {type: string, enum: [sale, move, cancellation, resale, waived], description: '`waived` is a refund of money that was kept.'}
         state: {type: string, enum: [pending, owed, succeeded, cancelled], description: '`pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.'}
         amount: {type: integer, format: int64, minimum: 0}
@@ -1306,6 +1313,7 @@ components:
         paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
         paid_out_by: {type: string}
         paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes.'}
     ChangePreview:
       type: object
       description: 'What a change would add to a booking''s [ledger](#the-ledger). Amounts are in minor units of `currency`.'
@@ -1317,6 +1325,7 @@ components:
         kept: {type: integer, format: int64}
         covered: {type: integer, format: int64, description: 'What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0.'}
         fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `due` or in `refund`. Absent if there is none.'}
     BookingHistory:
       type: object
       required: [booking_id, event_id, items, ended]

@@ -50,7 +50,8 @@ paths:
       summary: Hold seats at the counter
       description: |
         Works like [`POST /v1/reservations`](/docs/api/reservations#hold-seats), but needs no admission to the event's waiting room.
-        The audit log records it as a routine action.
+        The hold has the counter's [fees](/docs/api/events#fee), except those in `waive_fees`. The audit log records it as a routine
+        action.
       parameters:
       - {name: channel, in: query, schema: {type: string}, description: 'The name of a channel whose seats the hold may have.'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -69,7 +70,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: counter-8f3a, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}
-      x-errors: [seats_unavailable, version_conflict, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_event, unknown_seat, unknown_area, idempotency_mismatch]
+      x-errors: [seats_unavailable, version_conflict, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area, idempotency_mismatch]
   /v1/counter/reservations/{hold_id}:
     patch:
       operationId: changeHoldAtCounter
@@ -97,7 +98,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: counter-8f3a, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
   /v1/counter/quotes:
     post:
       operationId: quoteAtCounter
@@ -106,6 +107,7 @@ paths:
       summary: Price a selection at the counter
       description: |
         Works like [`POST /v1/quotes`](/docs/api/reservations#price-a-selection), but needs no admission to the event's waiting room.
+        The quote has the counter's fees, except those in `waive_fees`.
       parameters:
       - {name: channel, in: query, schema: {type: string}, description: 'The name of a channel whose seats and prices the quote may have.'}
       requestBody:
@@ -121,7 +123,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1], amount: {amount: 4500, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_event, unknown_seat, unknown_area]
+      x-errors: [seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area]
   /v1/till/report:
     get:
       operationId: tillReport

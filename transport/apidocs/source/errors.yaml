@@ -449,6 +449,20 @@ tickets_missing:
   cause: 'Tickets of `ticket_type` can only be sold together with one of the types in `needs`. If `needs` is absent, any ticket that can be sold on its own qualifies.'
   do: 'Have the buyer add such a ticket, or choose a different ticket type.'
   fields: {event_id: 'metalist:2030-05-01:19:30', ticket_type: child, needs: [adult]}
+ticket_type_sold_out:
+  status: 409
+  title: Too few tickets of this type are left
+  group: Seats
+  cause: 'The request would exceed the cap of a [ticket type](/docs/api/events#tickettypeinfo). `left` says how many tickets remain, besides those that the hold or booking already has.'
+  do: 'Ask for at most `left` more tickets of the type, and choose another type for the rest. Tickets return when a hold ends unpaid, or when they are cancelled.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', ticket_type: student, left: 2}
+ticket_type_not_on_sale:
+  status: 409
+  title: The ticket type is not on sale
+  group: Seats
+  cause: 'The sale of a [ticket type](/docs/api/events#tickettypeinfo) begins at `from`, or has ended at `until`. The error has one of the two.'
+  do: 'Show the buyer the price of another type, and ask for that type if they agree.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', ticket_type: early, until: '2030-03-01T00:00:00Z'}
 not_on_sale:
   status: 409
   title: The event's sale is over

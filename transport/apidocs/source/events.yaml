@@ -31,8 +31,9 @@ paths:
         2. the price for its ticket type and category, from `channel_prices` for the seat's channel, or else from `ticket_types`
         3. the price for its category, from the seat's channel, or else from `prices`
 
-        A voucher discounts the places in a reservation, and `fees` are added afterwards. Usher computes the amount when the seats
-        are held, and every hold includes a [breakdown](/docs/api/reservations#hold-seats). Discounts and fees are rounded half up to an
+        A voucher discounts the places in a reservation. Then `fees` are added, and `taxes` are computed for each ticket and each fee.
+        Usher computes the amount when the seats are held, and every hold includes a
+        [breakdown](/docs/api/reservations#hold-seats). Discounts, fees and taxes are rounded half up to an
         amount that a card can be charged: the minor unit, but 0.010 in currencies with three decimals, and whole ariary.
 
         **Size.** `ticket_types`, `seat_prices`, `vouchers` and each other object can have 1,000 entries, and all settings together
@@ -750,6 +751,10 @@ components:
           type: object
           description: 'Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.'
           additionalProperties: {$ref: '#/components/schemas/Fee'}
+        taxes:
+          type: object
+          description: 'Up to 5 taxes, keyed by the name that buyers see: `{"VAT":{"percent":7,"included":true}}`. They apply to every ticket and fee that has no `taxes` of its own. No tax is charged on another.'
+          additionalProperties: {$ref: '#/components/schemas/TaxRate'}
         vouchers:
           type: object
           description: 'Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see [the voucher list](#list-the-vouchers).'
@@ -764,7 +769,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/ReservedType'}
         ticket_type_info:
           type: object
-          description: 'What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`.'
+          description: 'The display names, taxes, dates and caps of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`. Up to 100 types can have dates or a cap.'
           additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
@@ -819,6 +824,10 @@ components:
           - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         fees:
+          oneOf:
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
+          - {type: 'null'}
+        taxes:
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
@@ -895,6 +904,16 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'A percentage of the discounted price of the places, with at most two decimals.'}
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the fee''s name.'}
+        only: {type: string, enum: [online, counter], description: 'Charges the fee only for sales [at the counter](/docs/api/counter), or only for all others. By default, every sale has it.'}
+        skip_free: {type: boolean, description: 'Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free.'}
+        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s. With `{}`, the fee has no tax.'}
+    TaxRate:
+      type: object
+      additionalProperties: false
+      required: [percent]
+      properties:
+        percent: {type: number, minimum: 0, maximum: 100, description: 'A percentage of the net amount, with at most four decimals.'}
+        included: {type: boolean, description: 'Prices include the tax. By default, it is added to them.'}
     Voucher:
       type: object
       additionalProperties: false
@@ -938,9 +957,21 @@ components:
         channels: {type: array, maxItems: 255, items: {type: string}, description: 'The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may.'}
     TicketTypeInfo:
       type: object
+      description: 'The base type can only have `display_name` and `taxes`.'
       additionalProperties: false
       properties:
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the type''s name. Requests and tickets keep using the name.'}
+        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s. With `{}`, the type has no tax.'}
+        from: {type: string, description: 'When the type goes on sale: `2030-03-01` or `2030-03-01 10:00`, both in the event''s time zone, or RFC 3339. Responses have RFC 3339.'}
+        until: {type: string, description: 'When its sale ends, in the same forms. A date includes that day. A hold that was made in time keeps its tickets.'}
+        tickets: {type: integer, format: int64, minimum: 1, maximum: 100000000, description: 'The cap: how many tickets of the type can be held, booked or listed for resale at once. Earlier sales and imports count. Unlimited by default.'}
+        preselect: {type: boolean, description: 'While the type is on sale, pages show and choose it instead of the base type, as for an early-bird price. Of several, they choose the cheapest. A claim must still name the type.'}
+    TicketTypeState:
+      type: object
+      required: [status]
+      properties:
+        status: {type: string, enum: [upcoming, on_sale, sold_out, ended], description: 'The dates take precedence over the cap. A `sold_out` type is on sale again when a hold ends unpaid, or a ticket is cancelled.'}
+        left: {type: integer, format: int64, description: 'How many of the type''s `tickets` are left. Absent if it has no cap.'}
     CheckoutSettings:
       type: object
       additionalProperties: false
@@ -1026,9 +1057,11 @@ components:
         channel_prices: {type: object, description: 'Only for keys, and for buyers whose token names the channel.', additionalProperties: {$ref: '#/components/schemas/ChannelPrices'}}
         seat_prices: {type: object, additionalProperties: {$ref: '#/components/schemas/SeatPrice'}}
         fees: {type: object, additionalProperties: {$ref: '#/components/schemas/Fee'}}
+        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}}
         ticket_rules: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketRule'}}
         reserved_types: {type: object, description: Only for keys., additionalProperties: {$ref: '#/components/schemas/ReservedType'}}
         ticket_type_info: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}}
+        ticket_type_states: {type: object, description: 'The ticket types with dates or a cap that the caller may see.', additionalProperties: {$ref: '#/components/schemas/TicketTypeState'}}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         has_vouchers: {type: boolean, description: 'True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.'}
         keep_after_decline: {type: boolean}

@@ -336,7 +336,10 @@ components:
         entry_id: {type: string, description: 'With `already_waiting`: the holder''s waiting list entry.'}
         still_held: {type: boolean, description: 'With `payment_declined`: whether the seats are still held, so that the buyer can try again.'}
         decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
-        ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own.'}
+        ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own. With `ticket_type_sold_out` or `ticket_type_not_on_sale`: the one that is unavailable.'}
+        left: {type: integer, format: int64, description: 'With `ticket_type_sold_out`: how many more tickets of the type can be had.'}
+        from: {type: string, format: date-time, description: 'With `ticket_type_not_on_sale`: when the type goes on sale.'}
+        until: {type: string, format: date-time, description: 'With `ticket_type_not_on_sale`: when its sale ended.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.'}
         per_needed: {type: integer, format: int64, description: 'With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit.'}
         reason: {type: string, description: 'With `event_cancelled`: the human-readable reason.'}

@@ -243,6 +243,8 @@ paths:
       - voucher_expired
       - voucher_too_small
       - tickets_missing
+      - ticket_type_sold_out
+      - ticket_type_not_on_sale
       - settings_changed
       - admission_required
       - admission_invalid
@@ -319,7 +321,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -388,7 +390,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
     delete:
       operationId: release
       tags: [Reservations]
@@ -536,6 +538,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
         same_seats: {type: boolean, default: false, description: 'Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.'}
+        waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     ItemRequest:
       type: object
       description: One event's part of a multi-event claim. Its fields are the same as in a single-event request.
@@ -603,7 +606,7 @@ components:
         version: {type: integer, format: int64, minimum: 0, description: 'The event version at the seat''s last change, or 0 if it has never changed.'}
     Price:
       type: object
-      description: 'The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.'
+      description: 'The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.'
       required: [places]
       properties:
         places:
@@ -618,6 +621,7 @@ components:
               area_id: {type: string}
               ticket_type: {type: string}
               price: {$ref: '#/components/schemas/Money'}
+              tax_amount: {type: integer, format: int64, description: 'The tax on the discounted price, included or added, in minor units. Absent if it is 0.'}
         fees:
           type: array
           items:
@@ -627,6 +631,8 @@ components:
               event_id: {$ref: '#/components/schemas/EventID'}
               name: {type: string}
               amount: {$ref: '#/components/schemas/Money'}
+              tax_amount: {type: integer, format: int64, description: 'The tax on the fee, included or added, in minor units. Absent if it is 0.'}
+              waived: {type: boolean, description: 'Staff have waived the fee, so its `amount` is 0.'}
         discounts:
           type: array
           items:
@@ -636,6 +642,27 @@ components:
               event_id: {$ref: '#/components/schemas/EventID'}
               voucher: {type: string, description: 'The code. A viewer gets `(hidden)`.'}
               amount: {$ref: '#/components/schemas/Money'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in the total. Absent if no tax applies.'}
+    TaxBreakdown:
+      type: object
+      description: 'Splits an amount into net and tax, in minor units of its currency: `net` + `amount` = `gross`. Values can be negative for a move between rates.'
+      required: [net, amount, gross]
+      properties:
+        net: {type: integer, format: int64, description: The amount without tax.}
+        amount: {type: integer, format: int64, description: 'The sum of the taxes in `rates`.'}
+        gross: {type: integer, format: int64, description: The amount with tax.}
+        untaxed: {type: integer, format: int64, description: 'The part of `net` that no tax applies to. Absent if it is 0.'}
+        rates: {type: array, items: {$ref: '#/components/schemas/TaxItem'}, description: 'By name, then by rate. Absent if there are none.'}
+    TaxItem:
+      type: object
+      description: One tax at one rate.
+      required: [name, percent, included, base, amount]
+      properties:
+        name: {type: string}
+        percent: {type: number}
+        included: {type: boolean, description: 'The prices included the tax. Otherwise it was added to them.'}
+        base: {type: integer, format: int64, description: 'The net amount that the tax applies to. Taxes that apply together have the same base, so bases do not add up to `net`.'}
+        amount: {type: integer, format: int64}
     QuoteRequest:
       type: object
       description: 'The fields mean what they do in a [reservation](#hold-seats).'
@@ -652,6 +679,7 @@ components:
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'For `best`.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Without it, seats of a channel are quoted at the general prices.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Optional. The `Admission-Token` must then be this holder''s.'}
+        waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     Quote:
       type: object
       required: [event_id, seat_ids]
@@ -659,7 +687,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: In the order of the chart.}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
-        amount: {$ref: '#/components/schemas/Money', description: 'The total, with all fees and the discount. Absent if the event has no prices, or the request no places.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places.'}
         price: {$ref: '#/components/schemas/Price'}
     HoldChange:
       type: object
@@ -672,6 +700,7 @@ components:
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have, with their ticket types.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
         reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
+        waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}
     ExtendRequest:

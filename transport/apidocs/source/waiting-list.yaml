@@ -95,7 +95,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 12}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
     get:
       operationId: waitlist
       tags: [Waiting list]
@@ -206,7 +206,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_8g4m, offer_expires_at: '2030-04-03T18:15:00Z', pricing: {ticket_types: {child: 1}, voucher: applied}}
-      x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, not_on_sale, event_cancelled, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, not_on_sale, event_cancelled, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
   /v1/bookings/{booking_id}/resale:
     post:
       operationId: giveBack
@@ -344,6 +344,7 @@ components:
           properties:
             ticket_types: {$ref: '#/components/schemas/TicketCounts'}
             voucher: {type: string, enum: [pending, applied, rejected], description: '`pending` until the offer is made. The code is not shown.'}
+            types_dropped: {type: boolean, description: 'Some ticket types were sold out or not on sale when the offer was made. Those tickets have the standard price, and are not in `ticket_types`.'}
     WaitlistPage:
       type: object
       required: [items]
