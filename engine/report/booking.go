@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -23,6 +24,7 @@ type booking struct {
 	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
 
 	imported bool
+	charges  billing.Charges // only set if the ledger may have tax
 }
 
 // soldTicket is a ticket that a booking has or had.
@@ -69,6 +71,9 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	} else {
 		b.part = partOf(v, record)
 		b.part.tax, err = billing.TaxOfPart(v, n)
+	}
+	if err == nil && (b.part != nil || b.ledger != nil && b.ledger.Tax != nil) {
+		b.charges, err = billing.ChargesOf(v, n, &terms)
 	}
 	if err != nil {
 		return booking{}, err
@@ -162,6 +167,9 @@ type adder struct {
 	currency    string // of the event
 	lastMovedAt int64  // when money last moved, unix ms
 
+	taxes   taxSums
+	taxKeys map[tax.Key]string // the results of TaxKey
+
 	day            string // the last result of dayOf, which holds from dayFrom until before dayTo
 	dayFrom, dayTo time.Time
 }
@@ -200,9 +208,11 @@ func (a *adder) addBooking(b *booking) {
 		return
 	}
 	for i := range b.ledger.Entries {
-		var one sums
-		one.setMoney(ledger.New(currency, b.ledger.Entries[i:i+1]))
-		addPayment(&b.ledger.Entries[i], &one)
+		e := &b.ledger.Entries[i]
+		addPayment(e, new(moneyOf(e, e.Amount)))
+	}
+	if b.ledger.Tax != nil {
+		a.addTax(b)
 	}
 	a.lastMovedAt = max(a.lastMovedAt, lastMovement(b.ledger))
 }

@@ -55,7 +55,7 @@ func movementsOf(list []booking) (all []Movement) {
 			m.Tickets, m.Bookings = m.Tickets+int32(len(b.tickets)), m.Bookings+1
 		}
 		for j := range l.Entries {
-			at(cmp.Or(l.Entries[j].At, b.sale.At), l.Currency).Net.Amount += ledger.New(l.Currency, l.Entries[j:j+1]).Net
+			at(cmp.Or(l.Entries[j].At, b.sale.At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount
 		}
 	}
 	return all

@@ -5,11 +5,12 @@
 //
 // For developers of this package: booking.go reads what one booking adds, and split.go divides its money among its tickets.
 // tally.go keeps the sums of one event up to date without holding its group's lock for long, and cache.go remembers them.
-// service.go and sheet.go turn tallies into reports.
+// service.go and sheet.go turn tallies into reports, and tax.go adds their tax.
 package report
 
 import (
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // By says what the items of a report are.
@@ -35,6 +36,14 @@ const (
 	BySeller        By = "seller"
 	ByDay           By = "day" // YYYY-MM-DD in the event's time zone
 )
+
+// ByTax has an item for each tax rate, whose key is its TaxKey and whose money is its base plus its tax. Money that no tax applies to
+// has the empty key. A ticket counts, with its Fees and Discounts, under the first of its own taxes by name.
+const ByTax By = "tax"
+
+// TaxOverlap is the key of an item of ByTax. Taxes that apply together each list their common base, so this item subtracts what
+// was counted more than once.
+const TaxOverlap = "overlap"
 
 // Groupings by a property of check-ins. These are only for attendance.
 const (
@@ -101,6 +110,9 @@ type Figures struct {
 	Kept        payment.Money `json:"kept"`
 	Fees        payment.Money `json:"fees"`      // in the prices of Tickets, and of their bookings
 	Discounts   payment.Money `json:"discounts"` // how much more Tickets would have cost without vouchers
+
+	// Tax is the tax in Net; nil if no ledger in this currency has any, and in the items of groupings by a property of tickets.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 // Attendance compares an event's valid tickets with their check-ins.

@@ -41,7 +41,7 @@ func New(c engineCatalog, ready func(context.Context, ...error) error) *Service 
 	return &Service{&service{catalog: c, ready: ready}}
 }
 
-var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay}
+var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay, ByTax}
 
 // Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
 func (svc *Service) Event(ctx context.Context, q EventQuery) (Report, error) {

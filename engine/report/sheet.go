@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/spelling"
 )
 
@@ -22,7 +23,8 @@ type row struct {
 	sums
 	key, name string
 	capacity  int
-	ordered   bool // it keeps its position in the chart or the list of events, and is not sorted by key
+	tax       *tax.Breakdown // of a part of net, whose rest is untaxed; may be nil
+	ordered   bool           // it keeps its position in the chart or the list of events, and is not sorted by key
 }
 
 // fold normalizes a key. Sellers' names are case-insensitive, and their row shows the spelling of the first sale.
@@ -86,6 +88,8 @@ func (s *sheet) sorted() []*row {
 	rank := func(r *row) int {
 		switch {
 		case r.key == "":
+			return 3
+		case s.by == ByTax && r.key == TaxOverlap:
 			return 2
 		case r.ordered:
 			return 0
@@ -113,6 +117,7 @@ func (s *sheet) cut(top int) (rest row) {
 	})
 	for _, r := range ranked[top:] {
 		rest.add(&r.sums)
+		rest.addTax(r.tax)
 		rest.capacity += r.capacity
 		delete(s.byKey, s.fold(r.key))
 	}
@@ -121,15 +126,23 @@ func (s *sheet) cut(top int) (rest row) {
 }
 
 func (s *sheet) sales(currency string, top int) Sales {
-	out := Sales{Total: s.total.figures(currency, s.total.capacity)}
+	if s.by == ByTax {
+		s.completeRates()
+	}
+	figures := func(r *row) Figures {
+		f := r.figures(currency, r.capacity)
+		f.Tax = s.taxOf(r)
+		return f
+	}
+	out := Sales{Total: figures(&s.total)}
 	if top > 0 && len(s.rows) > top {
 		out.Omitted = len(s.rows) - top
 		rest := s.cut(top)
-		out.Rest = new(rest.figures(currency, rest.capacity))
+		out.Rest = new(figures(&rest))
 	}
 	out.Items = make([]Item, len(s.rows))
 	for i, r := range s.sorted() {
-		out.Items[i] = Item{r.key, r.name, r.figures(currency, r.capacity)}
+		out.Items[i] = Item{r.key, r.name, figures(r)}
 	}
 	return out
 }
@@ -149,6 +162,14 @@ func newReport(by By, top int, tallies []*tally) Report {
 		for i := range t.cells {
 			if c := &t.cells[i]; c.by == "" || c.by == by {
 				in(c.currency).addCell(t, c)
+			}
+		}
+	}
+	for _, t := range tallies {
+		for h, sum := range t.taxes {
+			// A currency has no sheet if all its bookings came to nothing, such as those whose payment failed.
+			if s := sheets[h.currency]; s != nil {
+				s.addTax(t, h, sum)
 			}
 		}
 	}

@@ -12,17 +12,20 @@ type sums struct {
 	fees, discounts                         int64
 }
 
-func (s *sums) add(more *sums) {
-	s.tickets += more.tickets
-	s.checkedIn += more.checkedIn
-	s.bookings += more.bookings
-	s.paid += more.paid
-	s.refunded += more.refunded
-	s.chargedBack += more.chargedBack
-	s.owed += more.owed
-	s.kept += more.kept
-	s.fees += more.fees
-	s.discounts += more.discounts
+func (s *sums) add(more *sums) { s.addTimes(more, 1) }
+
+// addTimes adds other sums (sign 1), or subtracts them (sign -1).
+func (s *sums) addTimes(more *sums, sign int64) {
+	s.tickets += int32(sign) * more.tickets
+	s.checkedIn += int32(sign) * more.checkedIn
+	s.bookings += int32(sign) * more.bookings
+	s.paid += sign * more.paid
+	s.refunded += sign * more.refunded
+	s.chargedBack += sign * more.chargedBack
+	s.owed += sign * more.owed
+	s.kept += sign * more.kept
+	s.fees += sign * more.fees
+	s.discounts += sign * more.discounts
 }
 
 func (s *sums) net() int64 { return s.paid - s.refunded - s.chargedBack }
@@ -30,6 +33,27 @@ func (s *sums) net() int64 { return s.paid - s.refunded - s.chargedBack }
 // setMoney takes the totals of a ledger.
 func (s *sums) setMoney(l *ledger.Ledger) {
 	s.paid, s.refunded, s.chargedBack, s.owed, s.kept = l.Paid, l.Refunded, l.ChargedBack, l.Owed, l.Kept
+}
+
+// moneyOf returns what an entry's amount, or a part of it, adds to the totals of its ledger.
+func moneyOf(e *ledger.Entry, amount int64) (s sums) {
+	if e.State == ledger.Cancelled {
+		return s
+	}
+	switch e.Type {
+	case ledger.Payment, ledger.TaxAdjustment: // the parts of an adjustment move a payment from one rate to another
+		s.paid = amount
+	case ledger.Refund:
+		s.refunded = amount
+	case ledger.Kept:
+		s.kept = amount
+	case ledger.Chargeback:
+		s.chargedBack = amount
+	case ledger.ChargebackReversal:
+		s.chargedBack = -amount
+	}
+	s.owed = onlyIf(e.State == ledger.Owed, amount)
+	return s
 }
 
 func (s *sums) figures(currency string, capacity int) Figures {

@@ -52,6 +52,7 @@ type tally struct {
 	layout              *layout
 	types               map[string]eventspec.TicketTypeInfo
 	cells               []cell
+	taxes               taxSums
 	lastMovedAt         int64 // when money last moved, unix ms
 
 	movements [][]Movement // by block
@@ -69,6 +70,7 @@ type tally struct {
 // block has the sums of blockSize records.
 type block struct {
 	cells       []cell
+	taxes       taxSums
 	lastMovedAt int64
 	hasParts    bool
 
@@ -261,11 +263,11 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 		}
 	}
 	a := &w.adder
-	*a = adder{cells: a.cells, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
+	*a = adder{cells: a.cells, taxKeys: a.taxKeys, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
 	for i := range list {
 		a.addBooking(&list[i])
 	}
-	w.blocks[i] = block{a.take(), a.lastMovedAt, hasParts, movementsOf(list)}
+	w.blocks[i] = block{a.take(), a.taxes, a.lastMovedAt, hasParts, movementsOf(list)}
 	return nil
 }
 
@@ -276,6 +278,9 @@ func (w *walk) finish(c *cache) *tally {
 	for _, b := range t.blocks {
 		for i := range b.cells {
 			w.adder.add(b.cells[i].heading, &b.cells[i].sums)
+		}
+		for h, sum := range b.taxes {
+			t.taxes.add(h, sum, 1)
 		}
 		t.lastMovedAt = max(t.lastMovedAt, b.lastMovedAt)
 		t.movements = append(t.movements, b.movements)
@@ -288,9 +293,9 @@ func (w *walk) finish(c *cache) *tally {
 
 // size returns about how much memory the tally takes, in cells.
 func (t *tally) size() int {
-	n := 4 + len(t.cells)
+	n := 4 + len(t.cells) + t.taxes.size()
 	for _, b := range t.blocks {
-		n += len(b.cells)
+		n += len(b.cells) + b.taxes.size()
 	}
 	for _, list := range t.movements {
 		n += cap(list) / movementsPerCell

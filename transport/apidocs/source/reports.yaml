@@ -22,7 +22,7 @@ paths:
       - name: by
         in: query
         description: What the items are. Without it there are none.
-        schema: {type: string, enum: [category, section, ticket_type, channel, voucher, payment_method, seller, day]}
+        schema: {type: string, enum: [category, section, ticket_type, channel, voucher, payment_method, seller, day, tax]}
         example: category
       - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
@@ -89,7 +89,7 @@ paths:
       - name: by
         in: query
         description: What the items are. Without it there are none.
-        schema: {type: string, enum: [event, category, section, ticket_type, channel, voucher, payment_method, seller, day]}
+        schema: {type: string, enum: [event, category, section, ticket_type, channel, voucher, payment_method, seller, day, tax]}
         example: event
       - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
@@ -199,17 +199,18 @@ components:
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}
-        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`.'}
+        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`. It includes tax.'}
         owed: {$ref: '#/components/schemas/Money', description: 'The part of `refunded` that has yet to be paid out without a provider.'}
         kept: {$ref: '#/components/schemas/Money', description: 'The part of `net` that was paid for cancelled tickets.'}
         fees: {$ref: '#/components/schemas/Money', description: 'The fees in the prices of the valid tickets, and those of their bookings.'}
         discounts: {$ref: '#/components/schemas/Money', description: 'How much more the valid tickets would have cost without vouchers.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `net`, so `tax.gross` is `net`. Absent if no booking in this currency has tax, and in `rest` if the items have none.'}
     ReportItem:
       type: object
       required: [key, name, tickets, checked_in, bookings, paid, refunded, charged_back, net, owed, kept, fees, discounts]
       additionalProperties: false
       properties:
-        key: {type: string, description: "The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher."}
+        key: {type: string, description: "The category, seller, date and so on. A standing area is a section whose key is its `area_id`. With `by=tax`, a rate such as `VAT 7% included`, or [`overlap`](/docs/reference/reports#tax). Empty for what has none, such as the sales without a voucher."}
         name: {type: string, description: "For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`."}
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
@@ -218,11 +219,12 @@ components:
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}
-        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`.'}
+        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`. It includes tax.'}
         owed: {$ref: '#/components/schemas/Money', description: 'The part of `refunded` that has yet to be paid out without a provider.'}
         kept: {$ref: '#/components/schemas/Money', description: 'The part of `net` that was paid for cancelled tickets.'}
         fees: {$ref: '#/components/schemas/Money', description: 'The fees in the prices of the valid tickets, and those of their bookings.'}
         discounts: {$ref: '#/components/schemas/Money', description: 'How much more the valid tickets would have cost without vouchers.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `net`. Present if the total has it, except by `category`, `section`, `ticket_type` and `channel`.'}
     Attendance:
       type: object
       required: [total, items]

@@ -1,0 +1,136 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// This file adds up tax. It is kept apart from the cells, and untaxed money is derived as the rest of a sum, so that bookings without
+// tax cost nothing here.
+
+// TaxKey returns the key of a rate's item in a report ByTax, such as "VAT 7% included" or "Sales tax 8.875% added".
+func TaxKey(k tax.Key) string {
+	if k.Included {
+		return k.Name + " " + k.Percent.String() + "% included"
+	}
+	return k.Name + " " + k.Percent.String() + "% added"
+}
+
+// taxSums has the tax in some cells. The zero value is empty.
+type taxSums map[heading]*tax.Breakdown
+
+func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
+	sum := (*all)[h]
+	if sum == nil {
+		if *all == nil {
+			*all = make(taxSums)
+		}
+		sum = new(tax.Breakdown)
+		(*all)[h] = sum
+	}
+	sum.Add(more, sign)
+}
+
+// size returns about how much memory the sums take, in cells.
+func (all taxSums) size() (n int) {
+	for _, sum := range all {
+		n += 2 + cap(sum.Rates)/2
+	}
+	return n
+}
+
+// addTax adds a booking whose ledger has tax.
+func (a *adder) addTax(b *booking) {
+	l := b.ledger
+	a.taxes.add(heading{"", "", l.Currency}, l.Tax, 1)
+	a.taxes.add(heading{ByVoucher, b.voucher, l.Currency}, l.Tax, 1)
+	for i := range l.Entries {
+		if e := &l.Entries[i]; e.Tax != nil {
+			a.taxes.add(heading{ByPaymentMethod, e.Method, l.Currency}, e.Tax, e.Sign())
+			a.taxes.add(heading{BySeller, e.Seller, l.Currency}, e.Tax, e.Sign())
+			a.taxes.add(heading{ByDay, a.dayOf(cmp.Or(e.At, b.sale.At)), l.Currency}, e.Tax, e.Sign())
+			a.addMoneyByRate(e, l.Currency)
+		}
+	}
+	var rates []tax.Item
+	for i := range b.tickets {
+		t := &b.tickets[i]
+		if i == 0 || t.kind != b.tickets[i-1].kind {
+			rates = b.charges.Total(b.charges.TicketLines(nil, 1, t.kind)[0]).Rates // any price but 0 lists the type's rates
+		}
+		if counts := t.sums; len(rates) > 0 {
+			counts.setMoney(&ledger.Ledger{})
+			a.add(heading{ByTax, a.taxKey(rates[0].Key), l.Currency}, &counts)
+		}
+	}
+}
+
+func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
+	overlap := e.Tax.Net - e.Tax.Untaxed
+	for _, it := range e.Tax.Rates {
+		a.add(heading{ByTax, a.taxKey(it.Key), currency}, new(moneyOf(e, it.Base+it.Amount)))
+		overlap -= it.Base
+	}
+	a.add(heading{ByTax, TaxOverlap, currency}, new(moneyOf(e, overlap)))
+}
+
+func (a *adder) taxKey(k tax.Key) string {
+	key, known := a.taxKeys[k]
+	if !known {
+		if a.taxKeys == nil {
+			a.taxKeys = make(map[tax.Key]string)
+		}
+		key = TaxKey(k)
+		a.taxKeys[k] = key
+	}
+	return key
+}
+
+func (r *row) addTax(more *tax.Breakdown) {
+	if more == nil {
+		return
+	}
+	if r.tax == nil {
+		r.tax = new(tax.Breakdown)
+	}
+	r.tax.Add(more, 1)
+}
+
+// addTax adds one of an event's tax sums. It can add a row, because a tax adjustment may be all that happened on a day.
+func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
+	if h.by == "" {
+		s.total.addTax(sum)
+		h.by, h.key = ByEvent, t.id
+	}
+	if h.by == s.by && (len(sum.Rates) > 0 || sum.Net != sum.Untaxed) {
+		s.row(h.key).addTax(sum)
+	}
+}
+
+// completeRates gives the rows of ByTax their tax, and adds the row for what none of them has.
+func (s *sheet) completeRates() {
+	for _, it := range cmp.Or(s.total.tax, &tax.Breakdown{}).Rates {
+		s.row(TaxKey(it.Key)).tax = &tax.Breakdown{Net: it.Base, Amount: it.Amount, Gross: it.Base + it.Amount, Rates: []tax.Item{it}}
+	}
+	if r := s.byKey[TaxOverlap]; r != nil {
+		r.name, r.tax = "Counted under several taxes", &tax.Breakdown{Net: r.net(), Gross: r.net()}
+	}
+	untaxed := s.total.sums
+	for _, r := range s.rows {
+		untaxed.addTimes(&r.sums, -1)
+	}
+	if untaxed != (sums{}) {
+		s.row("").sums = untaxed
+	}
+}
+
+// taxOf returns Figures.Tax. A ledger does not say which ticket a tax is for, so groupings by ticket have it only in their total.
+func (s *sheet) taxOf(r *row) *tax.Breakdown {
+	if s.total.tax == nil || r != &s.total && slices.Contains([]By{ByCategory, BySection, ByTicketType, ByChannel}, s.by) {
+		return nil
+	}
+	return tax.Sum(r.net(), cmp.Or(r.tax, &tax.Breakdown{}))
+}
