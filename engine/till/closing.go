@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
@@ -49,7 +50,7 @@ type Count struct {
 // CloseRequest closes a span. To is required, and is usually that of the Report that the person has counted against.
 type CloseRequest struct {
 	Span
-	Counts []Count // one for each currency in which cash or cards have moved money
+	Counts []Count // one for each currency in which cash or cards have moved money or tax
 	Reason string  // such as for a difference
 }
 
@@ -60,6 +61,8 @@ type Closing struct {
 	ClosedAt time.Time `json:"closed_at,omitzero"`
 	ClosedBy string    `json:"closed_by,omitempty"`
 	Reason   string    `json:"reason,omitempty"`
+	// TaxOmitted says that Items lack their tax, because the audit log had no room for so many rates. The span's Report has it.
+	TaxOmitted bool `json:"tax_omitted,omitempty"`
 }
 
 // Balance compares a count with the ledgers.
@@ -69,6 +72,8 @@ type Balance struct {
 	PaidOut    int64 `json:"paid_out"`
 	Expected   int64 `json:"expected"`   // Float + Paid − PaidOut
 	Difference int64 `json:"difference"` // Counted − Expected
+	// Tax is the tax in Paid − PaidOut; nil if there is none.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 // record is a closing as the audit log stores it. The entry itself has the time, the person and the reason.
@@ -76,7 +81,8 @@ type record struct {
 	Closing
 	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
 	// After is the number of the till's newest closing when the sums were read; 0: none.
-	After uint32 `json:"after,omitempty"`
+	After uint32    `json:"after,omitempty"`
+	Tax   storedTax `json:"tax,omitzero"`
 
 	number    uint32
 	confirmed bool // its writer has seen that no other closing came first
@@ -167,6 +173,7 @@ func (s *Service) recordsOf(ctx context.Context, seller string, venues []string)
 		r := record{number: e.Number, confirmed: e.Status == http.StatusCreated}
 		if json.Unmarshal([]byte(e.Note), &r) == nil {
 			r.ClosedAt, r.ClosedBy = e.At, e.Name
+			r.Tax.restore(r.Items)
 			_, r.Reason, _ = strings.Cut(e.Reason, "\n")
 			all = append(all, r)
 		}
@@ -315,13 +322,23 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 		if at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency }); at >= 0 {
 			b := &r.Items[at]
 			b.Paid, b.PaidOut, b.Expected, b.Difference = it.Paid, it.PaidOut, b.Expected+it.Net, b.Difference-it.Net
-		} else if (it.Method == cash || it.Method == card) && it.Paid+it.PaidOut > 0 {
+			r.Tax.add(at, it.Tax)
+		} else if (it.Method == cash || it.Method == card) && (it.Paid+it.PaidOut > 0 || it.Tax != nil && len(it.Tax.Rates) > 0) {
 			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
 		}
 	}
+	number, err := s.store(ctx, &r, q.Reason)
+	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil { // or the till could never be closed
+		r.Tax, r.TaxOmitted = storedTax{}, true
+		return s.store(ctx, &r, q.Reason)
+	}
+	return number, err
+}
+
+func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, error) {
 	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
 	e := entryOf(ctx)
-	e.Note, e.Reason = string(note), strings.TrimSpace(r.summary()+"\n"+q.Reason)
+	e.Note, e.Reason = string(note), strings.TrimSpace(r.summary()+"\n"+reason)
 	return s.audit.BeginNote(ctx, e)
 }
 

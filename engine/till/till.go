@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/spelling"
 )
@@ -61,18 +62,22 @@ type Item struct {
 	Paid     int64  `json:"paid"`
 	PaidOut  int64  `json:"paid_out"`
 	Net      int64  `json:"net"` // Paid less PaidOut
+	// Tax is the tax in Net; nil if no entry has any.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 // Entry is money that has entered or left a till. A booking over several events has one for each event.
 type Entry struct {
 	At        time.Time `json:"at"`
-	Type      string    `json:"type"` // sale, move or payout
+	Type      string    `json:"type"` // sale, move, payout or tax_adjustment
 	BookingID string    `json:"booking_id"`
 	EventID   string    `json:"event_id"`
 	Tickets   int       `json:"tickets"` // of a sale
 	Method    string    `json:"method"`
 	Currency  string    `json:"currency"`
 	Amount    int64     `json:"amount"` // minor units; negative for a payout
+	// Tax is the tax in Amount, with the same sign; nil if its payment has none.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
 const payout = "payout"
@@ -140,8 +145,15 @@ func (q *Span) has(seller string, at time.Time) bool {
 	return !at.Before(q.From) && at.Before(q.To) && (seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller))
 }
 
-// entryBytes is about the memory of an Entry with its id, in a list that grows.
-const entryBytes = 300
+// bytesOf returns about how much memory entries take with their ids and taxes, in a list that grows.
+func bytesOf(entries []Entry) (n int) {
+	for i := range entries {
+		if n += 300; entries[i].Tax != nil {
+			n += 64 + 48*cap(entries[i].Tax.Rates)
+		}
+	}
+	return n
+}
 
 // sum reads the money of a span, and keeps up to limit entries. closings are those of its till.
 func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
@@ -155,8 +167,8 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 		if len(r.Entries)/2 > limit {
 			r.keepNewest(limit)
 		}
-		if more := len(r.Entries) - counted; more > 0 && memoryErr == nil {
-			if counted, memoryErr = len(r.Entries), replicas.Use(ctx, more*entryBytes); memoryErr != nil {
+		if len(r.Entries) > counted && memoryErr == nil {
+			if counted, memoryErr = len(r.Entries), replicas.Use(ctx, bytesOf(r.Entries[counted:])); memoryErr != nil {
 				stop()
 			}
 		}
@@ -194,8 +206,14 @@ func (r *Report) addShare(s report.Share, span Span) {
 			}
 		case e.Type == ledger.Refund && !e.PaidOutAt.IsZero() && span.has(e.PaidOutBy, e.PaidOutAt):
 			one.At, one.Type, one.Method, one.Amount = e.PaidOutAt, payout, cmp.Or(e.PaidOutWith, e.Method), -e.Amount
+		case e.Type == ledger.TaxAdjustment && span.has(e.Seller, e.At): // or a later payout would reverse a tax that no till has taken
+			one.At, one.Type, one.Method = e.At, string(e.Type), e.Method
 		default:
 			continue
+		}
+		if e.Tax != nil {
+			one.Tax = new(tax.Breakdown)
+			one.Tax.Add(e.Tax, e.Sign())
 		}
 		r.add(one)
 	}
@@ -208,11 +226,13 @@ func (r *Report) add(e Entry) {
 	}
 	it := &r.Items[at]
 	it.Tickets, it.Paid, it.PaidOut, it.Net = it.Tickets+e.Tickets, it.Paid+max(e.Amount, 0), it.PaidOut+max(-e.Amount, 0), it.Net+e.Amount
+	it.Tax = tax.Sum(it.Net, it.Tax, e.Tax)
 
 	if n := len(r.Entries); n > 0 && e.Type == payout { // one payout can settle several refunds
-		last := r.Entries[n-1]
-		if last.Amount = e.Amount; last == e {
-			r.Entries[n-1].Amount += e.Amount
+		last, like := &r.Entries[n-1], e
+		if like.Amount, like.Tax = last.Amount, last.Tax; like == *last {
+			last.Amount += e.Amount
+			last.Tax = tax.Sum(last.Amount, last.Tax, e.Tax)
 			return
 		}
 	}

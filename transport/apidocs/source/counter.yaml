@@ -21,11 +21,14 @@ tags:
     - A payment counts when it is made, and stays in its span if the booking is cancelled later.
     - A refund counts when it is paid out, against the till that pays it, under the payout's `with` or else the payment's method.
       Refunds that are still owed, and those that a provider makes, are in no till.
+    - Tax counts with its money. A move that changes only the tax is a `tax_adjustment` with the amount 0, in the till of the sale.
     - Each span begins where the till's last closing ended. Callers who have no venue in common have separate tills, even under one
       name.
     - A closing covers only the venues of whoever makes it. If you can see more venues than the last closing covered, your
       report also includes their money since they were last closed.
     - Closings are entries of the [audit log](/docs/operations/security#audit-log), and are retained as long as its other changes.
+
+    Usher is not a certified till, which France, Italy and other countries require, and it issues no invoices.
 paths:
   /v1/counter:
     get:
@@ -243,20 +246,22 @@ components:
         tickets: {type: integer, description: 'Tickets sold, including those that were cancelled later. Events without prices have no ledgers, and are not counted.'}
         paid: {type: integer, format: int64, description: 'Sales, and surcharges for moves.'}
         paid_out: {type: integer, format: int64}
-        net: {type: integer, format: int64, description: '`paid` minus `paid_out`. It can be negative.'}
+        net: {type: integer, format: int64, description: '`paid` minus `paid_out`. It includes tax, and can be negative.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `net`. Absent if no entry has any.'}
     TillEntry:
       type: object
       description: A multi-event booking has an entry for each event's share.
       required: [at, type, booking_id, event_id, tickets, method, currency, amount]
       properties:
         at: {type: string, format: date-time}
-        type: {type: string, enum: [sale, move, payout]}
+        type: {type: string, enum: [sale, move, payout, tax_adjustment]}
         booking_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
         tickets: {type: integer, description: '0 unless it is a sale.'}
         method: {type: string}
         currency: {type: string}
         amount: {type: integer, format: int64, description: 'In minor units. Negative for a payout.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`, so it is negative for a payout.'}
     TillClosingRequest:
       type: object
       additionalProperties: false
@@ -265,7 +270,7 @@ components:
         seller: {type: string, maxLength: 128, description: 'The till. Defaults to your name.'}
         from: {type: string, format: date-time, description: 'Must be the end of the last closing, which is the default. A first closing may begin at any time.'}
         to: {type: string, format: date-time, description: A time that has passed.}
-        counts: {type: array, maxItems: 12, items: {$ref: '#/components/schemas/TillCount'}, description: 'Each `cash` and `card` item of the report that has moved money needs one.'}
+        counts: {type: array, maxItems: 12, items: {$ref: '#/components/schemas/TillCount'}, description: 'Each `cash` and `card` item of the report that has moved money or tax needs one.'}
     TillCount:
       type: object
       description: 'Amounts are in minor units of `currency`.'
@@ -287,6 +292,7 @@ components:
         closed_at: {type: string, format: date-time}
         closed_by: {type: string, description: 'The name of the person or key. Absent on a server without keys.'}
         reason: {type: string}
+        tax_omitted: {type: boolean, description: 'The items lack `tax`, because a closing has room for only about 15 rates. The report for `from` and `to` has it.'}
     TillBalance:
       type: object
       description: 'A [count](#tillcount), with the sums that the ledgers had at the closing.'
@@ -300,6 +306,7 @@ components:
         paid_out: {type: integer, format: int64}
         expected: {type: integer, format: int64, description: '`float` plus `paid` minus `paid_out`.'}
         difference: {type: integer, format: int64, description: '`counted` minus `expected`.'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `paid` minus `paid_out`.'}
     TillClosingList:
       type: object
       required: [items]

@@ -1,0 +1,48 @@
+package till
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// storedTax is the tax of a closing's items. A note in the audit log has only 2 KiB, so it names each rate once.
+type storedTax struct {
+	Rates []tax.Key         `json:"rates,omitempty"`
+	Sums  map[int]storedSum `json:"sums"` // by the index of the item
+}
+
+type storedSum struct {
+	Untaxed int64      `json:"untaxed,omitempty"`
+	Rates   [][3]int64 `json:"rates,omitempty"` // the index in storedTax.Rates, the base and the amount
+}
+
+// add stores the tax of an item, which may be nil.
+func (s *storedTax) add(item int, b *tax.Breakdown) {
+	if b == nil {
+		return
+	}
+	sum := storedSum{Untaxed: b.Untaxed}
+	for _, it := range b.Rates {
+		at := slices.Index(s.Rates, it.Key)
+		if at < 0 {
+			at, s.Rates = len(s.Rates), append(s.Rates, it.Key)
+		}
+		sum.Rates = append(sum.Rates, [3]int64{int64(at), it.Base, it.Amount})
+	}
+	if s.Sums == nil {
+		s.Sums = make(map[int]storedSum)
+	}
+	s.Sums[item] = sum
+}
+
+// restore gives the items the taxes that were added for them.
+func (s *storedTax) restore(items []Balance) {
+	for i, sum := range s.Sums {
+		b := &tax.Breakdown{Gross: items[i].Paid - items[i].PaidOut, Untaxed: sum.Untaxed}
+		for _, r := range sum.Rates {
+			b.Rates, b.Amount = append(b.Rates, tax.Item{Key: s.Rates[r[0]], Base: r[1], Amount: r[2]}), b.Amount+r[2]
+		}
+		b.Net, items[i].Tax = b.Gross-b.Amount, b
+	}
+}
