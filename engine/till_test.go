@@ -68,7 +68,7 @@ func (o *tillOffice) want(ctx context.Context, seller string, items ...string) t
 	o.ok(r, err)
 	var got []string
 	for _, it := range r.Items {
-		got = append(got, strings.Trim(fmt.Sprint(it), "{}"))
+		got = append(got, strings.TrimSpace(fmt.Sprintln(it.Method, it.Currency, it.Tickets, it.Paid, it.PaidOut, it.Net)))
 	}
 	if !slices.Equal(got, items) {
 		o.Errorf("the till %q has %q, want %q", r.Seller, got, items)
