@@ -333,6 +333,12 @@ const (
 	FailedRefundStateVoided      FailedRefundState = "voided"
 )
 
+// Defines values for FeeOnly.
+const (
+	FeeOnlyCounter FeeOnly = "counter"
+	FeeOnlyOnline  FeeOnly = "online"
+)
+
 // Defines values for FeePer.
 const (
 	FeePerBooking FeePer = "booking"
@@ -487,6 +493,7 @@ const (
 	LedgerEntryTypeKept               LedgerEntryType = "kept"
 	LedgerEntryTypePayment            LedgerEntryType = "payment"
 	LedgerEntryTypeRefund             LedgerEntryType = "refund"
+	LedgerEntryTypeTaxAdjustment      LedgerEntryType = "tax_adjustment"
 )
 
 // Defines values for MailLogEntryKind.
@@ -779,6 +786,14 @@ const (
 // Defines values for TicketKeyUse.
 const (
 	TicketKeyUseSig TicketKeyUse = "sig"
+)
+
+// Defines values for TicketTypeStateStatus.
+const (
+	TicketTypeStateStatusEnded    TicketTypeStateStatus = "ended"
+	TicketTypeStateStatusOnSale   TicketTypeStateStatus = "on_sale"
+	TicketTypeStateStatusSoldOut  TicketTypeStateStatus = "sold_out"
+	TicketTypeStateStatusUpcoming TicketTypeStateStatus = "upcoming"
 )
 
 // Defines values for TillBalanceMethod.
@@ -1351,6 +1366,9 @@ type Booking struct {
 	Seller string        `json:"seller,omitzero"`
 	Status BookingStatus `json:"status"`
 
+	// Tax The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
+
 	// TermsAcceptedAt When the payment with `accepted_terms` began.
 	TermsAcceptedAt time.Time `json:"terms_accepted_at,omitzero"`
 
@@ -1552,6 +1570,9 @@ type ChangePreview struct {
 	Fees   int64 `json:"fees"`
 	Kept   int64 `json:"kept"`
 	Refund int64 `json:"refund"`
+
+	// Tax The tax in `due` or in `refund`. Absent if there is none.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 }
 
 // ChangeVenueWebhookRequest defines model for ChangeVenueWebhookRequest.
@@ -2621,12 +2642,16 @@ type Event struct {
 	// Status `ended` means that the event started at least 24 h ago and its sale is over.
 	Status         EventStatus               `json:"status"`
 	Strategy       EventStrategy             `json:"strategy"`
+	Taxes          map[string]TaxRate        `json:"taxes,omitzero"`
 	TicketRules    map[string]TicketRule     `json:"ticket_rules,omitzero"`
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitzero"`
-	TicketTypes    map[string]Prices         `json:"ticket_types,omitzero"`
-	Timezone       string                    `json:"timezone"`
-	Unpublished    bool                      `json:"unpublished,omitzero"`
-	VenueID        string                    `json:"venue_id"`
+
+	// TicketTypeStates The ticket types with dates or a cap that the caller may see.
+	TicketTypeStates map[string]TicketTypeState `json:"ticket_type_states,omitzero"`
+	TicketTypes      map[string]Prices          `json:"ticket_types,omitzero"`
+	Timezone         string                     `json:"timezone"`
+	Unpublished      bool                       `json:"unpublished,omitzero"`
+	VenueID          string                     `json:"venue_id"`
 
 	// Version Increases with each change to the seats.
 	Version int64 `json:"version"`
@@ -2732,6 +2757,7 @@ type EventChange struct {
 	ReservedTypes  nullable.Nullable[map[string]*map[string]any] `json:"reserved_types,omitempty"`
 	SeatPrices     nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
 	ShowTime       nullable.Nullable[string]                     `json:"show_time,omitempty"`
+	Taxes          nullable.Nullable[map[string]*map[string]any] `json:"taxes,omitempty"`
 	TicketRules    nullable.Nullable[map[string]*map[string]any] `json:"ticket_rules,omitempty"`
 	TicketTypeInfo nullable.Nullable[map[string]*map[string]any] `json:"ticket_type_info,omitempty"`
 	TicketTypes    nullable.Nullable[map[string]*map[string]any] `json:"ticket_types,omitempty"`
@@ -2911,10 +2937,13 @@ type EventSpec struct {
 	// Strategy The default `mode` for reservations.
 	Strategy EventSpecStrategy `json:"strategy,omitzero"`
 
+	// Taxes Up to 5 taxes, keyed by the name that buyers see: `{"VAT":{"percent":7,"included":true}}`. They apply to every ticket and fee that has no `taxes` of its own. No tax is charged on another.
+	Taxes map[string]TaxRate `json:"taxes,omitzero"`
+
 	// TicketRules Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`.
 	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
 
-	// TicketTypeInfo What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`.
+	// TicketTypeInfo The display names, taxes, dates and caps of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`. Up to 100 types can have dates or a cap.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitzero"`
 
 	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
@@ -3066,12 +3095,24 @@ type Fee struct {
 	// DisplayName What buyers see instead of the fee's name.
 	DisplayName string `json:"display_name,omitzero"`
 
+	// Only Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
+	Only FeeOnly `json:"only,omitzero"`
+
 	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 	Per FeePer `json:"per"`
 
 	// Percent A percentage of the discounted price of the places, with at most two decimals.
 	Percent *float64 `json:"percent,omitempty"`
+
+	// SkipFree Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free.
+	SkipFree bool `json:"skip_free,omitzero"`
+
+	// Taxes Taxes that apply instead of the event's. With `{}`, the fee has no tax.
+	Taxes *map[string]TaxRate `json:"taxes,omitzero"`
 }
+
+// FeeOnly Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
+type FeeOnly string
 
 // FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 type FeePer string
@@ -3441,7 +3482,7 @@ type Hold struct {
 	// Payment The hold's latest payment, included until 24 hours after that payment ended.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
-	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
+	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
 	Price *Price `json:"price,omitempty"`
 
 	// ReplacedBy Of a released hold: the `hold_id` of the hold that a change has put in its place.
@@ -3496,6 +3537,9 @@ type HoldChange struct {
 
 	// Voucher The code of a voucher. An empty string removes the hold's voucher.
 	Voucher string `json:"voucher,omitzero"`
+
+	// WaiveFees Only at the counter: all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again.
+	WaiveFees []string `json:"waive_fees,omitzero"`
 }
 
 // HoldItem One event's part of a multi-event hold or booking.
@@ -3604,6 +3648,9 @@ type HoldRequest struct {
 
 	// Voucher The code of one of the event's vouchers.
 	Voucher string `json:"voucher,omitzero"`
+
+	// WaiveFees Only at the counter: the names of fees that are not charged.
+	WaiveFees []string `json:"waive_fees,omitzero"`
 }
 
 // HoldRequestAccept How to handle unavailable seats: reject the claim, reject it with `suggested`, or substitute other seats (in mode `skip_locked`). The default depends on the mode.
@@ -3924,6 +3971,9 @@ type Ledger struct {
 
 	// Refunded Includes refunds that are `pending` or `owed`.
 	Refunded int64 `json:"refunded"`
+
+	// Tax The tax in the ledger's `net`. Absent if no entry has `tax`.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 }
 
 // LedgerEntry defines model for LedgerEntry.
@@ -3954,7 +4004,10 @@ type LedgerEntry struct {
 	// State `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 	State LedgerEntryState `json:"state"`
 
-	// Type `kept` moves no money.
+	// Tax The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
+
+	// Type `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
 	Type LedgerEntryType `json:"type"`
 
 	// Voucher For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.
@@ -3970,7 +4023,7 @@ type LedgerEntryReason string
 // LedgerEntryState `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 type LedgerEntryState string
 
-// LedgerEntryType `kept` moves no money.
+// LedgerEntryType `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
 type LedgerEntryType string
 
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
@@ -4606,13 +4659,16 @@ type Point struct {
 	Y float64 `json:"y"`
 }
 
-// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
+// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
 type Price struct {
 	Discounts []PriceDiscounts `json:"discounts,omitzero"`
 	Fees      []PriceFees      `json:"fees,omitzero"`
 
 	// Places One entry per seat and per place in an area.
 	Places []PricePlaces `json:"places"`
+
+	// Tax The tax in the total. Absent if no tax applies.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 }
 
 // PriceDiscounts defines model for Price.Discounts.
@@ -4633,6 +4689,12 @@ type PriceFees struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id,omitzero"`
 	Name    string  `json:"name"`
+
+	// TaxAmount The tax on the fee, included or added, in minor units. Absent if it is 0.
+	TaxAmount *int64 `json:"tax_amount,omitempty"`
+
+	// Waived Staff have waived the fee, so its `amount` is 0.
+	Waived bool `json:"waived,omitzero"`
 }
 
 // PricePlaces defines model for Price.Places.
@@ -4640,10 +4702,13 @@ type PricePlaces struct {
 	AreaID string `json:"area_id,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
-	EventID    EventID `json:"event_id,omitzero"`
-	Price      Money   `json:"price"`
-	SeatID     string  `json:"seat_id,omitzero"`
-	TicketType string  `json:"ticket_type,omitzero"`
+	EventID EventID `json:"event_id,omitzero"`
+	Price   Money   `json:"price"`
+	SeatID  string  `json:"seat_id,omitzero"`
+
+	// TaxAmount The tax on the discounted price, included or added, in minor units. Absent if it is 0.
+	TaxAmount  *int64 `json:"tax_amount,omitempty"`
+	TicketType string `json:"ticket_type,omitzero"`
 }
 
 // Prices Keyed by category.
@@ -4707,6 +4772,9 @@ type Problem struct {
 	// Field The invalid field, parameter or header.
 	Field string `json:"field,omitzero"`
 
+	// From With `ticket_type_not_on_sale`: when the type goes on sale.
+	From time.Time `json:"from,omitzero"`
+
 	// Has With `limit_exceeded`: how many seats and places the holder already has.
 	Has *int64 `json:"has,omitempty"`
 
@@ -4715,6 +4783,9 @@ type Problem struct {
 
 	// ID With status 500: the request id, under which the server's log has the details.
 	ID string `json:"id,omitzero"`
+
+	// Left With `ticket_type_sold_out`: how many more tickets of the type can be had.
+	Left *int64 `json:"left,omitempty"`
 
 	// Limit The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.
 	Limit *int64 `json:"limit,omitempty"`
@@ -4789,7 +4860,7 @@ type Problem struct {
 	// Suggested With `"accept":"suggest"`: a free substitute for each unavailable seat.
 	Suggested []ProblemSuggested `json:"suggested,omitzero"`
 
-	// TicketType With `tickets_missing`: the ticket type that cannot be sold on its own.
+	// TicketType With `tickets_missing`: the ticket type that cannot be sold on its own. With `ticket_type_sold_out` or `ticket_type_not_on_sale`: the one that is unavailable.
 	TicketType string `json:"ticket_type,omitzero"`
 
 	// Title A short summary, fixed for each `code`. It is the phrase of the HTTP status if the code says no more than that. Other codes have a more specific title than RFC 9457 recommends for `about:blank`.
@@ -4798,6 +4869,9 @@ type Problem struct {
 	// Total With `quota_exceeded`: what would count against the quota with this request.
 	Total *int64      `json:"total,omitempty"`
 	Type  ProblemType `json:"type"`
+
+	// Until With `ticket_type_not_on_sale`: when its sale ended.
+	Until time.Time `json:"until,omitzero"`
 
 	// Version That event's version.
 	Version *int64 `json:"version,omitempty"`
@@ -5024,14 +5098,14 @@ type QuotaUse struct {
 
 // Quote defines model for Quote.
 type Quote struct {
-	// Amount The total, with all fees and the discount. Absent if the event has no prices, or the request no places.
+	// Amount The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places.
 	Amount *Money        `json:"amount,omitempty"`
 	Areas  []AreaRequest `json:"areas,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
+	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
 	Price *Price `json:"price,omitempty"`
 
 	// SeatIDs In the order of the chart.
@@ -5060,6 +5134,9 @@ type QuoteRequest struct {
 	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 	Voucher     string       `json:"voucher,omitzero"`
+
+	// WaiveFees Only at the counter: the names of fees that are not charged.
+	WaiveFees []string `json:"waive_fees,omitzero"`
 }
 
 // QuoteRequestOrphans For `best`.
@@ -5762,6 +5839,46 @@ type Substitution struct {
 	Wanted string `json:"wanted"`
 }
 
+// TaxBreakdown Splits an amount into net and tax, in minor units of its currency: `net` + `amount` = `gross`. Values can be negative for a move between rates.
+type TaxBreakdown struct {
+	// Amount The sum of the taxes in `rates`.
+	Amount int64 `json:"amount"`
+
+	// Gross The amount with tax.
+	Gross int64 `json:"gross"`
+
+	// Net The amount without tax.
+	Net int64 `json:"net"`
+
+	// Rates By name, then by rate. Absent if there are none.
+	Rates []TaxItem `json:"rates,omitzero"`
+
+	// Untaxed The part of `net` that no tax applies to. Absent if it is 0.
+	Untaxed *int64 `json:"untaxed,omitempty"`
+}
+
+// TaxItem One tax at one rate.
+type TaxItem struct {
+	Amount int64 `json:"amount"`
+
+	// Base The net amount that the tax applies to. Taxes that apply together have the same base, so bases do not add up to `net`.
+	Base int64 `json:"base"`
+
+	// Included The prices included the tax. Otherwise it was added to them.
+	Included bool    `json:"included"`
+	Name     string  `json:"name"`
+	Percent  float64 `json:"percent"`
+}
+
+// TaxRate defines model for TaxRate.
+type TaxRate struct {
+	// Included Prices include the tax. By default, it is added to them.
+	Included bool `json:"included,omitzero"`
+
+	// Percent A percentage of the net amount, with at most four decimals.
+	Percent float64 `json:"percent"`
+}
+
 // TenderRequest defines model for TenderRequest.
 type TenderRequest struct {
 	// Method How the buyer has really paid.
@@ -5790,7 +5907,7 @@ type Ticket struct {
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 
-	// Price The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.
+	// Price The amount paid for the ticket, including its fees and taxes, minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.
 	Price *Money `json:"price,omitempty"`
 	Row   string `json:"row,omitzero"`
 
@@ -5799,6 +5916,9 @@ type Ticket struct {
 
 	// Section `section`, `row` and `number` come from the chart. They are absent for a place in a standing area.
 	Section string `json:"section,omitzero"`
+
+	// Tax The tax in `price`. Absent if the sale had no taxes.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 
 	// TicketID Unguessable, even from another ticket in the same booking, so it is safe to print as a barcode.
 	TicketID string `json:"ticket_id"`
@@ -5859,11 +5979,38 @@ type TicketRule struct {
 	PerNeeded int64 `json:"per_needed,omitzero"`
 }
 
-// TicketTypeInfo defines model for TicketTypeInfo.
+// TicketTypeInfo The base type can only have `display_name` and `taxes`.
 type TicketTypeInfo struct {
 	// DisplayName What buyers see instead of the type's name. Requests and tickets keep using the name.
 	DisplayName string `json:"display_name,omitzero"`
+
+	// From When the type goes on sale: `2030-03-01` or `2030-03-01 10:00`, both in the event's time zone, or RFC 3339. Responses have RFC 3339.
+	From string `json:"from,omitzero"`
+
+	// Preselect While the type is on sale, pages show and choose it instead of the base type, as for an early-bird price. Of several, they choose the cheapest. A claim must still name the type.
+	Preselect bool `json:"preselect,omitzero"`
+
+	// Taxes Taxes that apply instead of the event's. With `{}`, the type has no tax.
+	Taxes *map[string]TaxRate `json:"taxes,omitzero"`
+
+	// Tickets The cap: how many tickets of the type can be held, booked or listed for resale at once. Earlier sales and imports count. Unlimited by default.
+	Tickets int64 `json:"tickets,omitzero"`
+
+	// Until When its sale ends, in the same forms. A date includes that day. A hold that was made in time keeps its tickets.
+	Until string `json:"until,omitzero"`
 }
+
+// TicketTypeState defines model for TicketTypeState.
+type TicketTypeState struct {
+	// Left How many of the type's `tickets` are left. Absent if it has no cap.
+	Left *int64 `json:"left,omitempty"`
+
+	// Status The dates take precedence over the cap. A `sold_out` type is on sale again when a hold ends unpaid, or a ticket is cancelled.
+	Status TicketTypeStateStatus `json:"status"`
+}
+
+// TicketTypeStateStatus The dates take precedence over the cap. A `sold_out` type is on sale again when a hold ends unpaid, or a ticket is cancelled.
+type TicketTypeStateStatus string
 
 // TicketsResult defines model for TicketsResult.
 type TicketsResult struct {
@@ -6311,6 +6458,9 @@ type WaitlistEntryPricingVoucher string
 type WaitlistEntryPricing struct {
 	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
+
+	// TypesDropped Some ticket types were sold out or not on sale when the offer was made. Those tickets have the standard price, and are not in `ticket_types`.
+	TypesDropped bool `json:"types_dropped,omitzero"`
 
 	// Voucher `pending` until the offer is made. The code is not shown.
 	Voucher WaitlistEntryPricingVoucher `json:"voucher,omitzero"`

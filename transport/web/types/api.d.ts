@@ -2340,8 +2340,14 @@ export interface components {
             still_held?: boolean;
             /** With `payment_declined`: the reason, if the buyer can act on it. */
             decline_code?: string;
-            /** With `tickets_missing`: the ticket type that cannot be sold on its own. */
+            /** With `tickets_missing`: the ticket type that cannot be sold on its own. With `ticket_type_sold_out` or `ticket_type_not_on_sale`: the one that is unavailable. */
             ticket_type?: string;
+            /** With `ticket_type_sold_out`: how many more tickets of the type can be had. */
+            left?: number;
+            /** With `ticket_type_not_on_sale`: when the type goes on sale. */
+            from?: string;
+            /** With `ticket_type_not_on_sale`: when its sale ended. */
+            until?: string;
             /** With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies. */
             needs?: string[];
             /** With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit. */
@@ -2910,6 +2916,10 @@ export interface components {
             fees?: {
                 [key: string]: components["schemas"]["Fee"];
             };
+            /** Up to 5 taxes, keyed by the name that buyers see: `{"VAT":{"percent":7,"included":true}}`. They apply to every ticket and fee that has no `taxes` of its own. No tax is charged on another. */
+            taxes?: {
+                [key: string]: components["schemas"]["TaxRate"];
+            };
             /** Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see the voucher list. */
             vouchers?: {
                 [key: string]: components["schemas"]["Voucher"];
@@ -2922,7 +2932,7 @@ export interface components {
             reserved_types?: {
                 [key: string]: components["schemas"]["ReservedType"];
             };
-            /** What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`. */
+            /** The display names, taxes, dates and caps of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`. Up to 100 types can have dates or a cap. */
             ticket_type_info?: {
                 [key: string]: components["schemas"]["TicketTypeInfo"];
             };
@@ -3006,6 +3016,11 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            taxes?: {
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
             vouchers?: {
                 [key: string]: {
                     [key: string]: unknown;
@@ -3081,6 +3096,22 @@ export interface components {
             percent?: number;
             /** What buyers see instead of the fee's name. */
             display_name?: string;
+            /**
+             * Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
+             */
+            only?: "online" | "counter";
+            /** Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free. */
+            skip_free?: boolean;
+            /** Taxes that apply instead of the event's. With `{}`, the fee has no tax. */
+            taxes?: {
+                [key: string]: components["schemas"]["TaxRate"];
+            };
+        };
+        TaxRate: {
+            /** A percentage of the net amount, with at most four decimals. */
+            percent: number;
+            /** Prices include the tax. By default, it is added to them. */
+            included?: boolean;
         };
         /** Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees. */
         Voucher: {
@@ -3125,9 +3156,30 @@ export interface components {
             /** The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may. */
             channels?: string[];
         };
+        /** The base type can only have `display_name` and `taxes`. */
         TicketTypeInfo: {
             /** What buyers see instead of the type's name. Requests and tickets keep using the name. */
             display_name?: string;
+            /** Taxes that apply instead of the event's. With `{}`, the type has no tax. */
+            taxes?: {
+                [key: string]: components["schemas"]["TaxRate"];
+            };
+            /** When the type goes on sale: `2030-03-01` or `2030-03-01 10:00`, both in the event's time zone, or RFC 3339. Responses have RFC 3339. */
+            from?: string;
+            /** When its sale ends, in the same forms. A date includes that day. A hold that was made in time keeps its tickets. */
+            until?: string;
+            /** The cap: how many tickets of the type can be held, booked or listed for resale at once. Earlier sales and imports count. Unlimited by default. */
+            tickets?: number;
+            /** While the type is on sale, pages show and choose it instead of the base type, as for an early-bird price. Of several, they choose the cheapest. A claim must still name the type. */
+            preselect?: boolean;
+        };
+        TicketTypeState: {
+            /**
+             * The dates take precedence over the cap. A `sold_out` type is on sale again when a hold ends unpaid, or a ticket is cancelled.
+             */
+            status: "upcoming" | "on_sale" | "sold_out" | "ended";
+            /** How many of the type's `tickets` are left. Absent if it has no cap. */
+            left?: number;
         };
         /** What buyers are asked before they pay. They are not asked for what is absent. */
         CheckoutSettings: {
@@ -3260,6 +3312,9 @@ export interface components {
             fees?: {
                 [key: string]: components["schemas"]["Fee"];
             };
+            taxes?: {
+                [key: string]: components["schemas"]["TaxRate"];
+            };
             ticket_rules?: {
                 [key: string]: components["schemas"]["TicketRule"];
             };
@@ -3269,6 +3324,10 @@ export interface components {
             };
             ticket_type_info?: {
                 [key: string]: components["schemas"]["TicketTypeInfo"];
+            };
+            /** The ticket types with dates or a cap that the caller may see. */
+            ticket_type_states?: {
+                [key: string]: components["schemas"]["TicketTypeState"];
             };
             checkout?: components["schemas"]["CheckoutSettings"];
             /** True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`. */
@@ -3538,6 +3597,8 @@ export interface components {
              * @default false
              */
             same_seats?: boolean;
+            /** Only at the counter: the names of fees that are not charged. */
+            waive_fees?: string[];
         };
         /** One event's part of a multi-event claim. Its fields are the same as in a single-event request. */
         ItemRequest: {
@@ -3608,7 +3669,7 @@ export interface components {
             /** The event version at the seat's last change, or 0 if it has never changed. */
             version: number;
         };
-        /** The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds. */
+        /** The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds. */
         Price: {
             /** One entry per seat and per place in an area. */
             places: {
@@ -3617,11 +3678,17 @@ export interface components {
                 area_id?: string;
                 ticket_type?: string;
                 price: components["schemas"]["Money"];
+                /** The tax on the discounted price, included or added, in minor units. Absent if it is 0. */
+                tax_amount?: number;
             }[];
             fees?: {
                 event_id?: components["schemas"]["EventID"];
                 name: string;
                 amount: components["schemas"]["Money"];
+                /** The tax on the fee, included or added, in minor units. Absent if it is 0. */
+                tax_amount?: number;
+                /** Staff have waived the fee, so its `amount` is 0. */
+                waived?: boolean;
             }[];
             discounts?: {
                 event_id?: components["schemas"]["EventID"];
@@ -3629,6 +3696,31 @@ export interface components {
                 voucher: string;
                 amount: components["schemas"]["Money"];
             }[];
+            /** The tax in the total. Absent if no tax applies. */
+            tax?: components["schemas"]["TaxBreakdown"];
+        };
+        /** Splits an amount into net and tax, in minor units of its currency: `net` + `amount` = `gross`. Values can be negative for a move between rates. */
+        TaxBreakdown: {
+            /** The amount without tax. */
+            net: number;
+            /** The sum of the taxes in `rates`. */
+            amount: number;
+            /** The amount with tax. */
+            gross: number;
+            /** The part of `net` that no tax applies to. Absent if it is 0. */
+            untaxed?: number;
+            /** By name, then by rate. Absent if there are none. */
+            rates?: components["schemas"]["TaxItem"][];
+        };
+        /** One tax at one rate. */
+        TaxItem: {
+            name: string;
+            percent: number;
+            /** The prices included the tax. Otherwise it was added to them. */
+            included: boolean;
+            /** The net amount that the tax applies to. Taxes that apply together have the same base, so bases do not add up to `net`. */
+            base: number;
+            amount: number;
         };
         /** The fields mean what they do in a reservation. */
         QuoteRequest: {
@@ -3647,13 +3739,15 @@ export interface components {
             channel_key?: string;
             /** Optional. The `Admission-Token` must then be this holder's. */
             holder_id?: string;
+            /** Only at the counter: the names of fees that are not charged. */
+            waive_fees?: string[];
         };
         Quote: {
             event_id: components["schemas"]["EventID"];
             /** In the order of the chart. */
             seat_ids: string[];
             areas?: components["schemas"]["AreaRequest"][];
-            /** The total, with all fees and the discount. Absent if the event has no prices, or the request no places. */
+            /** The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places. */
             amount?: components["schemas"]["Money"];
             price?: components["schemas"]["Price"];
         };
@@ -3674,6 +3768,8 @@ export interface components {
              * @default false
              */
             reprice?: boolean;
+            /** Only at the counter: all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again. */
+            waive_fees?: string[];
             /** Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel. */
             channel_key?: string;
             /** The hold's fencing token. Required only for leases. */
@@ -4003,6 +4099,8 @@ export interface components {
             payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere" | "disputed" | "charged_back";
             /** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
             amount?: components["schemas"]["Money"];
+            /** The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged. */
+            tax?: components["schemas"]["TaxBreakdown"];
             /** What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0. */
             refunded?: components["schemas"]["Money"];
             /** The refunds that the buyer does not have yet, because you have to pay them out. Absent if it is 0. */
@@ -4061,8 +4159,10 @@ export interface components {
             ticket_type?: string;
             /** The attendee's name, from the booking's `names`. */
             name?: string;
-            /** The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount. */
+            /** The amount paid for the ticket, including its fees and taxes, minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount. */
             price?: components["schemas"]["Money"];
+            /** The tax in `price`. Absent if the sale had no taxes. */
+            tax?: components["schemas"]["TaxBreakdown"];
             /** When the ticket was checked in. */
             checked_in_at?: string;
         };
@@ -4084,12 +4184,14 @@ export interface components {
             for_resale?: number;
             /** Oldest first. */
             entries: components["schemas"]["LedgerEntry"][];
+            /** The tax in the ledger's `net`. Absent if no entry has `tax`. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         LedgerEntry: {
             /**
-             * `kept` moves no money.
+             * `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
              */
-            type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal";
+            type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal" | "tax_adjustment";
             /**
              * `waived` is a refund of money that was kept.
              */
@@ -4115,6 +4217,8 @@ export interface components {
              * How the refund was paid out, if the payout says so. Otherwise it was by `method`.
              */
             paid_out_with?: "cash" | "card";
+            /** The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         /** What a change would add to a booking's ledger. Amounts are in minor units of `currency`. */
         ChangePreview: {
@@ -4128,6 +4232,8 @@ export interface components {
             covered?: number;
             /** For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end. */
             fees: number;
+            /** The tax in `due` or in `refund`. Absent if there is none. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         BookingHistory: {
             booking_id: string;
@@ -4753,6 +4859,8 @@ export interface components {
                  * `pending` until the offer is made. The code is not shown.
                  */
                 voucher?: "pending" | "applied" | "rejected";
+                /** Some ticket types were sold out or not on sale when the offer was made. Those tickets have the standard price, and are not in `ticket_types`. */
+                types_dropped?: boolean;
             };
         };
         WaitlistPage: {
