@@ -132,7 +132,7 @@ test('a whole table keeps its price through a decline, new prices and a new date
   await night.change({ event_date: '2040-06-01', prices: { Table: eur(99) } });
   await ada.reads('#event-when', /moved from/);
   await ada.reads(NOTICE, /Prices have changed/);
-  await ada.reads('#legend', /99\.00/);
+  await ada.reads('#legend', /103\.95/);
   await ada.reads('#basket', /40\.00.*service.*126\.00/);
   await ada.reads('[data-key=book]', /126\.00/);
 

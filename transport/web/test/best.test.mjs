@@ -77,19 +77,19 @@ test('standing areas with room for the party are offered when a search fails', a
 test('they are offered at once when no seat is left, and count for the lowest price', (t) => {
   const { c, best, seats } = searcher(t, {}, { areas: AREAS });
   seats.apply(Array.from(seats.state, (_, i) => [i, HELD]), 2);
-  assert.deepEqual([best.seatsLeft, best.areas(), best.cheapest()], [false, [0], EUR(40)]);
+  assert.deepEqual([best.seatsLeft, best.areas(), best.cheapest().amount], [false, [0], 40]);
   best.set({ types: new Map([['child', 1]]) });
   best.stand(0);
   assert.deepEqual(c.choice.request().areas, [{ area_id: 'pit', quantity: 2 }]);
   seats.setFree([0, 1]);
-  assert.deepEqual(best.cheapest(), EUR(100));
+  assert.equal(best.cheapest().amount, 100);
 });
 
 test('the lowest price is that of a free seat, which may have its own', (t) => {
   const { best, seats } = searcher(t, {}, { event: { ...EVENT, seat_prices: { s3: EUR(10) } } });
-  assert.deepEqual(best.cheapest(), EUR(10));
+  assert.equal(best.cheapest().amount, 10);
   seats.apply([[3, HELD]], 2);
-  assert.deepEqual(best.cheapest(), EUR(100));
+  assert.equal(best.cheapest().amount, 100);
 });
 
 test('a party that has to stand is offered only the ticket types of the areas with room', (t) => {

@@ -25,7 +25,7 @@ function chooser(answers, o) {
 test('a seat costs the same on the map, chosen, quoted, held and booked', async () => {
   const tickets = [{ seat_id: 's0', price: eur(2750) }, { seat_id: 's1', price: eur(1106) }];
   const { c } = chooser({ quote: () => FULL, reserve: () => hold({ seat_ids: ['s0', 's1'] }, FULL), book: () => ({ booking_id: 'b', status: 'booked', seat_ids: ['s0', 's1'], amount: FULL.amount, tickets }) });
-  assert.deepEqual([c.prices.category('Gold').amount, c.prices.seat(5, 'child').amount], [2750, 1106]);
+  assert.deepEqual([c.prices.category('Gold').amount, c.prices.ticket({ seat: 5 }, 'child').amount], [2750, 1106]);
   for (const step of [() => {}, () => c.quoting.ask(), () => c.holdSeats(), () => c.book({ method: 'sandbox' })]) {
     await step();
     assert.deepEqual([...amounts(c), c.bill.fees.map((fee) => fee.name), c.bill.included.amount], [2750, 1106, 4056, ['order'], 351], c.phase);

@@ -13,7 +13,7 @@ const PIT = [{ area_id: 'pit', capacity: 9, category: 'Gold' }];
 
 test('a ticket costs the most exact price that fits, as in the engine', () => {
   const { prices } = newBuyer({}, { event: typed() }).c;
-  const amounts = [[0], [0, 'child'], [0, 'member'], [0, 'constructor'], [10, 'child'], [11], [11, 'child']].map(([i, type]) => prices.seat(i, type).amount);
+  const amounts = [[0], [0, 'child'], [0, 'member'], [0, 'constructor'], [10, 'child'], [11], [11, 'child']].map(([i, type]) => prices.first({ seat: i }, type).amount);
   assert.deepEqual(amounts, [100, 40, 100, 100, 500, 500, 250]);
 });
 

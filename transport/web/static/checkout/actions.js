@@ -24,7 +24,7 @@ export function actions(basket) {
     case 'holding': return row(waiting('basket.holding'));
     case 'held': {
       const amount = c.bill?.amount;
-      const text = amount && c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
+      const text = amount && (c.held.hold.price?.fees || c.held.hold.price?.tax) ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
@@ -44,7 +44,8 @@ export function actions(basket) {
       // A hold has ended without a booking: offer to choose the same seats again.
       if (c.choice.total === 0 && c.choice.again && !c.sale.over) return row(make('primary', 'again', words.text(c.choice.again.seats.length ? 'basket.again' : 'basket.again_places'), () => c.choosing.chooseAgain()), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : row(tickets.opener());
-      const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).length) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).length);
+      const optional = (type) => !c.prices.isPreselected(type);
+      const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).some(optional)) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).some(optional));
       const unseen = hasTypes || c.choice.lost.size > 0; // the buyer should see these before holding
       return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);
     }

@@ -80,7 +80,7 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.endTurn.render(), ...this.#forGuests());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
@@ -226,7 +226,7 @@ export class Basket {
   /** Returns the lowest price, which a closed sheet shows where the total will be. */
   #cheapest() {
     const price = this.sheet.docked && this.finder.offered && !this.waitlist.asks && !this.checkout.choice.again && this.finder.best.cheapest();
-    return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low))));
+    return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low)), ...this.words.priceNotes(price, false).map((note) => h('span', {}, note))));
   }
 
   /** Lists the seats that replaced wanted ones. */

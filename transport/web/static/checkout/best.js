@@ -47,13 +47,13 @@ export class Best {
    * @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'seated'|'accessible'|'companion'|'types'>>} [change]
    */
   set(change) {
-    const { least, most } = this.checkout;
+    const { least, most, prices } = this.checkout;
     Object.assign(this, change);
     this.quantity = Math.min(Math.max(this.quantity, least), most);
     this.accessible = Math.min(this.accessible, this.quantity);
     this.companion = this.hasCompanion && this.accessible ? Math.min(this.companion, this.quantity - this.accessible) : 0;
     let left = this.quantity;
-    this.types = new Map(this.#offeredTypes().map((type) => {
+    this.types = new Map(this.#offeredTypes().filter((type) => prices.isOnSale(type) && !prices.isPreselected(type)).map((type) => {
       const count = Math.min(this.types.get(type) ?? 0, left);
       left -= count;
       return [type, count];
@@ -79,6 +79,13 @@ export class Best {
     return [...Array(this.quantity - named.length).fill(''), ...named];
   }
 
+  /** Returns #seatTypes() with the preselected type, for seats that are not known yet. */
+  #partyTypes() {
+    const names = this.category ? [this.category] : this.categories.map(({ name }) => name);
+    const [preselected = ''] = names.flatMap((category) => this.checkout.prices.preselected({ category }));
+    return this.#seatTypes().map((type) => type || preselected);
+  }
+
   /** @returns {import('../usher.js').HoldRequest['best']} without ticket types */
   #criteria() {
     const { quantity, category, together, accessible, companion } = this;
@@ -87,7 +94,7 @@ export class Best {
 
   /** Returns the criteria with their ticket types, as a waiting list takes them. */
   party() {
-    return { ...this.#criteria(), ...countTypes(this.#seatTypes()) };
+    return { ...this.#criteria(), ...countTypes(this.#partyTypes()) };
   }
 
   /** Selects the best seats. @returns {Promise<number[]>} the seats; none if the search failed, and then the checkout's notice says why */
@@ -113,7 +120,7 @@ export class Best {
     if (!ids || c.phase !== 'choosing') return [];
     this.#found = c.chart.seatsOf(ids);
     c.choice.forget();
-    this.#seatTypes().forEach((type, k) => c.choice.types.set(this.#found[k], type));
+    this.#seatTypes().forEach((type, k) => c.choice.types.set(this.#found[k], type || c.types.initial({ seat: this.#found[k] })));
     c.choosing.choose(this.#found);
     if (c.choice.selection.size === ids.length) c.announce(c.words.text('best.found', { seats: c.words.together(c.chart, this.#found) }));
     else for (const i of this.#found) if (!c.choice.selection.has(i)) c.choice.lost.set(i, c.seats.state[i]);
@@ -130,8 +137,8 @@ export class Best {
   /** Holds the best seats that are free at this moment. @returns {Promise<number[]>} the seats; none if that failed */
   async hold() {
     const { checkout: c } = this;
-    const types = this.overtaken ? this.#found.map((i) => c.choice.types.get(i)) : this.#seatTypes();
-    await c.holdBest({ ...this.#criteria(), ...countTypes(types) });
+    const types = this.overtaken ? this.#found.map((i) => c.choice.types.get(i)) : this.#partyTypes();
+    await c.holdBest({ ...this.#criteria(), ...countTypes(c.types.within(types)) });
     return c.held.seats;
   }
 
@@ -140,7 +147,7 @@ export class Best {
     return this.checkout.seats.total[AVAILABLE] > 0;
   }
 
-  /** Returns the lowest full price of all that is free. @returns {import('../event/money.js').Money|undefined} */
+  /** Returns the lowest first price of all that is free. */
   cheapest() {
     const { chart, seats, prices, choice, event } = this.checkout;
     const own = event.seat_prices ?? {};
@@ -153,7 +160,7 @@ export class Best {
       if (hasOwn && Object.hasOwn(own, chart.ids[i])) special.push(i);
       else byCategory[chart.category[i]] = i;
     }
-    const all = [...byCategory.concat(special).map((i) => prices.seat(i)), ...chart.areas.map((_, k) => (choice.standing.left(k) > 0 ? prices.area(k) : undefined))];
+    const all = [...byCategory.concat(special).map((seat) => prices.first({ seat })), ...chart.areas.map((_, k) => (choice.standing.left(k) > 0 ? prices.first({ area: k }) : undefined))];
     return all.filter(Boolean).sort((a, b) => a.amount - b.amount)[0];
   }
 

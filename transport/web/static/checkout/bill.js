@@ -1,9 +1,10 @@
 import { stepOf } from '../event/money.js';
 import { entry, feeOn, share } from '../event/prices.js';
+import { byRate, taxesOn } from '../event/tax.js';
 
 /**
- * A price as buyers read it: each place costs what its ticket will say, so nothing changes between choosing, holding and booking.
- * Invariant: the places and `fees` add up to `amount`.
+ * A price as buyers read it: apart from added tax, each place costs what its ticket will say.
+ * Invariant: the places, `fees` and the `taxes` that are not included add up to `amount`.
  *
  * @typedef {import('../event/money.js').Money} Money
  * @typedef {{seat_id?: string, area_id?: string, ticket_type?: string}} Place
@@ -14,6 +15,7 @@ import { entry, feeOn, share } from '../event/prices.js';
  * @property {(Place & {price?: Money})[]} places  with the fees per ticket, and less the discount
  * @property {{name: string, amount: Money}[]} fees  those that are not in the places
  * @property {Money} [included]  the sum of the fees that are
+ * @property {import('../event/tax.js').Tax[]} [taxes]
  * @property {{voucher: string, amount: Money, percent?: number}[]} discounts  already deducted. `percent` is a guess, for estimates
  */
 
@@ -40,6 +42,7 @@ export function billOf({ amount, price }, event) {
     places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k], step)))) })),
     fees: fees.filter((fee) => !perTicket.includes(fee) && fee.amount.amount > 0),
     included: included ? money(included) : undefined,
+    taxes: price?.tax?.rates,
     discounts: discounts.map((d) => ({ ...d, percent: percentOf(d.amount.amount, add(places.map((p) => p.price.amount)), step) })),
   };
 }
@@ -61,7 +64,7 @@ function percentOf(off, sum, step) {
 export function estimate(places, prices, discounts = []) {
   const { event } = prices;
   const listed = places.map((p) => prices.listed(p));
-  const rules = Object.entries(event.fees ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  const rules = prices.fees.sort(([a], [b]) => (a < b ? -1 : 1));
   const currency = [...listed, ...rules.map(([, fee]) => fee.amount)].find(Boolean)?.currency;
   if (!currency || places.length === 0) return null;
   const money = (n) => ({ amount: n, currency });
@@ -70,9 +73,15 @@ export function estimate(places, prices, discounts = []) {
   const step = stepOf(currency);
   const off = Math.min(last?.percent ? feeOn({ percent: last.percent }, add(gross), step) : last?.amount.amount ?? 0, add(gross));
   const net = discounted(gross, off, step);
-  const fees = rules.map(([name, fee]) => ({ name, amount: money(fee.per === 'ticket' ? add(net.map((n) => feeOn(fee, n, step))) : feeOn(fee, add(net), step)) }));
+  const charged = net.flatMap((n, k) => taxesOn(n, prices.taxesOf(places[k].ticket_type), step));
+  const fees = rules.map(([name, fee]) => {
+    const each = (fee.per === 'ticket' ? net : [add(net)]).map((n) => feeOn(fee, n, step));
+    charged.push(...each.flatMap((n) => taxesOn(n, fee.taxes ?? event.taxes, step)));
+    return { name, amount: money(add(each)) };
+  });
+  const total = add([...net, ...fees.map((fee) => fee.amount.amount), ...charged.map((tax) => (tax.included ? 0 : tax.amount))]);
   const price = { places: places.map((p, k) => ({ ...p, price: money(gross[k]) })), fees, discounts: discounts.map((d) => ({ ...d, amount: money(off) })) };
-  return { ...billOf({ amount: money(add(net) + add(fees.map((fee) => fee.amount.amount))), price }, event), settled: false };
+  return { ...billOf({ amount: money(total), price }, event), taxes: byRate(charged), settled: false };
 }
 
 /** Returns the bill of a booking. @param {import('../usher.js').Booking} booking @param {Bill|null} paid  the bill of the last hold, which names the fees and the voucher @returns {Bill|null} */

@@ -137,6 +137,7 @@ export class Changing {
       this.#setStuck(keyOf(draft) === sent);
       return true;
     }
+    if (c.types.rejected(error)) return true; // the draft is sent again, and Rise asks before the payment
     const risen = error.code === 'prices_changed';
     if (!risen && !BY_SELECTION.has(error.code)) return false;
     this.#setStuck(true, c.words.explain(error), risen);

@@ -16,6 +16,7 @@ import { Quoting } from './quoting.js';
 import { Recovery } from './recovery.js';
 import { Rise } from './rise.js';
 import { Sale } from '../event/sale.js';
+import { Types } from './types.js';
 import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
@@ -114,6 +115,7 @@ export class Checkout {
     this.paying = new Paying(this);
     this.bookings = new Bookings(o.mine, o.event.event_id);
     this.prices = new Prices(o.event, o.chart);
+    this.types = new Types(this);
     this.rise = new Rise(this, this.asks);
     this.visitor = o.visitor ?? new Visitor();
     this.visitor.onEnd = () => this.#tokenEnded();
@@ -156,16 +158,22 @@ export class Checkout {
   /** Tells the buyer what has changed about the event. @param {import('../usher.js').EventInfo} before */
   eventChanged(before) {
     this.choice.most = this.most;
-    this.choice.keepTypes(this.prices.types);
     if (this.sale.state === 'cancelled') {
       this.choice.empty();
       this.notice = null;
       if (this.phase === 'booked') this.phase = 'choosing';
       return this.changed(this.words.sentences(this.sale.title(), this.sale.hint()), true);
     }
+    const choosing = this.phase === 'choosing'; // a claim in flight may itself have sold a type out
+    const retyped = this.types.prune(choosing);
+    const earlier = new Prices(before, this.chart);
+    const switched = this.prices.types.filter((type) => earlier.isOnSale(type) !== this.prices.isOnSale(type));
+    for (const type of switched) if (this.prices.isOnSale(type)) this.types.left.delete(type);
+    // The end of the buyer's hold can bring a type back, and the notice of that end matters more.
+    const repriced = choosing && !this.notice && switched.some((type) => this.prices.isPreselected(type));
     this.rise.sync();
     const keeps = this.differsFromPrices(this.held.hold ?? {});
-    const [text, rest] = [Boolean(this.rise.text), true].map((warned) => changeWords(this.words, before, this.event, { keeps, warned }));
+    const [text, rest] = [retyped || Boolean(this.rise.text), true].map((warned) => changeWords(this.words, before, this.event, { keeps, warned, repriced }));
     if (!text) return this.onChange();
     // The warning about higher prices may appear only after the next quote. Rise then swaps in `ifWarned`, which does not repeat it.
     this.notice = { kind: 'info', text, ifWarned: rest ? { kind: 'info', text: rest } : null };
@@ -285,6 +293,7 @@ export class Checkout {
   #enterHeld(hold) {
     this.choice.empty();
     this.choice.voucher = '';
+    this.types.left.clear();
     this.notice = null;
     this.phase = 'held';
     this.held.follow(hold);
@@ -496,7 +505,8 @@ export class Checkout {
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (this.phase === 'holding' && this.voucher.rejected(error)) return this.onChange();
-    if (this.details.rejected(error)) return undefined;
+    if (this.details.rejected(error) || this.types.rejected(error)) return undefined;
+    if (this.phase === 'holding' && error.code.startsWith('ticket_type_')) return this.say(this.words.sentences(text, this.words.text('choice.type_rest')), 'warn', true);
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);

@@ -96,12 +96,6 @@ export class Choice {
     this.standing.restore(areas);
   }
 
-  /** Forgets the ticket types that the event no longer has. @param {string[]} offered */
-  keepTypes(offered) {
-    for (const [i, type] of this.types) if (!offered.includes(type)) this.types.delete(i);
-    for (const [k, types] of this.standing.types) this.standing.types.set(k, types.map((type) => (offered.includes(type) ? type : '')));
-  }
-
   /** Chooses these seats and no others. @param {number[]} wanted @returns {boolean} whether all of them are free */
   replace(wanted) {
     // A replacement seat inherits the ticket type of the seat that it replaces, such as a child's ticket.

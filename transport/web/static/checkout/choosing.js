@@ -37,8 +37,8 @@ export class Choosing {
     if (!this.#hasRoom(seats.length)) return false;
     c.notice = row.whole ? { kind: 'info', text: words.text('choice.whole', { count: row.count }) } : null;
     for (const seat of seats) {
+      this.choice.types.set(seat, c.types.initial({ seat }));
       selection.add(seat);
-      this.choice.types.delete(seat);
     }
     c.changed(words.text('choice.added', { seat: name, what: this.word() }));
     return true;
@@ -92,6 +92,7 @@ export class Choosing {
     c.notice = null;
     if (by > 0 && standing.set(k, had + by) === had) return c.say(words.text('choice.area_full', { area: name }), 'info');
     if (by < 0) standing.set(k, had + by);
+    else standing.types.get(k)[had] = c.types.initial({ area: k });
     c.changed(words.text('choice.places', { area: name, count: standing.chosen.get(k) ?? 0 }));
   }
 
@@ -115,8 +116,11 @@ export class Choosing {
 
   /** Chooses these seats and no others. @param {number[]} wanted */
   choose(wanted) {
-    const all = this.choice.replace(wanted);
+    const { choice, checkout: { types } } = this;
+    const all = choice.replace(wanted);
+    for (const seat of choice.selection) choice.types.set(seat, choice.types.get(seat) ?? types.initial({ seat }));
     this.checkout.notice = all ? null : { kind: 'warn', text: this.words.text('choice.not_all_free') };
+    types.prune(); // a lost seat may have passed on a type that has been removed since
     this.checkout.changed(this.words.text('choice.seats', { count: this.choice.selection.size }));
   }
 
@@ -126,9 +130,9 @@ export class Choosing {
     if (!choice.again) return;
     const { seats, areas } = choice.again;
     choice.standing.restore(areas);
-    choice.keepTypes(c.prices.types);
     const fewer = choice.standing.shrink().length > 0;
     c.notice = choice.replace(seats) && !fewer ? null : { kind: 'warn', text: words.text('choice.not_all_free') };
+    c.types.prune(); // a type that this very hold had sold out may be back, which the quote will show
     c.changed(words.sentences(c.notice?.text, choice.total > 0 && words.text('basket.title.choice', { what: this.word() })));
   }
 

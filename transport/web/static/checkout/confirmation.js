@@ -13,6 +13,7 @@ export function confirmation({ booking, chart, words, mail }, lines, tickets) {
     booking.tickets?.length > 0 && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
     lines.list(chart.seatsOf(booking.seat_ids), placesOf(chart, booking.areas), false),
     sum('total', 'booking.paid', booking.amount),
+    ...words.taxes(booking.tax?.rates, booking.amount).map((text) => h('p.part', {}, h('span', {}, text))),
     sum('total.back', 'booking.refunded', refundedOf(booking)),
     booking.owed && h('p.hint', {}, words.text('cancel.owed', { amount: words.money(booking.owed) })),
   );

@@ -45,7 +45,7 @@ export class Contents {
   }
 
   /**
-   * Returns a seat's price with fees: from the bill if the seat is in the basket, otherwise the list price.
+   * Returns a seat's price with fees: from the bill if the seat is in the basket, otherwise its first price.
    *
    * @param {number} i
    * @returns {import('../event/money.js').Money|undefined}
@@ -53,7 +53,7 @@ export class Contents {
   priceOf(i) {
     const { checkout: c } = this;
     const own = c.phase === 'booked' || (this.#choice?.selection.has(i) ?? c.held.seats.includes(i));
-    return (own && c.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.seat(i);
+    return (own && c.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.first({ seat: i });
   }
 
   /** Returns the price of each of the basket's places in area `k`, in the order of typesIn. @param {number} k */
@@ -62,7 +62,7 @@ export class Contents {
     const left = bill?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];
     return this.typesIn(k).map((type) => {
       const at = left.findIndex((p) => (p.ticket_type ?? '') === type);
-      return at < 0 ? prices.area(k, type) : left.splice(at, 1)[0].price;
+      return at < 0 ? prices.ticket({ area: k }, type) : left.splice(at, 1)[0].price;
     });
   }
 }

@@ -15,13 +15,13 @@ export class KeptChoice {
 
   /** Restores the selection. Seats that others have taken meanwhile are lost as soon as the map says so. */
   restore() {
-    const { choice, prices, rise, sale } = this.checkout;
+    const { choice, types, rise, sale } = this.checkout;
     try {
       const { at, request, agreed } = JSON.parse(this.session.getItem(this.name));
       if (!(Date.now() - at < MAX_AGE_MS) || sale.over) return;
       if (agreed?.places) rise.restore(agreed);
       choice.restore(request ?? {});
-      choice.keepTypes(prices.types);
+      types.prune(true);
       choice.loseTaken();
       this.#written = '?'; // matches no real text, so the next sync rewrites or removes the entry
     } catch {

@@ -1,6 +1,7 @@
 import { iconButton } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 import { sum } from '../event/money.js';
+import { entry } from '../event/prices.js';
 
 /** The basket's lines: seats and places with their ticket types and prices, and the total. */
 export class Lines {
@@ -21,7 +22,7 @@ export class Lines {
     const { chart } = c;
     const category = chart.categories[chart.category[i]];
     const where = words.shortPlace(chart, i);
-    const type = !chosen && words.name('type', c.contents.typeOf(i));
+    const type = chosen ? !c.held.hold && words.typeUntil(c.contents.typeOf(i)) : words.name('type', c.contents.typeOf(i));
     const offered = c.prices.typesOfSeat(i, c.contents.typeOf(i));
     const details = words.list([category.label, type, ...words.flags(chart.flags[i])]);
     return h('li', {},
@@ -29,7 +30,7 @@ export class Lines {
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
       h('span.price', {}, words.money(c.contents.priceOf(i))),
       chosen && !c.offer && this.#button(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
-      chosen && offered.length > 0 && h('div.types', {}, this.#typeSelect(`type-${i}`, where, c.contents.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
+      chosen && offered.length > 0 && h('div.types', {}, this.#typeSelect(`type-${i}`, where, c.contents.typeOf(i), offered, { seat: i }, (t) => c.choosing.setType(i, t))),
     );
   }
 
@@ -38,7 +39,7 @@ export class Lines {
     const { label: name, category } = c.chart.areas[k];
     const types = c.contents.typesIn(k);
     const prices = c.contents.pricesIn(k);
-    const select = (type, place) => this.#typeSelect(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), (t) => c.prices.area(k, t), (t) => c.choosing.setPlaceType(k, place, t));
+    const select = (type, place) => this.#typeSelect(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), { area: k }, (t) => c.choosing.setPlaceType(k, place, t));
     const details = words.list([words.text('area.standing', { what: words.count(0, n) }), ...(chosen ? [] : types.map((type) => words.name('type', type)))]);
     return h('li', {},
       swatch(c.chart.categories[category]),
@@ -54,10 +55,10 @@ export class Lines {
     return iconButton(sign, key, label, onclick, { disabled: this.checkout.busy });
   }
 
-  /** Returns the list of ticket types for one seat or place. @param {(type: string) => import('../event/money.js').Money|undefined} priceOf @param {(type: string) => void} set */
-  #typeSelect(key, where, chosen, offered, priceOf, set) {
+  /** Returns the list of ticket types for one seat or place. @param {import('../event/prices.js').Spot} spot @param {(type: string) => void} set */
+  #typeSelect(key, where, chosen, offered, spot, set) {
     const { checkout: c, words } = this;
-    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), words.money(priceOf(type))]));
+    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), words.price(c.prices.first(spot, type), false)]));
     return h('select', { 'data-key': key, 'aria-label': words.text('basket.type_of', { seat: where }), disabled: c.busy, onchange: (e) => set(e.target.value) }, ...['', ...offered].map(option));
   }
 
@@ -67,12 +68,20 @@ export class Lines {
     return bill && phase !== 'booked' && h('p.total', {}, h('span', {}, words.text('basket.total')), h('strong', {}, words.money(bill.amount)));
   }
 
-  /** Returns the lines that explain the total: the fees included in the seats' prices, and each fee that is added to them. */
+  /** Returns the lines that explain the total: the fees included in the seats' prices, each fee and tax that is added, and the included taxes. */
   parts() {
-    const { checkout: { bill, phase }, words } = this;
-    const part = ({ name, amount }) => h('p.part', {}, h('span', {}, words.name('fee', name)), h('span', {}, words.money(amount)));
-    if (phase === 'booked' || !(bill?.fees.length || bill?.included)) return false;
-    return h('div.parts', {}, bill.included && h('p.part', {}, words.text('basket.fees_included', { amount: words.money(bill.included) })), ...bill.fees.map(part));
+    const { checkout: { bill, phase, event }, words } = this;
+    if (phase === 'booked' || !bill) return false;
+    const { included, fees, taxes = [] } = bill;
+    const part = (...texts) => h('p.part', {}, ...texts.map((text) => h('span', {}, text)));
+    const once = (fee) => fee?.per === 'booking' && fee.amount && words.text('basket.once');
+    const parts = [
+      included && part(words.text('basket.fees_included', { amount: words.money(included) })),
+      ...fees.map(({ name, amount }) => part(words.list([words.name('fee', name), once(entry(event.fees, name))]), words.money(amount))),
+      ...taxes.map(({ name, percent, amount, included: inPrice }) => !inPrice && part(words.text('price.tax', { name, percent }), words.money({ ...bill.amount, amount }))),
+      ...words.taxes(taxes.filter((tax) => tax.included), bill.amount).map((text) => part(text)),
+    ];
+    return parts.some(Boolean) && h('div.parts', {}, ...parts);
   }
 }
 

@@ -92,6 +92,8 @@ export class Quoting {
     } else if (BY_SELECTION.has(result.code)) {
       this.problem = c.words.explain(result);
       c.announce(this.problem);
+    } else {
+      c.types.rejected(result);
     }
     c.onChange();
   }

@@ -6,6 +6,8 @@ const nameOf = (/** @type {import('./bill.js').Place} */ p) => `${p.seat_id ?? p
 const vouchersOf = (/** @type {Bill} */ bill) => bill.discounts.map((d) => d.voucher).join();
 /** Returns a text that is the same for bills of the same tickets and voucher. @param {Bill} bill */
 const keyOf = (bill) => JSON.stringify([bill.places.map(nameOf).sort(), vouchersOf(bill)]);
+/** Returns the part of a bill that is not in its places: fees per booking, and added tax. @param {Bill} bill */
+const extrasOf = (bill) => bill.places.reduce((rest, p) => rest - (p.price?.amount ?? 0), bill.amount.amount);
 
 /**
  * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. The
@@ -21,6 +23,8 @@ export class Rise {
   #held = false;
   /** Whether `#agreed` is from before a reload, and has not been compared with a bill yet. */
   #restored = false;
+  /** Why tickets have lost their type, for the warning. */
+  #reason = '';
 
   /** @param {import('./checkout.js').Checkout} checkout @param {() => boolean} asks  whether the page has a checkout, which can ask the buyer */
   constructor(checkout, asks) {
@@ -40,6 +44,28 @@ export class Rise {
     this.#restored = true;
   }
 
+  /** Keeps the agreed prices through a change of ticket types that the buyer did not ask for. @param {string} reason @param {() => void} change */
+  retype(reason, change) {
+    const { bill, choosing: { choice } } = this.checkout;
+    if (!this.#restored) this.#follow(bill, false); // sync() may still be waiting for a quote
+    const before = choice.places().map(nameOf);
+    change();
+    const after = choice.places();
+    const retyped = (p) => {
+      const k = before.indexOf(nameOf(p));
+      before[k] = ''; // places of an area have the same name
+      return { ...(after[k] ?? p), price: p.price };
+    };
+    this.#agreed &&= { ...this.#agreed, places: this.#agreed.places.map(retyped) };
+    this.#reason = reason;
+  }
+
+  /** Makes `#agreed` a bill of the same tickets. @param {Bill|null} bill @param {boolean} claimed */
+  #follow(bill, claimed) {
+    if (!bill) this.#agreed = null;
+    else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#baselineFor(bill, claimed);
+  }
+
   /** Compares the current bill with the agreed one, and updates the warning. Checkout calls it after each change. */
   sync() {
     const { checkout: c } = this;
@@ -49,13 +75,14 @@ export class Rise {
     if (bill && !bill.settled && bill.discounts.length > 0) return; // only the server knows what a voucher takes off
     // After a reload, wait for a bill that can be compared: a reservation may still be retried, and an estimate lacks the discount.
     if (this.#restored && (bill ? !bill.settled && c.choice.voucher : !c.recovery.restored)) return;
-    if (!bill) this.#agreed = null;
-    else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#baselineFor(bill, claimed);
+    this.#follow(bill, claimed);
     if (bill?.settled && bill.amount.amount < this.#agreed.amount.amount) this.#agreed = bill;
     this.#currentBill = bill;
     this.#restored = false;
     const before = this.text;
-    this.text = this.#warning();
+    const warning = this.#warning();
+    if (!warning) this.#reason = '';
+    this.text = c.words.sentences(this.#reason, warning);
     if (this.text && this.text !== before) c.announce(this.text, true);
     if (this.text && c.notice?.ifWarned !== undefined) c.notice = c.notice.ifWarned;
     if (this.text && c.held.hold) c.memory.agreed = this.#agreed;
@@ -76,7 +103,9 @@ export class Rise {
     if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
     // Adding a seat does not accept the higher price of the others, so those keep their agreed prices.
     const places = bill.places.map((p) => ({ ...p, price: this.#agreedPriceOf(p) ?? p.price }));
-    const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), 0);
+    const keepsAll = this.#currentBill && this.#agreed.places.every((p) => bill.places.map(nameOf).includes(nameOf(p)));
+    const extras = keepsAll ? extrasOf(this.#currentBill) - extrasOf(this.#agreed) : 0;
+    const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), extras);
     return { ...bill, places, amount: { ...bill.amount, amount: bill.amount.amount - Math.max(more, 0) } };
   }
 
@@ -91,8 +120,8 @@ export class Rise {
     if (!now || !this.asks() || (now.amount.currency === agreed.amount.currency && now.amount.amount <= agreed.amount.amount)) return '';
     const [first] = now.places;
     const was = first && this.#agreedPriceOf(first);
-    // If all tickets are seats that rose from the same price to the same price, the warning names the price per seat.
-    const alike = was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#agreedPriceOf(p)?.amount === was.amount);
+    // If all tickets are seats that rose from the same price to the same price, and nothing else did, the warning names the price per seat.
+    const alike = extrasOf(now) === extrasOf(agreed) && was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#agreedPriceOf(p)?.amount === was.amount);
     if (alike) return words.text('rise.each', { count: now.places.length, now: words.money(first.price), before: words.money(was) });
     return words.text('rise.total', { now: words.money(now.amount), before: words.money(agreed.amount) });
   }

@@ -1,16 +1,25 @@
 import { stepOf } from './money.js';
 
-/** @typedef {import('./money.js').Money} Money */
-
 /**
- * What seats and places of an event cost now, with the fees per ticket: buyers see no other prices. Holds and bookings have their
- * own. The arithmetic is that of engine/pricing/price.go.
+ * @typedef {import('./money.js').Money} Money
+ * @typedef {{seat?: number, area?: number, category?: string}} Spot  one of: a seat's index, an area's index, a category's name
+ *
+ * @typedef {object} FirstPrice  what an order of one ticket costs, without added tax
+ * @property {number} amount
+ * @property {string} currency
+ * @property {string} type  of the ticket
+ * @property {number} fees  the part of `amount` that is fees
+ * @property {number} perOrder  the part of `fees` that a second ticket does not pay again
+ * @property {boolean} plusTax
  */
+
+/** What seats and places of an event cost now. Holds and bookings have their own prices. The arithmetic is that of engine/pricing. */
 export class Prices {
-  /** @param {import('../usher.js').EventInfo} event @param {import('./chart.js').Chart} chart */
-  constructor(event, chart) {
+  /** @param {import('../usher.js').EventInfo} event @param {import('./chart.js').Chart} chart @param {"online"|"counter"} [sale] */
+  constructor(event, chart, sale = 'online') {
     this.event = event;
     this.chart = chart;
+    this.sale = sale;
   }
 
   /** The names of the event's ticket types. @returns {string[]} */
@@ -18,92 +27,134 @@ export class Prices {
     return Object.keys(this.event.ticket_types ?? {});
   }
 
-  /** Whether the prices include fees. */
-  get hasFees() {
-    return Object.values(this.event.fees ?? {}).some((fee) => fee.per === 'ticket');
+  /** The fees of this kind of sale, with their names. */
+  get fees() {
+    return Object.entries(this.event.fees ?? {}).filter(([, { only }]) => !only || only === this.sale);
   }
 
-  /** @param {number} i a seat @param {string} [type] of the ticket @returns {Money|undefined} */
-  seat(i, type) {
-    return this.#withFees(this.#ofSeat(i, type));
+  /** Reports whether a type is within its dates and its cap. Only the server says so, because the device's clock may be wrong. @param {string} type */
+  isOnSale(type) {
+    return (entry(this.event.ticket_type_states, type)?.status ?? 'on_sale') === 'on_sale';
   }
 
-  /** @param {number} k an area @param {string} [type] @returns {Money|undefined} a place there */
-  area(k, type) {
-    return this.category(this.#categoryOfArea(k), type);
+  /** @param {string} type */
+  isPreselected(type) {
+    return Boolean(entry(this.event.ticket_type_info, type)?.preselect);
   }
 
-  /** @param {string} name @param {string} [type] @returns {Money|undefined} */
-  category(name, type) {
-    return this.#withFees(this.#ofCategory(name, type));
+  /** Returns the types that take the place of the base type, the cheapest first. @param {Spot} spot @param {string[]} [held]  count as on sale */
+  preselected(spot, held = []) {
+    const priceOf = (type) => this.#ofType(spot, type);
+    return this.types.filter((type) => this.isPreselected(type) && (this.isOnSale(type) || held.includes(type)) && priceOf(type)).sort((a, b) => priceOf(a).amount - priceOf(b).amount);
+  }
+
+  /** Returns the taxes of a ticket type. @param {string} [type] */
+  taxesOf(type = '') {
+    return entry(this.event.ticket_type_info, type)?.taxes ?? this.event.taxes;
+  }
+
+  /**
+   * Returns the price to show for anything that a buyer has not chosen yet. Consumer law wants every mandatory fee in it.
+   *
+   * @param {Spot} spot
+   * @param {string} [type]
+   * @returns {FirstPrice|undefined}
+   */
+  first(spot, type = this.preselected(spot)[0] ?? '') {
+    return this.#withFees(spot, type, this.fees);
+  }
+
+  /** Returns what a ticket costs as a line of an order, which lists the fees per booking apart. @param {Spot} spot @param {string} [type] @returns {Money|undefined} */
+  ticket(spot, type) {
+    const price = this.#withFees(spot, type, this.fees.filter(([, fee]) => fee.per === 'ticket'));
+    return price && { amount: price.amount, currency: price.currency };
+  }
+
+  /** Returns ticket() for a category. @param {string} category @param {string} [type] */
+  category(category, type) {
+    return this.ticket({ category }, type);
   }
 
   /** Returns the price of a place before fees, as a hold lists it. @param {{seat_id?: string, area_id?: string, ticket_type?: string}} place @returns {Money|undefined} */
   listed({ seat_id, area_id, ticket_type }) {
     const { chart } = this;
-    return seat_id ? this.#ofSeat(chart.indexOf(seat_id), ticket_type) : this.#ofCategory(this.#categoryOfArea(chart.areas.findIndex((a) => a.id === area_id)), ticket_type);
+    return this.#beforeFees(seat_id ? { seat: chart.indexOf(seat_id) } : { area: chart.areas.findIndex((a) => a.id === area_id) }, ticket_type);
   }
 
   /** Returns the ticket types that are worth offering for a seat. @param {number} i @param {string} [chosen]  is always among them @returns {string[]} */
   typesOfSeat(i, chosen) {
-    const own = entry(this.event.seat_prices, this.chart.ids[i]);
-    return own ? this.#offered((type) => entry(own.ticket_types, type), chosen) : this.typesOfCategory(this.#categoryOfSeat(i), chosen);
+    return this.#offered({ seat: i }, chosen);
   }
 
   /** Returns the ticket types to offer for a place in area `k`. @param {number} k @param {string} [chosen] */
   typesOfArea(k, chosen) {
-    return this.typesOfCategory(this.#categoryOfArea(k), chosen);
+    return this.#offered({ area: k }, chosen);
   }
 
   /** Returns the ticket types to offer for a category. @param {string} name @param {string} [chosen] */
   typesOfCategory(name, chosen) {
-    return this.#offered((type) => entry(entry(this.event.ticket_types, type), name), chosen);
+    return this.#offered({ category: name }, chosen);
   }
 
   /**
-   * Returns the ticket types to offer. A type for which `priceOf` has no price would cost the standard price. It is offered only if
+   * Returns the ticket types to offer. A type without a price for the spot would cost the standard price. It is offered only if
    * it is already chosen, has no price anywhere, or is required by another type's rule.
    */
-  #offered(priceOf, chosen) {
+  #offered(spot, chosen) {
     const { ticket_types = {}, ticket_rules = {}, seat_prices = {} } = this.event;
     const needed = Object.values(ticket_rules).flatMap((rule) => rule.needs ?? []);
     const onlyName = (type) => Object.keys(ticket_types[type] ?? {}).length === 0 && !Object.values(seat_prices).some((own) => entry(own.ticket_types, type));
-    return this.types.filter((type) => type === chosen || priceOf(type) || needed.includes(type) || onlyName(type));
+    return this.types.filter((type) => type === chosen || (this.isOnSale(type) && (this.#ofType(spot, type) || needed.includes(type) || onlyName(type))));
   }
 
-  #categoryOfSeat(i) {
-    return this.chart.categories[this.chart.category[i]]?.name;
+  /** @param {Spot} spot */
+  #categoryOf({ seat, area, category }) {
+    const { chart } = this;
+    return category ?? chart.categories[chart.category[seat] ?? chart.areas[area]?.category]?.name;
   }
 
-  #categoryOfArea(k) {
-    return this.chart.categories[this.chart.areas[k]?.category]?.name;
+  /** @param {Spot} spot */
+  #seatPrice({ seat }) {
+    return seat >= 0 ? entry(this.event.seat_prices, this.chart.ids[seat]) : undefined;
   }
 
-  #ofSeat(i, type) {
-    const own = entry(this.event.seat_prices, this.chart.ids[i]);
-    if (!own) return this.#ofCategory(this.#categoryOfSeat(i), type);
-    return entry(own.ticket_types, type) ?? { amount: own.amount, currency: own.currency };
+  /** Returns a type's own price for a spot. */
+  #ofType(spot, type) {
+    const own = this.#seatPrice(spot);
+    return own ? entry(own.ticket_types, type) : entry(entry(this.event.ticket_types, type), this.#categoryOf(spot));
   }
 
-  #ofCategory(name, type) {
-    return entry(entry(this.event.ticket_types, type), name) ?? entry(this.event.prices, name);
+  /** @returns {Money|undefined} */
+  #beforeFees(spot, type) {
+    return this.#ofType(spot, type) ?? this.#seatPrice(spot) ?? entry(this.event.prices, this.#categoryOf(spot));
   }
 
-  /** @param {Money|undefined} price  a place without one is free, but still has the fixed fees */
-  #withFees(price) {
-    if (!this.event.fees) return price;
-    const base = price?.amount ?? 0;
-    let all = price;
-    for (const fee of Object.values(this.event.fees)) {
-      if (fee.per === 'ticket' && (all || fee.amount)) all = { amount: (all?.amount ?? 0) + feeOn(fee, base, stepOf((all ?? fee.amount).currency)), currency: (all ?? fee.amount).currency };
+  /** A spot without a price is free, but still has the fixed fees. @param {Spot} spot @param {string} type @param {Prices['fees']} fees */
+  #withFees(spot, type, fees) {
+    const { amount = 0, currency = fees.find(([, fee]) => fee.amount)?.[1].amount.currency } = this.#beforeFees(spot, type) ?? {};
+    if (!currency) return undefined;
+    const adds = (taxes) => Object.values(taxes ?? {}).some((tax) => !tax.included && tax.percent > 0);
+    const price = { amount, currency, type, fees: 0, perOrder: 0, plusTax: amount > 0 && adds(this.taxesOf(type)) };
+    for (const [, fee] of fees) {
+      const charged = feeOn(fee, amount, stepOf(currency));
+      price.amount += charged;
+      price.fees += charged;
+      if (fee.per === 'booking' && fee.amount) price.perOrder += charged;
+      price.plusTax ||= charged > 0 && adds(fee.taxes ?? this.event.taxes);
     }
-    return all;
+    return price;
   }
 }
 
-/** Returns a fee on a price, in minor units. It is rounded half up to a multiple of `step`. @param {{amount?: Money, percent?: number}} fee @param {number} price @param {number} step */
+/** Returns a fee on a price, in minor units. It is rounded half up to a multiple of `step`. @param {{amount?: Money, percent?: number, skip_free?: boolean}} fee @param {number} price @param {number} step */
 export function feeOn(fee, price, step) {
-  return step * (fee.amount ? Math.round(fee.amount.amount / step) : share(price, Math.round((fee.percent ?? 0) * 100), 100_00 * step, 50_00 * step));
+  if (fee.skip_free && price === 0) return 0;
+  return fee.amount ? round(fee.amount.amount, 1, 1, step) : round(price, Math.round((fee.percent ?? 0) * 100), 100_00, step);
+}
+
+/** Returns amount × part / whole, rounded half up to a multiple of `step`. */
+export function round(amount, part, whole, step) {
+  return step * share(amount, part, whole * step, Math.floor((whole * step) / 2));
 }
 
 /** Returns (amount × part + half) / whole, rounded down. The product can exceed 2^53. */

@@ -80,10 +80,10 @@ export class Settings {
   }
 }
 
-/** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {{keeps: boolean, warned: boolean}} buyer  whether their hold keeps an old price, and whether they are warned of a rise anyway */
-export function changeWords(words, before, now, { keeps, warned }) {
+/** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {{keeps: boolean, warned: boolean, repriced?: boolean}} buyer  whether their hold keeps an old price, whether they are warned of a rise anyway, and whether another type is preselected */
+export function changeWords(words, before, now, { keeps, warned, repriced }) {
   const differ = (...names) => names.some((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
-  const priced = !warned && differ('prices', 'seat_prices', 'ticket_types', 'fees');
+  const priced = !warned && (repriced || differ('prices', 'seat_prices', 'ticket_types', 'fees', 'taxes'));
   return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && keeps && words.text('event.held_prices'));
 }
 

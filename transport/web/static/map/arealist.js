@@ -40,8 +40,9 @@ export class AreaList {
     this.lines.forEach((line, k) => {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
-      line.left.textContent = this.words.facts([(this.sale.counts || left === 0) && this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
-      line.price.textContent = this.words.money(this.checkout.prices.area(k));
+      const price = this.checkout.prices.first({ area: k });
+      line.left.textContent = this.words.facts([...this.words.priceNotes(price), (this.sale.counts || left === 0) && this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
+      line.price.textContent = this.words.money(price);
       const count = this.words.number(n);
       if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers announce whatever is written there
       line.item.classList.toggle('none-left', left === 0 || !this.range.hasArea(k));

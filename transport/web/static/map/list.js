@@ -176,7 +176,7 @@ export class SeatList {
   #describe(i, mark, state) {
     const { words } = this;
     const said = words.text(mark ? `seat.mark.${mark}` : `seat.state.${state}`);
-    const price = words.money(this.on.price(i));
+    const price = words.price(this.on.price(i));
     const category = this.chart.categories[this.chart.category[i]].label;
     return words.list([words.text('seat.number', { number: this.chart.numbers[i] }), said, category, price, this.range.outside[i] === 1 && words.text('filter.outside'), ...words.flags(this.chart.flags[i])]);
   }

@@ -62,6 +62,6 @@ export class PriceFilter {
   #count() {
     const { chart, range, words } = this;
     const count = chart.sections.reduce((n, _, s) => n + range.left(s), 0);
-    this.found.textContent = range.active && chart.n > 0 && this.sale.counts ? words.text('filter.found', { count }) : '';
+    this.found.textContent = words.facts([...range.notes(words), range.active && chart.n > 0 && this.sale.counts && words.text('filter.found', { count })]);
   }
 }

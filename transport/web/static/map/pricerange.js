@@ -1,4 +1,5 @@
 import { AVAILABLE } from '../client/packed.js';
+import { entry } from '../event/prices.js';
 
 /** The largest number of prices to choose from. An event that prices each seat has thousands. */
 const MOST_STEPS = 24;
@@ -34,25 +35,32 @@ export class PriceRange {
   readPrices() {
     const { chart, prices, amounts } = this;
     const all = new Set();
-    /** The prices of each category that has seats or places. @type {({low: number, high: number, priced: boolean}|undefined)[]} */
+    /** The prices of each category that has seats or places. @type {({low: number, high: number, priced: boolean, lowest?: import('../event/prices.js').FirstPrice}|undefined)[]} */
     this.ofCategory = [];
     const note = (price, category) => {
       const amount = price?.amount ?? 0;
-      const { low = amount, high = amount, priced = false } = this.ofCategory[category] ?? {};
-      this.ofCategory[category] = { low: Math.min(low, amount), high: Math.max(high, amount), priced: priced || Boolean(price) };
+      const { low = amount, high = amount, priced = false, lowest } = this.ofCategory[category] ?? {};
+      this.ofCategory[category] = { low: Math.min(low, amount), high: Math.max(high, amount), priced: priced || Boolean(price), lowest: amount <= low ? price : lowest };
       this.currency = price?.currency ?? this.currency;
       all.add(amount);
       return amount;
     };
     const byCategory = [];
-    const hasSeatPrices = Boolean(prices.event.seat_prices); // else one seat tells the price of its category
-    for (let i = 0; i < chart.n; i++) amounts[i] = hasSeatPrices ? note(prices.seat(i), chart.category[i]) : (byCategory[chart.category[i]] ??= note(prices.seat(i), chart.category[i]));
-    chart.areas.forEach(({ category }, k) => note(prices.area(k), category));
+    const ofSeat = (seat) => note(prices.first({ seat }), chart.category[seat]);
+    const own = prices.event.seat_prices; // of the other seats, one tells the price of its category
+    for (let i = 0; i < chart.n; i++) amounts[i] = own && entry(own, chart.ids[i]) ? ofSeat(i) : (byCategory[chart.category[i]] ??= ofSeat(i));
+    chart.areas.forEach(({ category }, area) => note(prices.first({ area }), category));
     const sorted = [...all].sort((a, b) => a - b);
     const count = Math.min(MOST_STEPS, sorted.length);
     /** The amounts to choose from, ascending, with the lowest and the highest. @type {number[]} */
     this.steps = Array.from({ length: count }, (_, k) => sorted[k && Math.round((k * (sorted.length - 1)) / (count - 1))]);
     this.set(this.low, this.high);
+  }
+
+  /** Returns the notes that hold for all categories that cost something. @param {import('../texts/words.js').Words} words */
+  notes(words) {
+    const [first = [], ...others] = this.ofCategory.filter((span) => span.low > 0).map((span) => words.priceNotes(span.lowest));
+    return first.filter((note) => others.every((notes) => notes.includes(note)));
   }
 
   /** @param {number} low @param {number} high */
@@ -67,7 +75,7 @@ export class PriceRange {
 
   /** @param {number} k an area */
   hasArea(k) {
-    return this.#has(this.prices.area(k)?.amount ?? 0);
+    return this.#has(this.prices.first({ area: k })?.amount ?? 0);
   }
 
   /** @param {number} r a row @returns {number} its free seats in the range */
@@ -94,7 +102,7 @@ export class PriceRange {
         most = Math.max(most, amounts[i]);
       }
     }
-    return seat < 0 ? null : { seat, price: this.prices.seat(seat), only: most === amounts[seat] };
+    return seat < 0 ? null : { seat, price: this.prices.first({ seat }), only: most === amounts[seat] };
   }
 
   /** Reports whether a section has free seats, but none in the range. It is not sold out then. @param {number} s */

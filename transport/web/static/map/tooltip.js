@@ -32,12 +32,14 @@ export class Tooltip {
     this.tip.style.transform = `translate(${Math.round(x)}px, ${Math.round(above > 6 ? above : target.y + 26)}px)`;
   }
 
-  /** Returns the line with a category and a price. */
-  #price(c, price) {
-    const { label, color } = this.sale.chart.categories[c];
+  /** Returns the lines with a category and a price. */
+  #price(c, price, lowest = false) {
+    const { chart, words } = this.sale;
+    const low = words.money(price);
+    const { label, color } = chart.categories[c];
     const swatch = h('span.swatch');
     swatch.style.backgroundColor = color;
-    return h('span.cost', {}, swatch, h('bdi', {}, label), h('b.price', {}, price));
+    return [h('span.cost', {}, swatch, h('bdi', {}, label), h('b.price', {}, low && lowest ? words.text('filter.from', { low }) : low)), ...words.priceNotes(price).map((note) => h('em', {}, note))];
   }
 
   #seat(i) {
@@ -49,7 +51,7 @@ export class Tooltip {
     return [
       h('em', {}, section.label === words.rowName(row) ? '' : this.#name(chart.section[i])),
       h('strong', {}, words.facts([words.rowName(row), row.kind !== 'booth' && words.text('seat.number', { number: chart.numbers[i] })])),
-      this.#price(chart.category[i], words.money(checkout.contents.priceOf(i))),
+      ...this.#price(chart.category[i], checkout.contents.priceOf(i)),
       h('em', {}, words.facts([state, ...words.flags(chart.flags[i]), row.whole && words.text('seat.whole')])),
       h('span.contested', {}, words.look(this.focus.at(i))),
     ];
@@ -59,7 +61,7 @@ export class Tooltip {
     const { chart, seats, range, words, counts } = this.sale;
     const { label, category, capacity } = chart.areas[k];
     const free = seats.free[k] ?? capacity;
-    return [h('strong', {}, label), this.#price(category, words.money(range.prices.area(k))), h('em', {}, words.facts([words.text('area.title'), (counts || free === 0) && words.left(free)]))];
+    return [h('strong', {}, label), ...this.#price(category, range.prices.first({ area: k })), h('em', {}, words.facts([words.text('area.title'), (counts || free === 0) && words.left(free)]))];
   }
 
   #section(s) {
@@ -70,7 +72,7 @@ export class Tooltip {
     const cheapest = range.cheapestIn(s);
     return [
       h('strong', {}, this.#name(s)),
-      this.#price(cheapest ? chart.category[cheapest.seat] : category, cheapest?.price && (cheapest.only ? words.money(cheapest.price) : words.text('filter.from', { low: words.money(cheapest.price) }))),
+      ...this.#price(cheapest ? chart.category[cheapest.seat] : category, cheapest?.price, !cheapest?.only),
       h('em', {}, left),
     ];
   }

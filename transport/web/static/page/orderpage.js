@@ -96,13 +96,23 @@ export class OrderPage {
     const eventId = this.o.eventId || nights[0]?.event.event_id;
     const forget = words.text('guest.forget');
     const focused = focusedKey(box);
-    fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, this.#notice, this.#find, h('div.account', {},
+    fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, ...this.orders.map((order) => this.#taxes(order)), this.#notice, this.#find, h('div.account', {},
       eventId && !nights[0]?.event.unpublished && h('a.link', { href: addressOf({ event: eventId }), 'data-key': 'to-event' }, words.text('page.to_event')),
       nights.some((night) => night.wallet.valid.length > 0) && button('link', 'forget-order', forget, () => askToForget(frame, words, forget, () => this.#forget(nights)))));
     host.dataset.state = state;
     focusAgain(box, focused);
     showVenue(usher, nights[0]?.venue);
     return undefined;
+  }
+
+  /** Returns what an order has cost after its refunds, and the taxes in that, once for all of its nights. @param {Order} order */
+  #taxes({ nights }) {
+    const { words } = this.o;
+    const booking = nights[0]?.mine.bookings[0];
+    const tax = (booking?.ledger ?? booking)?.tax;
+    if (!tax?.rates) return null;
+    const paid = { amount: tax.gross, currency: (booking.ledger ?? booking.amount).currency };
+    return h('p.hint.paid', {}, words.facts([words.text('booking.paid'), words.money(paid), ...words.taxes(tax.rates, paid)]));
   }
 
   /** @returns {[state: string, content: HTMLElement]} */

@@ -17,7 +17,7 @@ const PAGE_FAULTS = new Set([
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
-const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'not_extendable', 'prices_changed', 'tickets_missing', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
+const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'not_extendable', 'prices_changed', 'tickets_missing', 'ticket_type_sold_out', 'ticket_type_not_on_sale', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
 
 /** @type {WeakSet<UsherError>} */
 const logged = new WeakSet();
@@ -36,6 +36,7 @@ function textOfCode(words, error) {
   if (code === 'claim_size' && most) return words.text('error.claim_size.most', { count: most });
   if (code === 'voucher_too_small') return limit ? words.text('error.voucher_too_small', { count: limit }) : words.text('error.voucher_used_up');
   if (code === 'tickets_missing' && error.ticket_type) return ruleText(words, error);
+  if (code.startsWith('ticket_type_') && error.ticket_type) return typeText(words, error.ticket_type, error.left);
   if (code === 'prices_changed') return words.sentences(words.text('error.prices_changed'), error.amount && words.text('change.would_cost', { amount: words.money(error.amount) }));
   if (code === 'not_on_sale' && error.sale_over) return words.text('error.not_on_sale.over');
   if (code === 'payment_declined') return declineText(words, error);
@@ -46,6 +47,11 @@ function textOfCode(words, error) {
   if (code === 'halted') return words.text('error.internal');
   if (PAGE_FAULTS.has(code)) return words.text('failure.page');
   return words.has(`error.${code}`) ? words.text(`error.${code}`) : null;
+}
+
+/** Says why a buyer cannot have tickets of a type. @param {Words} words @param {string} type @param {number} [left]  absent if the type is not on sale */
+export function typeText(words, type, left) {
+  return words.text(left ? 'choice.type_left' : left === 0 ? 'choice.type_sold_out' : 'choice.type_not_on_sale', { type: words.name('type', type), count: left });
 }
 
 /** Names the ticket type that cannot be bought alone, and what it needs. @param {Words} words @param {Partial<UsherError>} error */

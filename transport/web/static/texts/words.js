@@ -10,6 +10,7 @@ import { explain } from './errorwords.js';
  * @typedef {string|false|null|undefined} Part  of a list; one that is empty or not a string is left out
  * @typedef {import('../event/chart.js').Chart} Chart
  * @typedef {() => import('../usher.js').EventInfo|undefined} CurrentEvent
+ * @typedef {import('../event/money.js').Money & Partial<import('../event/prices.js').FirstPrice>} ShownPrice
  * @typedef {{section: string, row: string, number: string, kind?: string}} SeatNames  `section` is '' if it has no name for buyers
  */
 
@@ -166,6 +167,28 @@ export class Words {
     } catch {
       return `${this.number(amount)} ${currency}`; // not an ISO 4217 code: shown in minor units
     }
+  }
+
+  /** Returns a price with its priceNotes(): `€28.50, including €2.00 per order`. @param {ShownPrice} [price] @param {boolean} [typed] */
+  price(price, typed) {
+    return this.list([this.money(price), ...this.priceNotes(price, typed)]);
+  }
+
+  /** Returns what must stand beside a first price. @param {ShownPrice} [price] @param {boolean} [typed]  whether to name its ticket type @returns {string[]} */
+  priceNotes(price, typed = true) {
+    const { perOrder, currency, plusTax, type } = price ?? {};
+    return [perOrder > 0 && this.text('price.per_order', { amount: this.money({ amount: perOrder, currency }) }), plusTax && this.text('price.plus_tax'), typed && type && (this.typeUntil(type) || this.name('type', type))].filter(Boolean);
+  }
+
+  /** Returns a ticket type's name and the last minute of its sale, in the device's time zone; '' if it has no end. @param {string} type */
+  typeUntil(type) {
+    const last = Date.parse(this.#event?.()?.ticket_type_info?.[type]?.until) - 1;
+    return last ? this.text('price.until', { type: this.name('type', type), date: new Date(last).toLocaleString(this.#locales, { day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' }) }) : '';
+  }
+
+  /** Returns a text for each tax in an amount: `includes VAT 7 %: €1.64`. @param {import('../event/tax.js').Tax[]|undefined} taxes @param {{currency: string}} of */
+  taxes(taxes, of) {
+    return (taxes ?? []).map(({ name, percent, amount }) => this.text('price.includes_tax', { tax: this.text('price.tax', { name, percent }), amount: this.money({ ...of, amount }) }));
   }
 
   /** Writes the time left of a hold or a session. @param {number} ms @returns {string} m:ss, rounded up so that 0:00 means over */

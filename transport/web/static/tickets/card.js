@@ -47,6 +47,7 @@ export function card(wallet, booking, ticket) {
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),
       h('p', {}, words.facts([names.category, words.name('type', ticket.ticket_type), words.money(ticket.price), ...words.flags(names.flags)])),
+      ticket.tax?.rates && h('p', {}, words.facts(words.taxes(ticket.tax.rates, ticket.price))),
       used && h('p.badge.good', {}, words.text('tickets.checked_in', { time: used })),
       replaced && !used && h('p.notice.warn', {}, words.text(`tickets.${replaced}`))),
     h('div.ticket-stub', {},

@@ -10,11 +10,24 @@ import { sum } from '../event/money.js';
  * @param {"resale"|"cancel"} kind @param {Booking} booking @param {Ticket[]} tickets
  * @returns {Money|undefined} undefined if the tickets have no price
  */
-export function refundOf(kind, { amount, refunded, ledger, tickets: all }, tickets) {
-  if (kind === 'cancel' && amount && tickets.length === all.length && !ledger?.for_resale) {
+export function refundOf(kind, booking, tickets) {
+  const { amount, refunded, ledger } = booking;
+  if (refundsAll(kind, booking, tickets)) {
     return { ...amount, amount: ledger ? ledger.net - ledger.kept : amount.amount - (refunded?.amount ?? 0) }; // the response to a sale has no ledger
   }
   return sum(tickets.map((t) => t.price))?.[0];
+}
+
+/** Returns the taxes in refundOf(); undefined if kept money has an unknown part of them. @param {"resale"|"cancel"} kind @param {Booking} booking @param {Ticket[]} tickets */
+export function refundedTaxes(kind, booking, tickets) {
+  if (!refundsAll(kind, booking, tickets)) return tickets.flatMap((t) => t.tax?.rates ?? []);
+  const { tax } = booking.ledger ?? booking;
+  return !tax || tax.gross === refundOf(kind, booking, tickets).amount ? tax?.rates ?? [] : undefined;
+}
+
+/** @param {"resale"|"cancel"} kind @param {Booking} booking @param {Ticket[]} tickets */
+function refundsAll(kind, { amount, ledger, tickets: all }, tickets) {
+  return kind === 'cancel' && amount && tickets.length === all.length && !ledger?.for_resale;
 }
 
 /** Says that an amount is refunded, or will be; '' for none. @param {import('../texts/words.js').Words} words @param {Booking} booking @param {Money} [amount] */

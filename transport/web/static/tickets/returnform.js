@@ -52,6 +52,8 @@ export class ReturnForm {
     };
     const line = (t) => checkbox(`return-${t.ticket_id}`, h('span.spread', {}, h('span.where', {}, whereIs(view.visit, t), h('small', {}, words.facts([t.name, words.name('type', t.ticket_type)]))), h('span.price', {}, words.money(t.price))), chosen.has(t.ticket_id), choose([t]));
     const [terms, submit] = way === 'cancel' ? this.#cancelWords() : this.#resaleWords(tickets);
+    const [refund, taxes] = [wallet.refund(way, chosen), wallet.refundedTaxes(way, chosen)];
+    if (refund && taxes.length > 0) terms.push(words.facts([words.money(refund), ...words.taxes(taxes, refund)]));
     const focused = focusedKey(this.#body);
     this.#body.replaceChildren(...[
       h('fieldset', {}, h('legend', {}, words.text(way === 'cancel' ? 'cancel.which' : 'resale.which')), ...tickets.map(line),

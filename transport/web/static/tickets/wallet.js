@@ -3,9 +3,10 @@ import { UsherError } from '../client/errors.js';
 import { HELD } from '../client/packed.js';
 import { later, throttled } from '../elements/dom.js';
 import { sum } from '../event/money.js';
+import { byRate } from '../event/tax.js';
 import { isOver } from '../event/sale.js';
 import { Codes } from './codes.js';
-import { refundOf } from './refund.js';
+import { refundedTaxes, refundOf } from './refund.js';
 
 /**
  * @typedef {import('../usher.js').Booking} Booking
@@ -94,6 +95,12 @@ export class Wallet {
   /** Returns what the buyer would get back; undefined if the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
   refund(way, ticketIds) {
     return sum(this.#byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
+  }
+
+  /** Returns the taxes in refund(); none unless all are known. @param {Way} way @param {Set<string>} ticketIds */
+  refundedTaxes(way, ticketIds) {
+    const taxes = this.#byBooking(ticketIds).flatMap(([booking, tickets]) => refundedTaxes(way, booking, tickets));
+    return taxes.every(Boolean) ? byRate(taxes) : [];
   }
 
   /** Lists tickets for resale, or cancels them. It stops at the first booking that fails. @param {Way} way @param {Set<string>} ticketIds */

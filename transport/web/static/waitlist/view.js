@@ -76,6 +76,12 @@ export class WaitlistView {
     return this.#basketEmpty && this.matters && !c.isOpen() && !this.basket.tickets.any ? words.text('waitlist.title') : '';
   }
 
+  /** Returns the warning of an offer that lacks ticket types that the party asked for. */
+  droppedTypes() {
+    const { phase, offer } = this.checkout;
+    return phase === 'held' && offer?.pricing?.types_dropped && h('p.notice.warn', {}, this.words.text('waitlist.types_dropped'));
+  }
+
   /** Returns the buyer's position, for the head of the basket. */
   position() {
     return this.leads && this.list.waits && this.#position();
