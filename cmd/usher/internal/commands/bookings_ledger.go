@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 type bookingsLedgerCmd struct {
@@ -79,16 +80,24 @@ func printMoney(t *cli.Term, b *engine.Booking) {
 			refunded += e.Amount
 		}
 	}
-	unlessZero := func(name string, amount int64) {
-		if amount > 0 {
-			t.Field(name, inCurrency(amount, l.Currency))
-		}
-	}
 	t.Field("payment", cli.Joined(b.PaymentMethod, b.PaymentID, string(status)))
 	t.Field("amount", cli.MoneyText(b.Amount))
-	unlessZero("refunded", refunded)
-	unlessZero("to return", l.Owed)
-	unlessZero("kept", l.Kept)
+	if b.Amount != nil {
+		printIncludedTax(t, b.Tax, b.Amount.Currency)
+	}
+	printUnlessZero(t, "refunded", refunded, l.Currency)
+	printUnlessZero(t, "to return", l.Owed, l.Currency)
+	printUnlessZero(t, "kept", l.Kept, l.Currency)
+	if l.Tax != nil && l.Net != l.Paid {
+		t.Field("remaining", inCurrency(l.Net, l.Currency))
+		printIncludedTax(t, l.Tax, l.Currency)
+	}
+}
+
+func printUnlessZero(t *cli.Term, name string, amount int64, currency string) {
+	if amount > 0 {
+		t.Field(name, inCurrency(amount, currency))
+	}
 }
 
 func printLedger(t *cli.Term, b *engine.Booking) {
@@ -99,11 +108,18 @@ func printLedger(t *cli.Term, b *engine.Booking) {
 	}
 	text := func(amount int64) string { return inCurrency(amount, l.Currency) }
 	table := cli.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
+	if l.Tax != nil {
+		table.Header += "\tTAX"
+	}
 	for _, e := range l.Entries {
 		if e.PaidOutWith != "" {
 			e.PaidOutBy = strings.TrimSpace(e.PaidOutBy + " (" + e.PaidOutWith + ")")
 		}
-		table.Add(t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy)
+		row := []any{t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy}
+		if l.Tax != nil {
+			row = append(row, text(cmp.Or(e.Tax, &tax.Breakdown{}).Amount))
+		}
+		table.Add(row...)
 	}
 	table.Print(t)
 	t.Field("paid", text(l.Paid))
@@ -112,5 +128,6 @@ func printLedger(t *cli.Term, b *engine.Booking) {
 		t.Field("chargeback", text(l.ChargedBack))
 	}
 	t.Field("net", text(l.Net))
+	printIncludedTax(t, l.Tax, l.Currency)
 	t.Field("owed", text(l.Owed))
 }

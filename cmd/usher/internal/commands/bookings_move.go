@@ -59,14 +59,12 @@ type dryRunFlag struct {
 
 func printPreview(t *cli.Term, p *ledger.Preview) {
 	t.Line("nothing was changed")
-	for _, sum := range []struct {
-		name   string
-		amount int64
-	}{{"due", p.Due}, {"refund", p.Refund}, {"charged back instead", p.Covered}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
-		if sum.amount > 0 {
-			t.Field(sum.name, inCurrency(sum.amount, p.Currency))
-		}
-	}
+	printUnlessZero(t, "due", p.Due, p.Currency)
+	printUnlessZero(t, "refund", p.Refund, p.Currency)
+	printIncludedTax(t, p.Tax, p.Currency)
+	printUnlessZero(t, "charged back instead", p.Covered, p.Currency)
+	printUnlessZero(t, "kept", p.Kept, p.Currency)
+	printUnlessZero(t, "of it fees", p.Fees, p.Currency)
 }
 
 type bookingsReissueCmd struct {

@@ -12,6 +12,9 @@ import (
 // printSettings prints an event that was created or changed. prices has the values of --price.
 func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	printPrices(t, e.Prices)
+	if len(e.Taxes) > 0 {
+		t.Line("tax: %s", taxWords(e.Taxes))
+	}
 	printChannels(t, e)
 	printSale(t, e)
 	if e.Checkout != nil {

@@ -39,7 +39,7 @@ type settingFlags struct {
 	TermsURL       string   `placeholder:"URL" help:"The terms that buyers must accept. Each booking records this address."`
 	TypeName       []string `sep:"none" env:"-" placeholder:"TYPE=NAME" help:"What buyers see for a ticket type, e.g. 'child=Child under 14'. Repeatable."`
 	FeeName        []string `sep:"none" env:"-" placeholder:"FEE=NAME" help:"What buyers see for a fee, e.g. 'service=Service fee'. Repeatable."`
-	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees or vouchers. Flags take precedence."`
+	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees, taxes or vouchers. Flags take precedence."`
 }
 
 // addSettings adds the flags and a date, which may be empty, to the body of a request. It checks only what the server cannot check.

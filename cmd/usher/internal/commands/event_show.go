@@ -88,7 +88,7 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	printPriceList(t, e)
 }
 
-// printPriceList prints a line for each price by category and ticket type, and for each fee.
+// printPriceList prints a line for each price by category and ticket type, for each fee, and for the taxes.
 func printPriceList(t *cli.Term, e *engine.Event) {
 	byCategory := func(ticketType string, prices map[string]engine.Money) {
 		for _, category := range slices.Sorted(maps.Keys(prices)) {
@@ -100,15 +100,43 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 		byCategory(ticketType, e.TicketTypes[ticketType])
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.TicketTypeInfo)) {
-		t.Field("type", cmp.Or(name, "(base)")+shownAs(e.TicketTypeInfo[name].DisplayName))
+		t.Field("type", typeWords(e, name))
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.Fees)) {
-		fee := e.Fees[name]
-		t.Field("fee", fmt.Sprintf("%s: %s per %s", name, amountOrPercent(fee.Amount, fee.Percent), fee.Per)+shownAs(fee.DisplayName))
+		t.Field("fee", name+": "+feeWords(e.Fees[name]))
 	}
+	t.Field("tax", taxWords(e.Taxes))
+}
+
+func typeWords(e *engine.Event, name string) string {
+	info, state := e.TicketTypeInfo[name], e.TicketTypeStates[name]
+	words := []string{cmp.Or(name, "(base)"), strings.ReplaceAll(string(state.Status), "_", " ")}
+	for _, bound := range [][2]string{{"from ", info.From}, {"until ", info.Until}} {
+		if at, err := time.Parse(time.RFC3339, bound[1]); err == nil {
+			words = append(words, bound[0]+cli.Time(e.Local(at)))
+		}
+	}
+	if state.Left != nil {
+		words = append(words, fmt.Sprintf("%d of %d left", *state.Left, info.Tickets))
+	}
+	if info.Preselect {
+		words = append(words, "preselected")
+	}
+	return cli.Joined(append(words, ownTaxWords(info.Taxes))...) + shownAs(info.DisplayName)
+}
+
+func feeWords(fee engine.Fee) string {
+	words := []string{fmt.Sprintf("%s per %s", amountOrPercent(fee.Amount, fee.Percent), fee.Per)}
+	if fee.Only != "" {
+		words = append(words, string(fee.Only)+" only")
+	}
+	if fee.SkipFree {
+		words = append(words, "not on free tickets")
+	}
+	return cli.Joined(append(words, ownTaxWords(fee.Taxes))...) + shownAs(fee.DisplayName)
 }
 
 func shownAs(displayName string) string {

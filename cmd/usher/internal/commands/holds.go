@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
@@ -17,7 +18,7 @@ type HoldsCmd struct {
 	Create  holdsCreateCmd  `cmd:"" help:"Hold seats: for minutes, or for days until an invoice is paid."`
 	Quote   holdsQuoteCmd   `cmd:"" help:"Print what a hold would cost, without holding anything."`
 	List    holdsListCmd    `cmd:"" help:"List a holder's active holds."`
-	Change  holdsChangeCmd  `cmd:"" help:"Change a hold's seats, ticket types or voucher. It gets a new id, and keeps its expiry."`
+	Change  holdsChangeCmd  `cmd:"" help:"Change a hold's seats, ticket types, voucher or waived fees. It gets a new id, and keeps its expiry."`
 	Extend  holdsExtendCmd  `cmd:"" help:"Extend a hold."`
 	Release holdsReleaseCmd `cmd:"" help:"Release a hold, which puts its seats back on sale."`
 }
@@ -36,8 +37,9 @@ type selectionFlags struct {
 
 // counterFlags select the routes below /v1/counter, which are for sales by box office staff.
 type counterFlags struct {
-	Counter bool   `env:"-" help:"For a customer at the counter, who need not pass the waiting room."`
-	Channel string `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
+	Counter  bool     `env:"-" help:"For a customer at the counter, who pays the counter's fees and need not pass the waiting room."`
+	Channel  string   `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
+	WaiveFee []string `env:"-" sep:"none" placeholder:"NAME" help:"A fee that the customer does not pay. Repeatable. Implies --counter."`
 }
 
 // path returns /v1 or /v1/counter, as the flags say, followed by rest.
@@ -45,7 +47,7 @@ func (c *counterFlags) path(rest string) string {
 	switch {
 	case c.Channel != "":
 		return "/v1/counter" + rest + "?channel=" + url.QueryEscape(c.Channel)
-	case c.Counter:
+	case c.Counter || len(c.WaiveFee) > 0:
 		return "/v1/counter" + rest
 	}
 	return "/v1" + rest
@@ -80,6 +82,7 @@ type holdRequest struct {
 	TicketTypes map[string]int       `json:"ticket_types,omitempty"`
 	Voucher     string               `json:"voucher,omitempty"`
 	ChannelKey  string               `json:"channel_key,omitempty"`
+	WaiveFees   []string             `json:"waive_fees,omitempty"`
 	TTLSeconds  int                  `json:"ttl_seconds,omitempty"`
 }
 
@@ -89,7 +92,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	body.HolderID, body.TTLSeconds = c.Holder, c.For.Seconds()
+	body.HolderID, body.TTLSeconds, body.WaiveFees = c.Holder, c.For.Seconds(), c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }
 
@@ -142,6 +145,7 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+	body.WaiveFees = c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/quotes"), body), func(t *cli.Term, q *engine.Quote) {
 		t.Line("a quote for %s; nothing is held", placesText(q.SeatIDs, q.Areas))
 		printBill(t, q.Price, q.Amount)
@@ -153,7 +157,7 @@ func printHold(t *cli.Term, h *engine.Hold) {
 	t.Warn(h.Warnings)
 }
 
-// printBill prints the parts of an amount, if there is one.
+// printBill prints the parts of an amount, if there is one. The lines above the total add up to it.
 func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return
@@ -166,9 +170,21 @@ func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
 		rows = append(rows, []string{"voucher " + d.Voucher, "-" + d.Amount.String()})
 	}
 	for _, f := range p.Fees {
-		rows = append(rows, []string{"fee " + f.Name, f.Amount.String()})
+		charged := f.Amount.String()
+		if f.Waived {
+			charged = "waived"
+		}
+		rows = append(rows, []string{"fee " + f.Name, charged})
 	}
-	for _, line := range cli.Align(append(rows, []string{"to pay", amount.String()})) {
+	total := [][]string{{"to pay", amount.String()}}
+	for _, r := range cmp.Or(p.Tax, &tax.Breakdown{}).Rates {
+		if charged := inCurrency(r.Amount, amount.Currency); r.Included {
+			total = append(total, []string{"incl. " + taxLabel(r.Key), charged})
+		} else {
+			rows = append(rows, []string{"plus " + taxLabel(r.Key), charged})
+		}
+	}
+	for _, line := range cli.Align(append(rows, total...)) {
 		t.Line("  %s", line)
 	}
 }

@@ -26,6 +26,7 @@ type holdsChangeCmd struct {
 	Reprice    bool     `help:"Take the current prices, even if they have risen. Giving seats back does not need this."`
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for the seats that are added."`
 	counterFlags
+	AllFees bool `env:"-" help:"Charge the fees that were waived. Implies --counter. --waive-fee also charges all that it does not name."`
 	client.WriteFlags
 }
 
@@ -42,6 +43,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.keepTypes(body, &h); err != nil {
 		return err
 	}
+	c.Counter = c.Counter || c.AllFees
 	body["fencing_token"] = h.FencingToken
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
@@ -77,11 +79,14 @@ func (c *holdsChangeCmd) request() (object, error) {
 	if c.Voucher != "" || c.NoVoucher {
 		body["voucher"] = c.Voucher
 	}
+	if len(c.WaiveFee) > 0 || c.AllFees {
+		body["waive_fees"] = append([]string{}, c.WaiveFee...)
+	}
 	if c.Reprice {
 		body["reprice"] = true
 	}
 	if len(body) == 0 {
-		return nil, errors.New("nothing to change: name the seats, or use --best, --area or --voucher")
+		return nil, errors.New("nothing to change: name the seats, or use --best, --area, --voucher or --waive-fee")
 	}
 	addGiven(body, object{"channel_key": c.ChannelKey})
 	return body, nil

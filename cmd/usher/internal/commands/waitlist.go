@@ -114,6 +114,9 @@ func printWaitlistEntry(t *cli.Term, w *engine.WaitlistEntry) {
 		for _, name := range slices.Sorted(maps.Keys(w.Tickets.Types)) {
 			t.Printf(", %d %s", w.Tickets.Types[name], cli.OnScreen(name))
 		}
+		if w.Tickets.TypesDropped {
+			t.Printf(", standard price for unavailable types")
+		}
 		if w.Tickets.Voucher != "" {
 			t.Printf(", voucher %s", w.Tickets.Voucher)
 		}
