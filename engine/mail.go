@@ -147,8 +147,7 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		return o, err
 	}
 	if o = (mail.Order{BookingID: b.BookingID, Code: b.Code}); b.Ledger != nil {
-		l := b.Ledger
-		o.Amount, o.Refunded, o.Owed = moneyOrNil(l.Paid, l.Currency), moneyOrNil(l.Refunded-l.Owed, l.Currency), moneyOrNil(l.Owed, l.Currency)
+		mailing.SetReceipt(&o, b.Ledger)
 	}
 	for _, id := range slices.Compact(append([]string{b.EventID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
 		event, err := e.catalog.Event(ctx, id)
@@ -172,13 +171,6 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		}
 	}
 	return o, nil
-}
-
-func moneyOrNil(amount int64, currency string) *Money {
-	if amount <= 0 {
-		return nil
-	}
-	return &Money{Amount: amount, Currency: currency}
 }
 
 func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {

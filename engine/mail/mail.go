@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/engine/venue"
 )
 
@@ -71,6 +72,8 @@ type Message struct {
 	// Link is the token that opens the offer, or that signs in. An offer to a shop's buyer has none.
 	Link      string
 	ExpiresAt time.Time
+	// TypesDropped means that some ticket types were not available for the offer, so those tickets have the standard price.
+	TypesDropped bool
 }
 
 // Order is a booking as its buyer sees it.
@@ -86,6 +89,8 @@ type Order struct {
 	Amount   *payment.Money // what was paid; nil: nothing
 	Refunded *payment.Money // what has been paid back, or is on its way through the payment provider; nil: nothing
 	Owed     *payment.Money // what the venue has yet to pay back itself, as at its counter; nil: nothing
+	// The tax in Amount, Refunded and Owed; nil: none. After a move to another rate, some values may be negative.
+	Tax, RefundedTax, OwedTax *tax.Breakdown
 }
 
 // Event is an event that a message is about.

@@ -19,11 +19,11 @@ import (
 	"time"
 
 	"github.com/boombuler/barcode/qr"
-	"golang.org/x/net/html"
-
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/engine/venue"
+	"golang.org/x/net/html"
 )
 
 const orderURL = "https://tickets.example/base/?event=riverside:2030-05-01:19:30#order=book_9x2m.SECRET"
@@ -278,6 +278,7 @@ func withText(kind mail.Kind, text string) *mail.Message {
 	ev := m.Event
 	if m.Orders != nil {
 		ev = &m.Orders[0].Events[0]
+		m.Orders[0].Tax = &tax.Breakdown{Rates: []tax.Item{{Key: tax.Key{Name: text}}}}
 	}
 	if ev != nil {
 		ev.EventID, ev.Name, ev.CancelReason, ev.Venue = text, text, text, m.Venue

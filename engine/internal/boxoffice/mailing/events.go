@@ -60,6 +60,7 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
 	m.ID, m.To, m.Language = strings.ReplaceAll(f.ID(), "_", ""), p.Contact.Email, p.Contact.Language
 	m.Quantity, m.ExpiresAt = int(p.Wish.Quantity), time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
+	m.TypesDropped = p.TypesLost
 	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
 		ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
 		m.Link, err = s.link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), m.To)

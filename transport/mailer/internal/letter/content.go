@@ -14,8 +14,8 @@ import (
 
 // content is what the templates lay out, in this order. Each text is one line.
 type content struct {
-	Language, Dir, Align string
-	Subject              string
+	Language, Dir, Align, AlignEnd string
+	Subject                        string
 
 	Logo    *Image
 	Sender  string
@@ -25,7 +25,7 @@ type content struct {
 	Notices []string // what the reader must not miss
 	Button  *link
 	Events  []eventCard
-	Summary []fact
+	Summary []summaryRow
 	Notes   []string
 
 	Address []string
@@ -36,6 +36,11 @@ type content struct {
 type link struct{ Label, URL string }
 
 type fact struct{ Label, Value string }
+
+type summaryRow struct {
+	Label, Value string
+	Parts        []fact // that add up to Value
+}
 
 type eventCard struct {
 	Name, When, Where string
@@ -58,9 +63,9 @@ type writer struct {
 }
 
 func (w *writer) write() error {
-	w.Language, w.Dir, w.Align = w.t.Tag, "ltr", "left"
+	w.Language, w.Dir, w.Align, w.AlignEnd = w.t.Tag, "ltr", "left", "right"
 	if w.rightToLeft() {
-		w.Dir, w.Align = "rtl", "right"
+		w.Dir, w.Align, w.AlignEnd = "rtl", "right", "left"
 	}
 	w.venue()
 	switch m := w.m; {
@@ -112,7 +117,10 @@ func (w *writer) offer() {
 	m := w.m
 	w.begin(w.t.Offer, eventName(m.Event), w.t.OfferIntro)
 	w.Notices = []string{w.fill(w.t.OfferEnds, w.deadline())}
-	w.Events, w.Summary = []eventCard{w.event(m.Event)}, []fact{{w.t.Quantity, strconv.Itoa(m.Quantity)}}
+	if m.TypesDropped {
+		w.Notices = append(w.Notices, w.t.TypesDropped)
+	}
+	w.Events, w.Summary = []eventCard{w.event(m.Event)}, []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
 	if m.Link == "" { // only their shop can sign this buyer in
 		w.Intro = append(w.Intro, w.t.OfferInShop)
 		return

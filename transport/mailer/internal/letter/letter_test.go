@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/engine/venue"
 )
 
@@ -107,5 +108,52 @@ func TestTicketsForResaleAreNotCalledCancelled(t *testing.T) {
 	w := &writer{locale: localeOf(m), m: m}
 	if err := w.write(); err != nil || w.Events[0].Status != english.ForResale || w.Button == nil {
 		t.Errorf("%+v, %v", w, err)
+	}
+}
+
+func TestReceiptHasTaxByRate(t *testing.T) {
+	var paid, refunded, owed tax.Breakdown
+	vat := tax.Rates{"VAT": {Percent: 7_0000, Included: true}}.Set()
+	paid.Charge(2500, vat, 1)
+	paid.Charge(4950, tax.Rates{"City": {Percent: 8_8755}}.Set(), 1)
+	refunded.Charge(2500, vat, 1)
+	owed.AddUntaxed(3000) // a move from a ticket without tax to a cheaper one with tax
+	owed.Add(&refunded, -1)
+	gross := func(b tax.Breakdown) *payment.Money { return &payment.Money{Amount: b.Gross, Currency: "EUR"} }
+	o := mail.Order{
+		Events: []mail.Event{{Tickets: make([]mail.Ticket, 1)}},
+		Amount: gross(paid), Tax: &paid, Refunded: gross(refunded), RefundedTax: &refunded, Owed: gross(owed), OwedTax: &owed,
+	}
+	tags := regexp.MustCompile(`<[^>]*>|:`)
+	check := func(language, want string) {
+		t.Helper()
+		l, err := Write(&mail.Message{Kind: mail.OrderChanged, Language: language, Orders: []mail.Order{o}}, Site{}, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, body := range []string{l.Text, l.HTML} {
+			if words := unlimitedLine(tags.ReplaceAllString(body, " ")); !strings.Contains(words, want) {
+				t.Errorf("%q is not in %q", want, words)
+			}
+		}
+	}
+	check("en", "Paid €78.89 Before tax €72.86 City 8.8755% on €49.50 €4.39 VAT 7% on €23.36 €1.64")
+	check("en", "Refund €25.00 Before tax €23.36 VAT 7% €1.64")
+	check("en", "€5.00 Before tax €6.64 VAT 7% on −€23.36 −€1.64 "+english.NoInvoice)
+	check("de", "City 8,8755 % auf 49,50 € 4,39 €")
+	check("es", "City 8,8755 % sobre 49,50 € 4,39 €")
+	check("fr", "City 8,8755 % sur 49,50 € 4,39 €")
+	check("ar", "City 8.8755% على 49.50 € 4.39 €")
+
+	o.Tax, o.Refunded, o.Owed = &tax.Breakdown{Net: paid.Gross, Gross: paid.Gross, Untaxed: paid.Gross}, nil, nil
+	check("en", "Paid €78.89 Keep this")
+}
+
+func TestOfferSaysThatTypesWereDropped(t *testing.T) {
+	for _, dropped := range []bool{false, true} {
+		l, err := Write(&mail.Message{Kind: mail.WaitlistOffer, Event: new(mail.Event), TypesDropped: dropped}, Site{}, time.Now())
+		if err != nil || strings.Contains(l.Text, english.TypesDropped) != dropped {
+			t.Error(l, err)
+		}
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 	"golang.org/x/text/currency"
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 	"golang.org/x/text/number"
-
-	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/engine/payment"
 )
 
 // locale formats texts, dates and money for a reader.
@@ -87,15 +87,14 @@ func (l locale) money(m *payment.Money) string {
 	if m == nil {
 		return ""
 	}
-	p := message.NewPrinter(l.tag)
+	if m.Amount < 0 { // the sign goes before the symbol
+		return "−" + l.money(&payment.Money{Amount: -m.Amount, Currency: m.Currency})
+	}
 	symbol, digits := Line(m.Currency), payment.Decimals(m.Currency)
 	if unit, err := currency.ParseISO(m.Currency); err == nil {
-		symbol = p.Sprint(currency.Symbol(unit))
+		symbol = message.NewPrinter(l.tag).Sprint(currency.Symbol(unit))
 	}
-	if l.t == &arabic {
-		p = message.NewPrinter(language.English) // the same digits as in dates, seats and codes
-	}
-	value := p.Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
+	value := l.numbers().Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
 	switch last, _ := utf8.DecodeLastRuneInString(symbol); {
 	case l.t != &english:
 		return value + "\u00a0" + symbol
@@ -103,4 +102,15 @@ func (l locale) money(m *payment.Money) string {
 		return symbol + "\u00a0" + value
 	}
 	return symbol + value
+}
+
+func (l locale) percent(p tax.Percent) string {
+	return l.numbers().Sprint(number.Percent(float64(p)/tax.MaxPercent, number.MaxFractionDigits(4)))
+}
+
+func (l locale) numbers() *message.Printer {
+	if l.t == &arabic {
+		return message.NewPrinter(language.English) // the same digits as in dates, seats and codes
+	}
+	return message.NewPrinter(l.tag)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 type ticketCard struct {
@@ -36,7 +37,7 @@ func (w *writer) order(o *mail.Order) error {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
 	if total+o.ForResale > 0 {
-		w.Button, w.Notes = w.orderLink(o), []string{w.t.KeepPrivate}
+		w.Button, w.Notes = w.orderLink(o), append(w.Notes, w.t.KeepPrivate)
 	}
 	number := 0
 	for i := range o.Events {
@@ -100,19 +101,22 @@ func (w *writer) forResale(o *mail.Order) string {
 // account says what was paid, and what comes back. It names only refunds that are recorded: an event's cancellation may be sent
 // before they are, and need not have any.
 func (w *writer) account(o *mail.Order) {
-	w.Summary = []fact{{w.t.Booking, reference(o)}}
+	w.Summary = []summaryRow{{Label: w.t.Booking, Value: reference(o)}}
 	if o.Amount != nil {
-		w.Summary = append(w.Summary, fact{w.t.Paid, w.money(o.Amount)})
+		w.Summary = append(w.Summary, w.withTax(w.t.Paid, o.Amount, o.Tax))
 	}
 	if o.Refunded != nil {
-		w.Summary = append(w.Summary, fact{w.t.Refund, w.money(o.Refunded)})
+		w.Summary = append(w.Summary, w.withTax(w.t.Refund, o.Refunded, o.RefundedTax))
 		if w.m.Kind != mail.Tickets && w.m.Kind != mail.EventPostponed {
 			w.Notices = append(w.Notices, w.fill(w.t.RefundNote, w.money(o.Refunded)))
 		}
 	}
 	if o.Owed != nil {
-		w.Summary = append(w.Summary, fact{w.t.Owed, w.money(o.Owed)})
+		w.Summary = append(w.Summary, w.withTax(w.t.Owed, o.Owed, o.OwedTax))
 		w.Notices = append(w.Notices, w.fill(w.t.OwedNote, w.money(o.Owed)))
+	}
+	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Parts) > 0 }) {
+		w.Notes = append(w.Notes, w.t.NoInvoice)
 	}
 	switch returned := amount(o.Refunded) + amount(o.Owed); {
 	case returned >= amount(o.Amount):
@@ -121,6 +125,24 @@ func (w *writer) account(o *mail.Order) {
 	case w.m.Kind == mail.EventCancelled, w.m.Kind == mail.OrderCancelled && returned == 0:
 		w.Notices = append(w.Notices, w.t.AskForRefund)
 	}
+}
+
+// withTax splits an amount into net and taxes. Included and added taxes look alike, since all prices in a message contain both.
+func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) summaryRow {
+	row := summaryRow{Label: label, Value: w.money(total)}
+	if b == nil || len(b.Rates) == 0 {
+		return row
+	}
+	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
+	row.Parts = []fact{{w.t.Net, money(b.Net)}}
+	for _, r := range b.Rates {
+		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
+		if r.Base != b.Net {
+			name += " " + w.fill(w.t.TaxBase, money(r.Base))
+		}
+		row.Parts = append(row.Parts, fact{name, money(r.Amount)})
+	}
+	return row
 }
 
 func amount(m *payment.Money) int64 {

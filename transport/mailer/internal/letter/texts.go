@@ -22,9 +22,10 @@ type texts struct {
 	EventIsOff, TicketsAreVoid, ShowTickets, MoreTickets, Nth, Section, Row, Seat, Standing, QRCode string
 	Booking, Paid, Refund, Owed, RefundNote, OwedNote, RefundsFollow, AskForRefund                  string
 	Table, Booth, Box, ForResale, ForResaleNote                                                     string
+	Net, TaxBase, NoInvoice                                                                         string
 
-	Offer, OfferIntro, OfferEnds, OfferInShop, Quantity, BookNow string
-	Links, LinksIntro                                            string
-	Code, CodeIntro, CodePrivate                                 string
-	SignIn, SignInIntro, SignInButton, SignInPrivate             string
+	Offer, OfferIntro, OfferEnds, OfferInShop, TypesDropped, Quantity, BookNow string
+	Links, LinksIntro                                                          string
+	Code, CodeIntro, CodePrivate                                               string
+	SignIn, SignInIntro, SignInButton, SignInPrivate                           string
 }
