@@ -60,9 +60,11 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.Priced)
 	key(f, &c.Key)
 	c.Channels.Fields(f)
-	c.Limits.Fields(f)
+	f.U32(&c.Limits.Life)
+	f.U32(&c.Limits.BuyerSeats)
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
+	c.Limits.ListTypes(f) // last, since released logs have the fields above
 }
 
 // MinVersion implements [opcode.Versioned].

@@ -28,6 +28,11 @@ type HoldLimits struct {
 func (l *HoldLimits) Fields(f *fields.Fields) {
 	f.U32(&l.Life)
 	f.U32(&l.BuyerSeats)
+	l.ListTypes(f)
+}
+
+// ListTypes lists only the field Types.
+func (l *HoldLimits) ListTypes(f *fields.Fields) {
 	types := l.types()
 	if types.Fields(f); f.Reading() && len(types) > 0 {
 		l.Types = &types
