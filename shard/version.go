@@ -24,6 +24,9 @@ const LineageVersion = 17
 // GuestVersion is the cluster version that has guests, mail, the profiles of venues and the staff list.
 const GuestVersion = 17
 
+// TaxVersion is the cluster version with taxes, fees that depend on the sale, and ticket types with dates and caps.
+const TaxVersion = 17
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
@@ -108,6 +111,3 @@ func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 	}
 	return f.Read()
 }
-
-// TaxVersion is the cluster version with taxes, fees that depend on the sale, and ticket types with dates and caps.
-const TaxVersion = 17

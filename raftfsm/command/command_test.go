@@ -63,6 +63,8 @@ func TestOpsGolden(t *testing.T) {
 
 func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 	short, long := make([]byte, inventory.ShortHolderLen), make([]byte, inventory.ShortHolderLen+1)
+	capped := inventory.HoldLimits{Types: &inventory.TypeLimits{{Name: "early", Tickets: 1}}}
+	counter := boxoffice.Terms{Events: []boxoffice.EventTerms{{}, {HoldTerms: boxoffice.HoldTerms{Counter: &boxoffice.CounterSale{}}}}}
 	for i, c := range []struct {
 		Envelope
 		since uint32
@@ -79,6 +81,14 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 		{Envelope{Cmd: &shard.CreateEvent{OffsaleAt: 1}}, 6},
 		{Envelope{Cmd: &waitroom.OpenRoom{}}, 3},
 		{Envelope{Cmd: &waitroom.OpenRoom{Config: waitroom.Config{Invited: true}}}, 7},
+		{Envelope{Cmd: &shard.CreateEvent{Limits: capped}}, 17},
+		{Envelope{Cmd: &boxoffice.ChangeEvent{Limits: capped}}, 17},
+		{Envelope{Cmd: &boxoffice.LimitHolds{Limits: capped}}, 17},
+		{Envelope{Cmd: &boxoffice.ChangeTickets{Tax: "[]"}}, 17},
+		{Envelope{Cmd: &shard.Hold{}, Terms: &counter}, 17},
+		{Envelope{Cmd: &boxoffice.ChangeHold{Terms: counter.Events[1]}}, 17},
+		{Envelope{Cmd: &boxoffice.JoinWaitlist{Terms: counter}}, 17},
+		{Envelope{Cmd: &boxoffice.SetPartyTerms{Terms: counter}}, 17},
 	} {
 		if got := c.Since(); got != c.since {
 			t.Errorf("case %d, a %T, needs version %d, want %d", i, c.Cmd, got, c.since)

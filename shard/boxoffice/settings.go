@@ -125,6 +125,9 @@ func (c *LimitHolds) Fields(f *fields.Fields) {
 	c.Limits.Fields(f)
 }
 
+// MinVersion implements [opcode.Versioned].
+func (c *LimitHolds) MinVersion() uint32 { return (&ChangeEvent{Limits: c.Limits}).MinVersion() }
+
 // apply is idempotent. The error is ErrSettingsChanged if the settings are not at IfVersion.
 func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(e *inventory.Event) {

@@ -108,6 +108,16 @@ func (t *Terms) Fields(f *fields.Fields) {
 	}
 }
 
+// MinVersion returns the cluster version that the terms need; 0: that of their command.
+func (t *Terms) MinVersion() uint32 {
+	for i := range t.Events {
+		if t.Events[i].Counter != nil {
+			return shard.TaxVersion
+		}
+	}
+	return 0
+}
+
 func (t *HoldTerms) list(f *fields.Fields) {
 	listTypes(f, &t.Types)
 	f.Text(&t.Voucher, MaxVoucher)

@@ -74,7 +74,7 @@ func (c *JoinWaitlist) MinVersion() uint32 {
 		return shard.GuestVersion
 	}
 	if len(c.Terms.Events) > 0 {
-		return shard.TicketsVersion
+		return max(shard.TicketsVersion, c.Terms.MinVersion())
 	}
 	if c.Entrant != [16]byte{} || c.Invitation != "" {
 		return shard.IsolationVersion

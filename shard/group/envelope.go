@@ -41,7 +41,7 @@ func (e *Envelope) Since() uint32 {
 		since = max(since, formerKeySince)
 	}
 	if e.Terms != nil {
-		since = max(since, termsSince)
+		since = max(since, termsSince, e.Terms.MinVersion())
 	}
 	if e.APIKey != 0 {
 		since = max(since, apikey.Since)
