@@ -166,8 +166,8 @@ func (c *Begin) valid() bool {
 	return c.Wait > 0 && c.Wait <= inventory.MaxTTL
 }
 
-// replayTxn writes the result of a transaction's claim that was already granted, or that arrives after the decision.
-func (s *State) replayTxn(c *Claim, out *Result) bool {
+// ReplayTxn writes the result of a transaction's claim that was already granted, or that arrives after the decision.
+func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 	if c.Txn == (Txn{}) {
 		return false
 	}

@@ -21,7 +21,11 @@ type Claim struct {
 	Holder   []byte           // 1…MaxHolderLen
 	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
 	Key      inventory.Key
+	// Skip has a bit for each item that a claim with Any leaves out, but not for all. It is not in the log: each replica derives it.
+	Skip uint64
 }
+
+var _ [64 - MaxItems]struct{} // fails to compile if Claim.Skip is too small
 
 var opClaim = opcode.Define[Claim](opcode.Op{Number: 12, Since: 1})
 
@@ -100,7 +104,7 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	}
 	home := s.at(c.Items[0].Event)
 	out.Event, out.Version = home.No(), home.Version()
-	if s.replayClaim(now, c, out) || s.replayTxn(c, out) {
+	if s.replayClaim(now, c, out) || s.ReplayTxn(c, out) {
 		return
 	}
 	for i := range c.Items {
@@ -264,6 +268,9 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 	}
 	var firstErr error
 	for i := range c.Items {
+		if c.Skip>>i&1 != 0 {
+			continue
+		}
 		from := len(out.Conflicts)
 		it := &c.Items[i]
 		t := c.terms(it)
@@ -282,7 +289,7 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 			out.Err, out.Event, out.Version = err, e.No(), e.Version()
 			return
 		case firstErr == nil:
-			firstErr = err
+			firstErr, out.Event, out.Version = err, it.Event, s.at(it.Event).Version()
 		}
 	}
 	if c.Any {

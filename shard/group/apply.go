@@ -94,7 +94,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 	// Before: the terms must be valid, and the waiting lists of the events are served first. A retry gets its first result,
 	// whatever has become of its terms or its session.
 	newTerms := e.Terms != nil && !g.replay(now, e, out)
-	if newTerms && g.Office.Refuses(now, e.Terms, out) {
+	if newTerms && g.Office.Refuses(now, e.Terms, out) && !g.reconsider(now, e, &c, out) {
 		return
 	}
 	hasFiles := g.Office.HasFiles()
@@ -106,7 +106,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 			return
 		}
 	}
-	if newTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
+	if newTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) && !g.reconsider(now, e, &c, out) {
 		g.Office.After(now)
 		return
 	}

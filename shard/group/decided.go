@@ -23,7 +23,7 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 			return true
 		}
 		if e.Terms != nil && g.Office.Refuses(now, e.Terms, out) {
-			return true
+			return !mayReconsider(e, out.Err)
 		}
 		for i := 0; e.HasAdmission() && i < e.ClaimedItems(); i++ {
 			// The first claim of a waiting room session starts the session even if it loses. It is not "settled", and must be logged.
