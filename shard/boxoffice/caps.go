@@ -142,7 +142,8 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 	}
 }
 
-// ofBooking returns the tickets of a booking that count.
+// ofBooking returns the tickets of a booking that count. Those that a positional command has cancelled (see positional.go) count until
+// the booking's next change, since only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	b, paid := e.Booking(booking), c.file.paid.of(booking)
 	switch {
@@ -152,7 +153,8 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 		return c.file.terms.typesOf(b.Hold)
 	}
 	types := paid.Tickets.List.types()
-	if move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}]); move != nil && move.Revision == paid.Tickets.Revision {
+	move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}])
+	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be damaged
 		for _, t := range paid.Tickets.List.Exchange(move.Changes, 1).types() {
 			types = withTickets(types, t.Name, t.Count-min(countOf(types, t.Name), t.Count))
 		}

@@ -49,7 +49,7 @@ func newFile(event uint32) *file {
 	f.orders.init()
 	f.paid.init(f.recount)
 	f.waitlist.init()
-	f.resale.init(f.recount)
+	f.resale.init()
 	f.checkins.init()
 	f.vouchers.init()
 	f.journal.init()

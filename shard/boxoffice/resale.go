@@ -60,6 +60,7 @@ func (o *Office) resell(now int64, f *file, n uint32) {
 		r.Status, r.Refunded = ResaleSold, o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
 	}
 	f.resale.put(o.gen, n, r)
+	f.recount(r.Booking) // every other change of a listing also stores the booking's tickets
 }
 
 // ResaleStatus says what has become of a seat that was given back for resale.
@@ -137,7 +138,7 @@ type resale struct {
 	open      map[uint32][]uint32 // numbers of open records, by Place.Seat: a seat has at most one, an area any number
 }
 
-func (t *resale) init(changed func(booking uint32)) {
+func (t *resale) init() {
 	t.byBooking, t.open = make(map[uint32][]uint32), make(map[uint32][]uint32)
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if r.Status == 0 {
@@ -149,7 +150,6 @@ func (t *resale) init(changed func(booking uint32)) {
 		} else {
 			removeFrom(t.open, r.Seat, n)
 		}
-		changed(r.Booking)
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
