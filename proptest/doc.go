@@ -6,7 +6,7 @@
 //	model/seats        the events of a shard group; replicas of one log; holds over several groups
 //	model/rooms        waiting rooms
 //	model/checkout     payments, against a provider that does no more than its contract says
-//	model/boxoffice    tickets and their money; blocks; owners of charts, quotas and deletions
+//	model/boxoffice    tickets and their money; blocks; caps; owners of charts, quotas and deletions
 //
 // engine tests real engines in the test's own process:
 //

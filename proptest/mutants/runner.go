@@ -29,6 +29,7 @@ var suites = []suite{
 	{"checkout", "model/checkout", "SagasFromSeeds", 10_000, 200},
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
+	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"features", "engine/features", "FeaturesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }

@@ -1,4 +1,4 @@
-// Package boxoffice compares what a box office does with three models: of an event's sales, of its blocks, and of venues.
+// Package boxoffice compares what a box office does with four models: of an event's sales, blocks and caps, and of venues.
 //
 // Each applies its commands to two replicas, as a log would (twins.go). The model says beforehand what each command will return, and
 // after each step both replicas must agree with it.
@@ -20,6 +20,11 @@
 // A [BlockHouse] has blocks and channels of seats and standing places, with and without an end. They are mixed with claims, changes of
 // holds, sales, moves, cancellations, the end of a channel, and changes of the chart. Usher only counts the places of an area. The
 // model knows each one, and treats it much like a seat. Begin with blocks_model.go.
+//
+// # Caps
+//
+// A [CapHouse] has ticket types whose dates and caps change. The model knows the type of each ticket, through claims, changes of holds,
+// late payments, offers, imports, exchanges and resale. It predicts each rejection, and how many tickets are left. Begin with caps.go.
 //
 // # Venues
 //
