@@ -16,7 +16,7 @@ import (
 )
 
 // stadium creates an event with so many seats, and sells each to a booking of its own.
-func (s *reportShop) stadium(seats int) (bookings []string) {
+func (s *reportShop) stadium(seats int, change ...func(*engine.EventSpec)) (bookings []string) {
 	ctx := s.t.Context()
 	_, _, err := s.PutChart(ctx, "stadium", enginetest.Chart(enginetest.Layout{
 		Seats: seats, PerRow: 50, PerSection: 1000, Areas: []chart.Area{{AreaID: "pit", Capacity: 1000, Category: "silver"}},
@@ -25,7 +25,7 @@ func (s *reportShop) stadium(seats int) (bookings []string) {
 		},
 	}))
 	noError(s.t, err)
-	s.event = s.newEvent("2030-06-01", withFees, func(s *engine.EventSpec) { s.ChartID = "stadium" })
+	s.event = s.newEvent("2030-06-01", append(change, withFees, func(s *engine.EventSpec) { s.ChartID = "stadium" })...)
 	bookings = make([]string, seats)
 	var sellers sync.WaitGroup
 	for first := range 50 {

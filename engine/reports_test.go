@@ -217,23 +217,24 @@ func TestStandingPlacesOfAChannel(t *testing.T) {
 	}
 }
 
+func (s *reportShop) archive() {
+	s.clock.Advance(35 * 24 * time.Hour)
+	s.clock.Advance(35 * 24 * time.Hour)
+	enginetest.Eventually(s.t, "the event is archived", func() bool {
+		s.clock.Advance(time.Minute)
+		return must(s.Quotas().Usage(s.t.Context(), "hall"))(s.t).Quotas[quota.Events].Used == 0
+	})
+}
+
 func TestArchivedEvents(t *testing.T) {
 	t.Parallel()
 	s := &reportShop{t: t, clock: enginetest.NewClock(reportDay)}
 	s.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(reportConfig()), enginetest.WithClock(s.clock))
 	s.begin(withFees)
 	b := s.sell("B-1", "B-2")
-	archive := func() {
-		s.clock.Advance(35 * 24 * time.Hour)
-		s.clock.Advance(35 * 24 * time.Hour)
-		enginetest.Eventually(t, "the event is archived", func() bool {
-			s.clock.Advance(time.Minute)
-			return must(s.Quotas().Usage(t.Context(), "hall"))(t).Quotas[quota.Events].Used == 0
-		})
-	}
-	archive()
+	s.archive()
 	s.wantItems(report.BySeller, "ann: 2 paid 4610 fees 610")
 	must(s.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b, DisputeID: "dp", Status: payment.DisputeLost}))(t) // no seat changes
-	archive()
+	s.archive()
 	s.wantItems(report.BySeller, "ann: 2 paid 4610 charged_back 4610 fees 610")
 }
