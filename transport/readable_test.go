@@ -32,7 +32,7 @@ func TestReadableSheets(t *testing.T) {
 	h.settled(orders+readableCSV).is(200).hasHeader("Content-Disposition", `attachment; filename="orders.csv"`).lacks("counter-").lacks("book_").has(
 		"\ufeffOrder,Buyer,E-mail,Status,Event,Event date,Section,Row,Seat,Category,Ticket type,Name on ticket,Price,Currency,Paid,Refunded,To pay out,Charged back,Net,Of which kept,Of which fees,",
 		"\n"+code+`,'=1+1,,"Partly cancelled, to pay out",Hamlet,2030-05-01 20:00,`, ",gold,Standard,,51.15"+owed,
-		",Pit,,,gold,Standard,,51.15,EUR,,,,,,,,,Cash,Olga,2030-04-01 01:30,,,Asia/Tokyo,,'@a: b \n")
+		",Pit,,,gold,Standard,,51.15,EUR,,,,,,,,,Cash,Olga,2030-04-01 01:30,,,Asia/Tokyo,,'@a: b ,0.00,51.15,,,,\n")
 	h.get(orders + "ledger=true&" + readableCSV).has("\n2030-04-01 01:30," + code + ",'=1+1,Hamlet,2030-05-01 20:00,Refund,To pay out,Cash,,51.15,EUR,0.00,0.00,51.15,0.00,-51.15,")
 	h.get(testEvent+"/report?by=ticket_type&"+readableCSV).has("Ticket type,Tickets,", "\nStandard,2,,0,1"+owed)
 	h.get(testEvent + "/attendance?by=section&" + readableCSV).has("\nPit,1,0,100\n")

@@ -368,13 +368,15 @@ paths:
         ticket_id, seat_id, area_id, section, row, number, category,
         price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at,
         seller, paid, refunded, charged_back, net, owed, kept, for_resale, booking_fee, voucher,
-        booked_local, cancelled_local, checked_in_local, booking_code, buyer_name, accepted_terms, terms_accepted_at
+        booked_local, cancelled_local, checked_in_local, booking_code, buyer_name, accepted_terms, terms_accepted_at,
+        price_tax, price_without_tax, price_tax_rates, tax, without_tax, tax_rates
         ```
 
         The columns from `paid` to `voucher` are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
         Without chargebacks, `net` is the sum of `price`, `booking_fee`, `for_resale` and `kept`. With `ledger=true` there is one row
         per [entry](#ledgerentry) instead, with what it adds to each total, so you can add them up by method, seller or day.
         Columns that end in `_local` repeat a time in the event's time zone, such as `2030-05-01 19:30 CEST`.
+        The [tax columns](/docs/reference/exports#tax) split `price` and `net`.
 
         Use XLSX for Excel: it opens correctly in every language, and its amounts are numbers such as 45.00.
 

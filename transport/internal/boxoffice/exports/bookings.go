@@ -20,7 +20,7 @@ var ticketColumns = slices.Concat([]string{
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
 	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
 }, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"},
-	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at"})
+	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at", "price_tax", "price_without_tax", "price_tax_rates"}, taxColumns)
 
 // Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
 // booking that has none left.
@@ -47,13 +47,15 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
 	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
+	tax := taxOfLedger(l).cells(false)
 	for i := range tickets {
 		t := &tickets[i]
 		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout))
+		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(false), tax))
+		clear(tax)
 		clear(money)
 	}
 	return all, nil
@@ -94,13 +96,17 @@ func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []
 	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: fee, Currency: l.Currency}, voucher)
 }
 
-// metadataCell returns a booking's metadata as JSON. It escapes all control and bidirectional characters, which could manipulate a
-// terminal. encoding/json escapes control characters only below U+0020.
 func metadataCell(fields map[string]any) string {
 	if len(fields) == 0 {
 		return ""
 	}
-	raw, _ := json.Marshal(fields) // the engine stores only strings, numbers and bools
+	return jsonCell(fields)
+}
+
+// jsonCell returns a value as JSON. It escapes all control and bidirectional characters, which could manipulate a
+// terminal. encoding/json escapes control characters only below U+0020.
+func jsonCell(value any) string {
+	raw, _ := json.Marshal(value) // the engine stores only strings, numbers and bools
 	var cell strings.Builder
 	for _, r := range string(raw) {
 		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {

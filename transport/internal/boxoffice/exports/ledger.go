@@ -29,7 +29,7 @@ func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 var entryColumns = slices.Concat([]string{
 	"booking_id", "event_id", "order_reference", "at", "type", "reason", "state", "method", "payment_id", "seller", "voucher",
 	"paid_out_at", "paid_out_by", "currency", "amount",
-}, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"})
+}, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"}, taxColumns)
 
 // Ledgers writes the head of a sheet with a row for each entry of the bookings' ledgers, and returns a writer for them. Each row
 // has what it adds to the totals, so that any selection of rows can be added up.
@@ -45,10 +45,11 @@ func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error
 			if err != nil {
 				return nil, err
 			}
+			one := ledger.New(l.Currency, l.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
 				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,
 				timeCell(&e.PaidOutAt), e.PaidOutBy, l.Currency, engine.Money{Amount: e.Amount, Currency: l.Currency},
-			}, totals(ledger.New(l.Currency, l.Entries[i:i+1])), local, []any{e.PaidOutWith}))
+			}, totals(one), local, []any{e.PaidOutWith}, taxOfLedger(one).cells(false)))
 		}
 		return all, nil
 	})

@@ -28,6 +28,7 @@ func readableMoney(l *ledger.Ledger) []any {
 var orderHeadings = slices.Concat(
 	[]string{"Order", "Buyer", "E-mail", "Status", "Event", "Event date"}, placeHeadings, []string{"Name on ticket", "Price"}, moneyHeadings,
 	[]string{"Of which fees", "Voucher", "Payment method", "Seller", "Ordered", "Cancelled", "Checked in", "Time zone", "Reference", "Details"},
+	taxHeadings("Price"), taxHeadings("Net"),
 )
 
 // Orders is the readable form of Bookings. If eventID is set, it has only that event's tickets and money.
@@ -60,6 +61,7 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 		}
 	}
 	order, details := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, e, l), e.name, e.when}, detailsCell(b.Metadata)
+	tax := taxOfLedger(l).cells(true)
 	add := func(t *engine.Ticket, place []any) {
 		var price any
 		if t.Price != nil {
@@ -68,7 +70,8 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 		all = append(all, slices.Concat(order, place, []any{t.Name, price}, money, []any{
 			voucher, strings.Join(methods, " and "), b.Seller,
 			localCell(&b.BookedAt, e.zone), localCell(b.CancelledAt, e.zone), localCell(t.CheckedInAt, e.zone), e.zone.String(), b.OrderReference, details,
-		}))
+		}, taxOfTicket(t).cells(true), tax))
+		clear(tax)
 		clear(money[1:]) // keep the currency, which also applies to each ticket's price
 	}
 	for i := range b.Tickets {
@@ -98,7 +101,7 @@ func detailsCell(fields map[string]any) string {
 
 var ledgerHeadings = slices.Concat(
 	[]string{"Time", "Order", "Buyer", "Event", "Event date", "Entry", "Status", "Method", "By", "Amount"}, moneyHeadings,
-	[]string{"Voucher", "Paid out on", "Time zone", "Reference", "Payment reference"},
+	[]string{"Voucher", "Paid out on", "Time zone", "Reference", "Payment reference"}, taxHeadings("Net"),
 )
 
 // Ledgers is the readable form of the function Ledgers. eventID is as for Orders.
@@ -113,12 +116,13 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 			if entry.State == ledger.Succeeded && !entry.PaidOutAt.IsZero() {
 				state = "Paid out"
 			}
+			one := ledger.New(l.Currency, l.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
 				localCell(&entry.At, e.zone), b.Code, b.BuyerName, e.name, e.when, entryName(&entry), state,
 				methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: l.Currency},
-			}, readableMoney(ledger.New(l.Currency, l.Entries[i:i+1])), []any{
+			}, readableMoney(one), []any{
 				entry.Voucher, localCell(&entry.PaidOutAt, e.zone), e.zone.String(), b.OrderReference, entry.PaymentID,
-			}))
+			}, taxOfLedger(one).cells(true)))
 		}
 		return all, n.err
 	})

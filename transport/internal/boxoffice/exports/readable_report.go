@@ -25,8 +25,8 @@ func itemName(by report.By, key, name string) any {
 }
 
 func readableReport(f Format, to io.Writer, by report.By, items []report.Item) error {
-	var rows [][]any
-	for _, it := range items {
+	headings := slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"})
+	return taxedSheet[report.Item]{headings, "Net", taxOfItem, func(it *report.Item) ([]any, error) {
 		money := append(readableMoney(&ledger.Ledger{
 			Currency: it.Paid.Currency, Paid: it.Paid.Amount, Refunded: it.Refunded.Amount, Owed: it.Owed.Amount,
 			ChargedBack: it.ChargedBack.Amount, Net: it.Net.Amount, Kept: it.Kept.Amount,
@@ -34,9 +34,11 @@ func readableReport(f Format, to io.Writer, by report.By, items []report.Item) e
 		if it.Paid.Currency == report.NoCurrency {
 			clear(money)
 		}
-		rows = append(rows, append([]any{itemName(by, it.Key, it.Name), count(it.Tickets), capacity(it.Capacity), count(it.CheckedIn), count(it.Bookings)}, money...))
-	}
-	return Rows(f, to, slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"}), rows)
+		if by == report.ByTax { // the fees of a row's tickets may be in the Net of another rate
+			money[len(moneyHeadings)] = nil
+		}
+		return append([]any{itemName(by, it.Key, it.Name), count(it.Tickets), capacity(it.Capacity), count(it.CheckedIn), count(it.Bookings)}, money...), nil
+	}}.write(f, to, items)
 }
 
 func readableAttendance(f Format, to io.Writer, by report.By, items []report.AttendanceItem) error {

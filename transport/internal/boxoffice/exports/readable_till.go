@@ -12,35 +12,31 @@ import (
 // TillEntries is the readable form of the function TillEntries.
 func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	headings := []string{"Time", "Order", "Entry", "Event", "Event date", "Tickets", "Payment", "Amount", "Currency", "Till", "Time zone"}
-	return rowsOf(f, to, headings, r.Entries, func(entry *till.Entry) ([][]any, error) {
+	return taxedSheet[till.Entry]{headings, "Amount", taxOfTillEntry, func(entry *till.Entry) ([]any, error) {
 		e, order := n.event(entry.EventID), n.order(entry.BookingID)
-		return [][]any{{
+		return []any{
 			entry.At.In(e.zone), order.code, cmp.Or(tillEntryNames[entry.Type], capitalized(entry.Type)), e.name, e.when, count(entry.Tickets),
 			methodName(entry.Method), engine.Money{Amount: entry.Amount, Currency: entry.Currency}, entry.Currency, r.Seller, e.zone.String(),
-		}}, n.err
-	})
+		}, n.err
+	}}.write(f, to, r.Entries)
 }
 
 // ReadableTillItems is the readable form of TillItems.
 func ReadableTillItems(f Format, to io.Writer, r *till.Report, zone *time.Location) error {
-	var rows [][]any
-	for _, it := range r.Items {
+	headings := []string{"Till", "From", "To", "Payment", "Tickets sold", "Currency", "Taken", "Paid out", "Net", "Time zone"}
+	return taxedSheet[till.Item]{headings, "Net", taxOfTillItem, func(it *till.Item) ([]any, error) {
 		cells := []any{r.Seller, localCell(&r.From, zone), r.To.In(zone), methodName(it.Method), count(it.Tickets)}
-		rows = append(rows, append(withAmounts(cells, it.Currency, it.Paid, it.PaidOut, it.Net), zone.String()))
-	}
-	return Rows(f, to, []string{"Till", "From", "To", "Payment", "Tickets sold", "Currency", "Taken", "Paid out", "Net", "Time zone"}, rows)
+		return append(withAmounts(cells, it.Currency, it.Paid, it.PaidOut, it.Net), zone.String()), nil
+	}}.write(f, to, r.Items)
 }
 
 // ReadableTillClosings is the readable form of TillClosings.
 func ReadableTillClosings(f Format, to io.Writer, all []till.Closing, zone *time.Location) error {
-	var rows [][]any
-	for _, c := range all {
-		for _, b := range c.Items {
-			cells := []any{c.Seller, localCell(&c.From, zone), c.To.In(zone), methodName(b.Method)}
-			rows = append(rows, append(withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference), c.ClosedBy, c.Reason, zone.String()))
-		}
-	}
-	return Rows(f, to, []string{
+	headings := []string{
 		"Till", "From", "To", "Payment", "Currency", "Opening float", "Taken", "Paid out", "Expected", "Counted", "Difference", "Closed by", "Reason", "Time zone",
-	}, rows)
+	}
+	return taxedSheet[balance]{headings, "Revenue", taxOfBalance, func(b *balance) ([]any, error) {
+		cells := []any{b.Seller, localCell(&b.From, zone), b.To.In(zone), methodName(b.Method)}
+		return append(withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference), b.ClosedBy, b.Reason, zone.String()), nil
+	}}.write(f, to, balancesOf(all))
 }

@@ -30,17 +30,23 @@ func Report(f Format, to io.Writer, r *report.Report) error {
 	if f.Readable {
 		return readableReport(f, to, r.By, items)
 	}
-	var rows [][]any
-	for _, it := range items {
-		rows = append(rows, []any{
-			it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
-			it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
-		})
-	}
-	return Rows(f, to, []string{
+	columns := []string{
 		"key", "name", "tickets", "checked_in", "capacity", "bookings", "currency",
 		"paid", "refunded", "charged_back", "net", "owed", "kept", "fees", "discounts",
-	}, rows)
+	}
+	return taxedSheet[report.Item]{columns: columns, amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
+		return []any{
+			it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
+			it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
+		}, nil
+	}}.write(f, to, items)
+}
+
+func taxOfItem(it *report.Item) taxed {
+	if it.Tax == nil { // in a report by category, for example, that does not mean that there is none
+		return taxed{}
+	}
+	return taxed{it.Net.Currency, it.Net.Amount, it.Tax}
 }
 
 // Attendance writes a row for each item of an attendance report, or one for the total if the report is not grouped.

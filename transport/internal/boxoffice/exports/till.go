@@ -25,34 +25,55 @@ func withAmounts(cells []any, currency string, amounts ...int64) []any {
 	return cells
 }
 
+func taxOfTillItem(it *till.Item) taxed { return taxed{it.Currency, it.Net, it.Tax} }
+
+func taxOfTillEntry(e *till.Entry) taxed { return taxed{e.Currency, e.Amount, e.Tax} }
+
 // TillItems writes a row for each payment method and currency of a till's report.
 func TillItems(f Format, to io.Writer, r *till.Report) error {
-	var rows [][]any
-	for _, it := range r.Items {
-		rows = append(rows, withAmounts(append(spanCells(r.Span), it.Method, count(it.Tickets)), it.Currency, it.Paid, it.PaidOut, it.Net))
-	}
-	return Rows(f, to, []string{"seller", "from", "to", "method", "tickets", "currency", "paid", "paid_out", "net"}, rows)
+	columns := []string{"seller", "from", "to", "method", "tickets", "currency", "paid", "paid_out", "net"}
+	return taxedSheet[till.Item]{columns: columns, amount: taxOfTillItem, row: func(it *till.Item) ([]any, error) {
+		return withAmounts(append(spanCells(r.Span), it.Method, count(it.Tickets)), it.Currency, it.Paid, it.PaidOut, it.Net), nil
+	}}.write(f, to, r.Items)
 }
 
 // TillEntries writes a row for each payment and payout of a till's report.
 func TillEntries(f Format, to io.Writer, r *till.Report) error {
-	var rows [][]any
-	for _, e := range r.Entries {
-		rows = append(rows, withAmounts([]any{r.Seller, timeCell(&e.At), e.Type, e.BookingID, e.EventID, e.Method, count(e.Tickets)}, e.Currency, e.Amount))
+	columns := []string{"seller", "at", "type", "booking_id", "event_id", "method", "tickets", "currency", "amount"}
+	return taxedSheet[till.Entry]{columns: columns, amount: taxOfTillEntry, row: func(e *till.Entry) ([]any, error) {
+		return withAmounts([]any{r.Seller, timeCell(&e.At), e.Type, e.BookingID, e.EventID, e.Method, count(e.Tickets)}, e.Currency, e.Amount), nil
+	}}.write(f, to, r.Entries)
+}
+
+// balance is one item of a closing.
+type balance struct {
+	*till.Closing
+	*till.Balance
+}
+
+func balancesOf(all []till.Closing) (list []balance) {
+	for i := range all {
+		for j := range all[i].Items {
+			list = append(list, balance{&all[i], &all[i].Items[j]})
+		}
 	}
-	return Rows(f, to, []string{"seller", "at", "type", "booking_id", "event_id", "method", "tickets", "currency", "amount"}, rows)
+	return list
+}
+
+func taxOfBalance(b *balance) taxed {
+	if b.TaxOmitted {
+		return taxed{}
+	}
+	return taxed{b.Currency, b.Paid - b.PaidOut, b.Tax}
 }
 
 // TillClosings writes a row for each payment method and currency of each closing of a till.
 func TillClosings(f Format, to io.Writer, all []till.Closing) error {
-	var rows [][]any
-	for _, c := range all {
-		for _, b := range c.Items {
-			cells := append(spanCells(c.Span), timeCell(&c.ClosedAt), c.ClosedBy, c.Reason, b.Method)
-			rows = append(rows, withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference))
-		}
-	}
-	return Rows(f, to, []string{
+	columns := []string{
 		"seller", "from", "to", "closed_at", "closed_by", "reason", "method", "currency", "float", "paid", "paid_out", "expected", "counted", "difference",
-	}, rows)
+	}
+	return taxedSheet[balance]{columns: columns, amount: taxOfBalance, row: func(b *balance) ([]any, error) {
+		cells := append(spanCells(b.Span), timeCell(&b.ClosedAt), b.ClosedBy, b.Reason, b.Method)
+		return withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference), nil
+	}}.write(f, to, balancesOf(all))
 }

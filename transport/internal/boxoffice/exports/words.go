@@ -32,6 +32,7 @@ var keyNames = map[report.By]struct{ heading, none string }{
 	report.ByPaymentMethod: {"Payment method", "Paid elsewhere"},
 	report.BySeller:        {"Seller", "No seller"},
 	report.ByDay:           {"Day", ""},
+	report.ByTax:           {"Tax rate", "No tax"},
 	report.ByDoor:          {"Door", "Unnamed door"},
 	report.ByTime:          {"Time", ""},
 }

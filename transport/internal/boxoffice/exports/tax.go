@@ -1,0 +1,125 @@
+package exports
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// taxed is an amount with the tax in it. The zero value stands for an amount whose tax is unknown, and has empty cells.
+type taxed struct {
+	currency string
+	gross    int64
+	tax      *tax.Breakdown // nil: it has none
+}
+
+// taxOfLedger returns the net of a ledger, which may be nil.
+func taxOfLedger(l *ledger.Ledger) taxed {
+	if l == nil {
+		return taxed{}
+	}
+	return taxed{l.Currency, l.Net, l.Tax}
+}
+
+func taxOfTicket(t *engine.Ticket) taxed {
+	if t.Price == nil {
+		return taxed{}
+	}
+	return taxed{t.Price.Currency, t.Price.Amount, t.Tax}
+}
+
+var taxColumns = []string{"tax", "without_tax", "tax_rates"}
+
+// taxHeadings is the readable form of taxColumns. of names the amount.
+func taxHeadings(of string) []string {
+	return []string{"Tax in " + of, of + " without tax", "Tax rates in " + of}
+}
+
+func (t taxed) money(amount int64) engine.Money {
+	return engine.Money{Amount: amount, Currency: t.currency}
+}
+
+func (t taxed) rates() []tax.Item {
+	if t.tax == nil {
+		return nil
+	}
+	return t.tax.Rates
+}
+
+// cells returns the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up.
+func (t taxed) cells(readable bool) []any {
+	switch {
+	case t.currency == "":
+		return make([]any, len(taxColumns))
+	case len(t.rates()) == 0:
+		return []any{t.money(0), t.money(t.gross), nil}
+	case !readable:
+		return []any{t.money(t.tax.Amount), t.money(t.tax.Net), jsonCell(t.tax.Rates)}
+	}
+	var rates []string
+	for _, it := range t.tax.Rates {
+		rates = append(rates, fmt.Sprintf("%s: %s on %s", report.TaxKey(it.Key), majorUnits(t.money(it.Amount)), majorUnits(t.money(it.Base))))
+	}
+	return []any{t.money(t.tax.Amount), t.money(t.tax.Net), strings.Join(rates, ", ")}
+}
+
+// maxRateColumns is how many rates can have columns of their own. Without a limit, a report by tax would grow with its square.
+const maxRateColumns = 50
+
+// taxedSheet is a sheet with one row for each item, which ends with the tax in one of its amounts.
+type taxedSheet[T any] struct {
+	columns []string // those of row
+	of      string   // as for taxHeadings
+	amount  func(*T) taxed
+	row     func(*T) ([]any, error)
+}
+
+// write writes the whole sheet. A readable one has two more columns for each rate, or no tax at all if no item has any.
+func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
+	more, rates := taxColumns, []tax.Key(nil)
+	if f.Readable {
+		more, rates = s.headings(items)
+	}
+	return rowsOf(f, to, slices.Concat(s.columns, more), items, func(item *T) ([][]any, error) {
+		cells, err := s.row(item)
+		t := s.amount(item)
+		if more != nil {
+			cells = append(cells, t.cells(f.Readable)...)
+		}
+		for _, k := range rates {
+			if at := slices.IndexFunc(t.rates(), func(it tax.Item) bool { return it.Key == k }); at >= 0 {
+				cells = append(cells, t.money(t.tax.Rates[at].Base), t.money(t.tax.Rates[at].Amount))
+			} else {
+				cells = append(cells, nil, nil)
+			}
+		}
+		return [][]any{cells}, err
+	})
+}
+
+// headings returns the headings for the items' tax, and the rates that have columns of their own.
+func (s taxedSheet[T]) headings(items []T) (headings []string, rates []tax.Key) {
+	seen := make(map[tax.Key]bool)
+	for i := range items {
+		for _, it := range s.amount(&items[i]).rates() {
+			seen[it.Key] = true
+		}
+	}
+	if len(seen) == 0 {
+		return nil, nil
+	}
+	if headings = taxHeadings(s.of); len(seen) <= maxRateColumns {
+		rates = slices.SortedFunc(maps.Keys(seen), tax.Key.Compare)
+	}
+	for _, k := range rates {
+		headings = append(headings, report.TaxKey(k)+": base", report.TaxKey(k)+": tax")
+	}
+	return headings, rates
+}
