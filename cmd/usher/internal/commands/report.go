@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 // ReportCmd is usher report.
@@ -39,7 +41,7 @@ func showReport[T any](ctx context.Context, t *cli.Term, o *reportOutput, path s
 
 type reportEventCmd struct {
 	Event string `arg:"" placeholder:"ID" help:"The event."`
-	By    string `placeholder:"WHAT" help:"Add a row for each category, section, ticket_type, channel, voucher, payment_method, seller or day."`
+	By    string `placeholder:"WHAT" help:"Add a row for each category, section, ticket_type, channel, voucher, payment_method, seller, day or tax."`
 	reportOutput
 }
 
@@ -52,7 +54,7 @@ type reportVenueCmd struct {
 	Venue string `arg:"" name:"venue_id" help:"The venue's id."`
 	From  string `placeholder:"YYYY-MM-DD" help:"Only events on this date or later."`
 	To    string `placeholder:"YYYY-MM-DD" help:"Only events on this date or earlier."`
-	By    string `placeholder:"WHAT" help:"Add a row for each event, category, section, ticket_type, channel, voucher, payment_method, seller or day."`
+	By    string `placeholder:"WHAT" help:"Add a row for each event, category, section, ticket_type, channel, voucher, payment_method, seller, day or tax."`
 	reportOutput
 }
 
@@ -76,13 +78,51 @@ func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by,
 
 func printReport(t *cli.Term, r *report.Report) {
 	table := cli.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET\tTO_PAY_OUT"}
-	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
+	all, rates := append([]report.Sales{r.Sales}, r.OtherCurrencies...), newRateTable("OF")
+	taxed := slices.ContainsFunc(all, func(s report.Sales) bool { return s.Total.Tax != nil })
+	if taxed {
+		table.Header += "\tTAX_IN_NET"
+	}
+	for _, sales := range all {
 		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
 			it.Refunded.Amount -= it.Owed.Amount
-			table.Add(it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String())
+			row := []any{it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String()}
+			if it.Tax != nil {
+				row = append(row, inCurrency(it.Tax.Amount, it.Net.Currency))
+			} else if taxed {
+				row = append(row, "")
+			}
+			table.Add(row...)
 		}
+		rates.add(sales.Total.Tax, sales.Total.Net.Currency, "total")
 	}
 	table.Print(t)
+	rates.print(t)
+}
+
+// rateTable lists tax by rate, below the table that has the amounts.
+type rateTable struct {
+	cli.Table
+	hasRows bool
+}
+
+// newRateTable returns a table whose first columns say which amount a rate belongs to.
+func newRateTable(first string) *rateTable {
+	return &rateTable{Table: cli.Table{Header: first + "\tRATE\tBASE\tTAX"}}
+}
+
+func (r *rateTable) add(b *tax.Breakdown, currency string, first ...any) {
+	for _, it := range cmp.Or(b, &tax.Breakdown{}).Rates {
+		r.Add(slices.Concat(first, []any{report.TaxKey(it.Key), inCurrency(it.Base, currency), inCurrency(it.Amount, currency)})...)
+		r.hasRows = true
+	}
+}
+
+func (r *rateTable) print(t *cli.Term) {
+	if r.hasRows {
+		t.Printf("\n")
+		r.Print(t)
+	}
 }
 
 func printAttendance(t *cli.Term, a *report.Attendance) {

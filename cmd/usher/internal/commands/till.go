@@ -65,8 +65,10 @@ func (c *tillReportCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	return client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, r *till.Report) {
 		table := cli.Table{Empty: "No sales or payouts found.", Header: "METHOD\tTICKETS\tPAID\tPAID OUT\tNET"}
+		rates := newRateTable("METHOD")
 		for _, it := range r.Items {
 			table.Add(it.Method, it.Tickets, inCurrency(it.Paid, it.Currency), inCurrency(it.PaidOut, it.Currency), inCurrency(it.Net, it.Currency))
+			rates.add(it.Tax, it.Currency, it.Method)
 		}
 		table.Print(t)
 		t.Field("till", r.Seller)
@@ -74,6 +76,7 @@ func (c *tillReportCmd) Run(ctx context.Context, t *cli.Term) error {
 			t.Field("from", r.From.Format(time.RFC3339Nano))
 		}
 		t.Field("to", r.To.Format(time.RFC3339Nano))
+		rates.print(t)
 	})
 }
 
@@ -157,6 +160,7 @@ func (c *tillClosingsCmd) Run(ctx context.Context, t *cli.Term) error {
 
 func printClosings(t *cli.Term, all ...till.Closing) {
 	table := cli.Table{Empty: "No closings found.", Header: "UNTIL\tCLOSED BY\tMETHOD\tFLOAT\tEXPECTED\tCOUNTED\tDIFFERENCE\tREASON"}
+	rates := newRateTable("UNTIL\tMETHOD")
 	for _, c := range all {
 		if len(c.Items) == 0 {
 			table.Add(c.To, c.ClosedBy, "", "", "", "", "", c.Reason)
@@ -164,7 +168,13 @@ func printClosings(t *cli.Term, all ...till.Closing) {
 		for _, b := range c.Items {
 			table.Add(c.To, c.ClosedBy, b.Method, inCurrency(b.Float, b.Currency), inCurrency(b.Expected, b.Currency), inCurrency(b.Counted, b.Currency),
 				inCurrency(b.Difference, b.Currency), c.Reason)
+			rates.add(b.Tax, b.Currency, c.To, b.Method)
+		}
+		if c.TaxOmitted {
+			rates.Add(c.To, "", "too many rates: see usher till report", "", "")
+			rates.hasRows = true
 		}
 	}
 	table.Print(t)
+	rates.print(t)
 }
