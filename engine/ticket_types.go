@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -39,11 +40,9 @@ func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[strin
 		if _, ok := visible[limit.Name]; !ok {
 			continue
 		}
-		s := TicketTypeState{Status: statusByDates(&limit, v.Now)}
+		s := TicketTypeState{Status: typeStatus(&limit, issued[i], v.Now)}
 		if limit.Tickets > 0 {
-			if s.Left = new(max(int(limit.Tickets)-int(issued[i]), 0)); *s.Left == 0 && s.Status == TypeOnSale {
-				s.Status = TypeSoldOut
-			}
+			s.Left = new(max(int(limit.Tickets)-int(issued[i]), 0))
 		}
 		if states == nil {
 			states = make(map[string]TicketTypeState)
@@ -53,15 +52,35 @@ func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[strin
 	return states
 }
 
-// statusByDates returns a type's status at now, in unix ms, if it is not sold out.
-func statusByDates(limit *inventory.TypeLimit, now int64) TicketTypeStatus {
+// CappedTypes is a cheap way to find out whether a ticket type has sold out. It returns the status of each type that has a cap and
+// is not reserved, so the result is the same for all callers. Errors: ErrUnknownEvent, read errors.
+func (eng *Engine) CappedTypes(ctx context.Context, eventID string) (map[string]TicketTypeStatus, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (types map[string]TicketTypeStatus, _ error) {
+		issued := v.Office.TicketsIssued(v.No)
+		for i, limit := range v.Inventory().TypeLimits() {
+			if _, reserved := v.Settings.ReservedTypes[limit.Name]; reserved || limit.Tickets == 0 {
+				continue
+			}
+			if types == nil {
+				types = make(map[string]TicketTypeStatus)
+			}
+			types[limit.Name] = typeStatus(&limit, issued[i], v.Now)
+		}
+		return types, nil
+	})
+}
+
+// typeStatus returns a type's status at now, in unix ms.
+func typeStatus(limit *inventory.TypeLimit, issued uint32, now int64) TicketTypeStatus {
 	switch {
-	case limit.OnSale(now):
-		return TypeOnSale
 	case now < limit.From:
 		return TypeUpcoming
+	case !limit.OnSale(now):
+		return TypeEnded
+	case limit.Tickets > 0 && issued >= limit.Tickets:
+		return TypeSoldOut
 	}
-	return TypeEnded
+	return TypeOnSale
 }
 
 // Errors of claims and exchanges with a limited ticket type; *TicketTypeError has the details.

@@ -112,6 +112,11 @@ func (o *Optional) bind(from any) {
 		o.EventRevision = has.EventRevision
 	}
 	if has, ok := from.(interface {
+		CappedTypes(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
+	}); ok {
+		o.CappedTypes = has.CappedTypes
+	}
+	if has, ok := from.(interface {
 		Published(ctx context.Context, eventID string) (bool, error)
 	}); ok {
 		o.Published = has.Published

@@ -20,7 +20,12 @@ type Settings struct {
 	Event json.RawMessage `json:"event,omitempty"`
 	// Private means that staff, or buyers with channels, see more than Event has.
 	Private bool `json:"private,omitempty"`
+	// Capped changes within a revision, so gateways get it separately.
+	Capped CappedTypes `json:"-"`
 }
+
+// CappedTypes is a result of [engine.Engine.CappedTypes]. It is shared, and never changes.
+type CappedTypes = map[string]engine.TicketTypeStatus
 
 // Newer reports whether the settings are to replace those of a revision. Epochs have no order, so any other one is newer.
 func (s *Settings) Newer(than engine.EventRevision) bool {
@@ -28,9 +33,18 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
 }
 
-// readSettings is Backend.Settings on a node. Without EventRevision, which is cheap, each call reads the whole event.
-func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
+// readSettings is Backend.Settings on a node.
+func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{})
+	s, err := b.readRevision(asStaff, eventID, known)
+	if err == nil && b.CappedTypes != nil {
+		s.Capped, err = b.CappedTypes(asStaff, eventID)
+	}
+	return s, err
+}
+
+// readRevision reads all but Settings.Capped. Without EventRevision, which is cheap, each call reads the whole event.
+func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
 	if b.EventRevision != nil {
 		if s.Revision, err = b.EventRevision(asStaff, eventID); err != nil || !s.Newer(known) {
 			return s, err
@@ -39,7 +53,7 @@ func (b *Backend) readSettings(ctx context.Context, eventID string, known engine
 	e, err := b.Event(asStaff, eventID)
 	if s.Private = e.Audience != ""; err == nil && s.Private {
 		var public engine.Event
-		public, err = b.Event(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
+		public, err = b.Event(engine.WithCaller(asStaff, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
 			return Settings{Revision: revisionOf(&e), Private: true}, nil
 		}

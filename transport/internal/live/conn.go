@@ -106,7 +106,7 @@ type sub struct {
 	last      HoldBody          // used by the hub: what the client was last sent about the hold
 	lastState engine.WaitStatus // used by the hub: what the client was last sent about the entry
 
-	revision *engine.EventRevision // used by the hub: the settings with which the reader has responded, if it has
+	settings *backend.Settings // used by the hub: the settings with which the reader has responded, if it has
 }
 
 // knownVersion is a client's position in an event's history.

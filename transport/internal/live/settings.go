@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -20,9 +21,16 @@ const (
 	maxSpread      = 60 // seconds
 )
 
-// mirroredRevision returns the revision with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads the
-// settings once for all newcomers. After an error, clients poll instead.
-func (l *Server) mirroredRevision(ctx context.Context, eventID string) (*engine.EventRevision, error) {
+// A ticket type at its cap changes with every hold that ends. So frames about capped types are at least cappedPause apart, and
+// further if the event would get more than cappedPerSecond of them from this server.
+const (
+	cappedPause     = time.Second
+	cappedPerSecond = 10_000
+)
+
+// mirroredSettings returns the settings with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads
+// them once for all newcomers. After an error, clients poll instead.
+func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend.Settings, error) {
 	if l.Tunnels == nil {
 		return nil, nil
 	}
@@ -30,16 +38,20 @@ func (l *Server) mirroredRevision(ctx context.Context, eventID string) (*engine.
 	if err == nil && s.Revision.Epoch == "" {
 		err = problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
 	}
-	return new(s.Revision), err
+	return &s, err
 }
 
-// settingsFeed tells the followers of an event's settings when these change, or the event is cancelled. A hub owns it.
-// Invariant between ticks: every subscription in subs has been sent revision.
+// settingsFeed tells the followers of an event's settings when these or the status of a capped ticket type change, or the event is
+// cancelled. A hub owns it. Invariant between ticks: every subscription in subs has been sent revision and, unless unsent is set, capped.
 type settingsFeed struct {
 	subs     map[*sub]struct{}
-	pending  map[*sub]struct{} // new subscriptions; those with sub.revision set already have their response
+	pending  map[*sub]struct{} // new subscriptions; those with sub.settings set already have their response
 	revision engine.EventRevision
 	due      bool // they may have changed
+
+	capped backend.CappedTypes
+	unsent bool      // stays set if capped changes back, since newcomers got what was in between
+	sendAt time.Time // the earliest time of the next frame about capped alone
 }
 
 func (f *settingsFeed) add(s *sub) {
@@ -66,23 +78,29 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	if err != nil {
 		return err
 	}
-	if f.due = false; current.Newer(f.revision) {
-		f.revision = current.Revision
+	f.unsent = len(f.subs) > 0 && (f.unsent || !maps.Equal(current.Capped, f.capped))
+	f.due, f.capped = false, current.Capped
+	switch {
+	case current.Newer(f.revision):
+		f.revision, f.unsent = current.Revision, false
 		broadcastSettings(f.subs, h.eventID, &current)
+	case f.unsent && !time.Now().Before(f.sendAt): // otherwise the hub's check for staleness makes the feed due again
+		f.unsent, f.sendAt = false, time.Now().Add(max(cappedPause, time.Duration(len(f.subs))*time.Second/cappedPerSecond))
+		broadcastRevision(f.subs, h.eventID, &current)
 	}
 	if len(f.pending) == 0 {
 		return nil
 	}
 	behind := map[*sub]struct{}{}
 	for s := range f.pending {
-		if s.revision == nil {
-			reply := revisionFrame(&s.id, h.eventID, f.revision, len(f.pending))
+		if s.settings == nil {
+			reply := revisionFrame(&s.id, h.eventID, &current, len(f.pending))
 			reply.sub = s
 			s.conn.send(reply)
-		} else if current.Newer(*s.revision) {
+		} else if current.Newer(s.settings.Revision) || !maps.Equal(current.Capped, s.settings.Capped) {
 			behind[s] = struct{}{}
 		}
-		f.subs[s], s.revision = struct{}{}, nil
+		f.subs[s], s.settings = struct{}{}, nil
 	}
 	broadcastSettings(behind, h.eventID, &current)
 	f.pending = map[*sub]struct{}{}
@@ -94,36 +112,45 @@ func broadcastSettings(subs map[*sub]struct{}, eventID string, current *backend.
 	if len(subs) == 0 {
 		return
 	}
-	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, current.Revision), `,"event":`, json.RawMessage(current.Event)), "}}"...))
-	var readers []*sub
+	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, current), `,"event":`, json.RawMessage(current.Event)), "}}"...))
+	readers := map[*sub]struct{}{}
 	for s := range subs {
 		if i := scope.Of(s.caller); current.Event == nil || current.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
-			readers = append(readers, s)
+			readers[s] = struct{}{}
 		} else {
 			whole.sub = s
 			s.conn.send(whole)
 		}
 	}
-	short := revisionFrame(nil, eventID, current.Revision, len(readers))
-	for _, s := range readers {
+	broadcastRevision(readers, eventID, current)
+}
+
+// broadcastRevision sends one shared frame without the event.
+func broadcastRevision(subs map[*sub]struct{}, eventID string, current *backend.Settings) {
+	short := revisionFrame(nil, eventID, current, len(subs))
+	for s := range subs {
 		short.sub = s
 		s.conn.send(short)
 	}
 }
 
 // revisionFrame makes a frame without the event. readers is how many clients may fetch it, and determines spread_seconds.
-func revisionFrame(id *uint64, eventID string, r engine.EventRevision, readers int) frame {
+func revisionFrame(id *uint64, eventID string, s *backend.Settings, readers int) frame {
 	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
-	text := appendRevision(make([]byte, 0, 256), id, eventID, r)
+	text := appendRevision(make([]byte, 0, 256), id, eventID, s)
 	return textFrame("settings", append(response.AppendInt(text, `,"spread_seconds":`, spread), "}}"...))
 }
 
 // appendRevision begins a settings frame. The caller must close its two JSON objects.
-func appendRevision(to []byte, id *uint64, eventID string, r engine.EventRevision) []byte {
+func appendRevision(to []byte, id *uint64, eventID string, s *backend.Settings) []byte {
+	r := s.Revision
 	to = response.AppendString(beginFrame(to, id), `"settings":{"event_id":`, eventID)
 	to = response.AppendUint(response.AppendString(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)
 	if r.Cancelled {
 		to = append(to, `,"cancelled":true`...)
+	}
+	if len(s.Capped) > 0 {
+		to = response.AppendValue(to, `,"capped_types":`, s.Capped)
 	}
 	return to
 }

@@ -236,7 +236,7 @@ func (c *conn) subscribe(req clientFrame) error {
 		return err
 	}
 	if s.topic == topicSettings {
-		if s.revision, err = c.server.mirroredRevision(ctx, eventID); err != nil {
+		if s.settings, err = c.server.mirroredSettings(ctx, eventID); err != nil {
 			return err
 		}
 	}
@@ -258,8 +258,8 @@ func (c *conn) subscribe(req clientFrame) error {
 	if s.followsSeats() {
 		c.addSeatSub(s)
 	}
-	if s.revision != nil {
-		c.send(revisionFrame(&s.id, eventID, *s.revision, 1))
+	if s.settings != nil {
+		c.send(revisionFrame(&s.id, eventID, s.settings, 1))
 	}
 	s.hub.post(op{verb: join, sub: s})
 	return nil

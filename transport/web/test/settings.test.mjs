@@ -29,11 +29,11 @@ test('new prices count for the choice, and not for the hold', async () => {
 });
 
 /** Returns a page that follows the event over a websocket, in simulated time. `server.event` is what a read returns. */
-function following(t) {
+function following(t, first = FIRST) {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const [event, server] = [{ ...FIRST }, { event: FIRST, reads: 0, epochs: 0 }];
+  const [event, server, changes] = [{ ...first }, { event: first, reads: 0, epochs: 0 }, []];
   const live = new Live({ url: 'ws://x', WebSocket: Socket, idleMs: 1e9 });
-  new Settings({ usher: { event: async () => (server.reads++, server.event) }, event, onChange: () => {}, onEpoch: () => server.epochs++ }).follow(live, () => true);
+  new Settings({ usher: { event: async () => (server.reads++, server.event) }, event, onChange: (before) => changes.push(before), onEpoch: () => server.epochs++ }).follow(live, () => true);
   const socket = Socket.all.at(-1);
   socket.open();
   const say = (settings) => socket.say({ settings: { event_id: event.event_id, epoch: 'a', settings_version: 1, ...settings } });
@@ -41,7 +41,7 @@ function following(t) {
     for (let i = 0; i < seconds; i++) await new Promise(setImmediate).then(() => t.mock.timers.tick(1000));
     await new Promise(setImmediate);
   };
-  return { event, server, socket, say, pass };
+  return { event, server, socket, say, pass, changes };
 }
 
 test('changes that the websocket brings need no request', async (t) => {
@@ -77,6 +77,33 @@ test('an older server is polled, and not asked for the topic again', async (t) =
   server.event = { ...FIRST, settings_version: 2 };
   await pass(61);
   assert.deepEqual([event.settings_version, socket.sent.length], [2, 1]);
+});
+
+const early = (status, left) => ({ ...FIRST, ticket_type_info: { early: { tickets: 5 } }, ticket_type_states: { early: { status, left } } });
+
+test('a ticket type sells out and returns without a request', async (t) => {
+  const { event, server, say, pass, changes } = following(t, early('on_sale', 5));
+  for (const status of ['on_sale', 'sold_out', 'sold_out', 'on_sale']) say({ capped_types: { early: status } });
+  say({ settings_version: 0, capped_types: { early: 'sold_out' } }); // from a node that is behind
+  await pass(120);
+  assert.deepEqual(changes.map((before) => before.ticket_type_states.early.status), ['on_sale', 'sold_out']);
+  assert.deepEqual([event.ticket_type_states, server.reads], [{ early: { status: 'on_sale' } }, 0]);
+});
+
+test('a cached event does not bring back a type that has sold out', async (t) => {
+  const { event, server, say, pass } = following(t);
+  server.event = { ...early('on_sale', 1), settings_version: 2 };
+  say({ settings_version: 2, capped_types: { early: 'sold_out' } });
+  await pass(2);
+  assert.deepEqual(event.ticket_type_states, { early: { status: 'sold_out' } });
+});
+
+test('a capped type that the messages leave out is polled', async (t) => {
+  const { event, server, say, pass, changes } = following(t, early('on_sale', 5));
+  say({});
+  server.event = early('sold_out', 0);
+  await pass(130);
+  assert.deepEqual([event.ticket_type_states.early.status, changes.length], ['sold_out', 1]);
 });
 
 test('a postponed event says from when, and an old answer changes nothing', async () => {

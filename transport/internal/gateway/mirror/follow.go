@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -100,7 +101,7 @@ func (f *follower) refresh() {
 // update makes a request, and stores the state that results. The response shows all writes up to the given one.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	old, sent := f.state.Load(), time.Now()
-	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision}
+	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Capped: old.settings.Capped}
 	if old.table != nil {
 		req.Epoch, req.Version = old.table.epoch, old.table.version.Load()
 	}
@@ -125,7 +126,8 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	}
 	f.state.Store(&st)
 	// Signal if the status, epoch, seats, settings or staleness have changed.
-	if st.status != old.status || st.table != old.table || res.Version > req.Version || res.Settings != nil || st.staleSince.IsZero() == req.Stale {
+	newSettings := res.Settings != nil || !maps.Equal(st.settings.Capped, req.Capped)
+	if st.status != old.status || st.table != old.table || res.Version > req.Version || newSettings || st.staleSince.IsZero() == req.Stale {
 		f.signalWatchers()
 	}
 	return err
@@ -165,6 +167,7 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	if res.Settings != nil {
 		st.settings = *res.Settings
 	}
+	st.settings.Capped = res.Capped
 	if st.status, st.staleSince = published, (time.Time{}); res.Stale > 0 {
 		st.staleSince = received.Add(-res.Stale)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -114,7 +115,8 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || stale > 0 != req.Stale {
 			return at, err
 		}
-		if newer, err := s.newerSettings(ctx, req); err != nil || newer != nil {
+		newer, capped, err := s.settings(ctx, req, at)
+		if err != nil || newer != nil || len(req.Capped) > 0 && !maps.Equal(capped, req.Capped) {
 			return at, err
 		}
 		select {
@@ -144,22 +146,27 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	if res.Stale, err = s.b.Stale(ctx, req.EventID); err != nil {
 		return SeatsResponse{}, err
 	}
-	if res.Settings, err = s.newerSettings(ctx, req); err != nil {
+	if res.Settings, res.Capped, err = s.settings(ctx, req, at); err != nil {
 		return SeatsResponse{}, err
 	}
 	return res, nil
 }
 
-// newerSettings returns the event's settings if the mirror wants them, and lacks them.
-func (s *BackendSource) newerSettings(ctx context.Context, req SeatsRequest) (*backend.Settings, error) {
+// settings returns the event's settings if the mirror wants them and lacks them, and the capped types that it is to have.
+func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.CappedTypes, error) {
 	if req.Settings == nil || s.b.Settings == nil {
-		return nil, nil
+		return nil, nil, nil
 	}
-	now, err := s.b.Settings(ctx, req.EventID, *req.Settings)
-	if err != nil || !now.Newer(*req.Settings) {
-		return nil, err
+	switch now, err := s.b.Settings(ctx, req.EventID, *req.Settings); {
+	case err != nil:
+		return nil, nil, err
+	case now.Newer(*req.Settings):
+		return &now, now.Capped, nil
+	case now.Revision != *req.Settings || at.Version < req.Version: // this server is behind the mirror
+		return nil, req.Capped, nil
+	default:
+		return nil, now.Capped, nil
 	}
-	return &now, nil
 }
 
 func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResponse, error) {

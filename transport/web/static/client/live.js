@@ -63,6 +63,7 @@ import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
  * @property {string} epoch
  * @property {number} settings_version
  * @property {boolean} [cancelled]
+ * @property {Record<string, "upcoming"|"on_sale"|"sold_out"|"ended">} [capped_types]  the status of each ticket type that has a cap and is not reserved
  * @property {import('../usher.js').EventInfo} [event]  absent in the first message, and if the event is long or differs between callers
  * @property {number} [spread_seconds]  without `event`: if you lack this version, read the event at a random time within so many seconds
  *
@@ -273,7 +274,7 @@ export class Live {
   }
 
   /**
-   * Subscribes to an event's settings: its prices, date and rules, and its cancellation.
+   * Subscribes to an event's settings: its prices, date and rules, which ticket types are sold out, and its cancellation.
    *
    * @param {string} eventId
    * @param {(settings: SettingsNews) => void} onSettings  called immediately, after each reconnect, and at each change

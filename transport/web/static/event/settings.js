@@ -6,7 +6,7 @@ const POLL_INTERVAL_MS = 30_000;
 /** The first delay before the event is read again, if a cache or a node that is behind had an older one, in milliseconds. It doubles. */
 const STALE_RETRY_MS = 1500;
 
-/** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. */
+/** Keeps the page's event up to date: its date, prices and rules can change, ticket types can sell out, and it can be cancelled. */
 export class Settings {
   /** The last message, while the subscription stands. @type {import('../client/live.js').SettingsNews|null} */
   #lastMessage = null;
@@ -24,10 +24,12 @@ export class Settings {
     this.o = o;
   }
 
-  /** Subscribes, and polls while there is no subscription. @param {import('../client/live.js').Live} live @param {() => boolean} wanted  whether anyone needs a poll now */
+  /** Subscribes, and polls for what no subscription reports. @param {import('../client/live.js').Live} live @param {() => boolean} wanted  whether anyone needs a poll now */
   follow(live, wanted) {
     const { event, signal } = this.o;
-    const poll = () => !this.#lastMessage && wanted() && this.ask();
+    // Messages leave out reserved types, and those of an older gateway all types.
+    const unreported = ([name, info]) => info.tickets && !this.#lastMessage.capped_types?.[name];
+    const poll = () => (!this.#lastMessage || Object.entries(event.ticket_type_info ?? {}).some(unreported)) && wanted() && this.ask();
     const pollLater = () => later(async () => {
       await poll();
       pollLater();
@@ -41,9 +43,9 @@ export class Settings {
   /** @param {import('../client/live.js').SettingsNews} news */
   #onMessage(news) {
     this.#lastMessage = news;
-    if (news.epoch !== this.o.event.epoch) this.o.onEpoch?.();
-    else if (news.event) this.#apply(news.event);
-    else this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, STALE_RETRY_MS);
+    if (news.epoch !== this.o.event.epoch) return this.o.onEpoch?.();
+    this.#apply(news.event ?? this.o.event);
+    this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, STALE_RETRY_MS);
   }
 
   /** Reads the event until it has the version of a message. @param {import('../client/live.js').SettingsNews} news @param {number} delay  milliseconds @param {number} backoff  before the next read */
@@ -72,10 +74,20 @@ export class Settings {
   /** @param {import('../usher.js').EventInfo} now */
   #apply(now) {
     const { event, onChange } = this.o;
-    if (now.epoch !== event.epoch || !this.#isNewer(now.settings_version, now.status === 'cancelled')) return; // another epoch begins a new visit
+    const newer = this.#isNewer(now.settings_version, now.status === 'cancelled');
+    if (now.epoch !== event.epoch || (!newer && now.settings_version !== event.settings_version)) return; // another epoch begins a new visit
     const before = { ...event };
-    for (const name of Object.keys(event)) delete event[name];
-    Object.assign(event, now);
+    const states = { ...now.ticket_type_states };
+    let changed = newer;
+    for (const name of Object.keys(states)) {
+      // The last message wins over a read, because no further message would correct an outdated read.
+      const status = this.#lastMessage?.settings_version === now.settings_version && this.#lastMessage.capped_types?.[name];
+      if (status && status !== states[name].status) states[name] = { status };
+      changed ||= states[name].status !== event.ticket_type_states?.[name]?.status;
+    }
+    if (!changed) return;
+    if (newer) for (const name of Object.keys(event)) delete event[name];
+    Object.assign(event, newer && now, now.ticket_type_states && { ticket_type_states: states });
     onChange(before);
   }
 }
