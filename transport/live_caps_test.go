@@ -75,3 +75,30 @@ func TestAFlappingTypeIsCoalesced(t *testing.T) {
 		}
 	})
 }
+
+// TestCachesFollowTypeStates makes changes that affect neither the seats nor the settings.
+func TestCachesFollowTypeStates(t *testing.T) {
+	for path, event := range map[string]string{testEvent: "", "/v1/events": "items.0."} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newServer(t)
+			h.capTypes()
+			in := func(d time.Duration) string { return time.Now().Add(d).Format(time.RFC3339) }
+			h.patch(testEvent, fmt.Sprintf(`{"reserved_types":null,"ticket_type_info":{"early":{"tickets":2,"from":%q,"until":%q}}}`, in(5*time.Second), in(10*time.Second))).is(200)
+			booking := h.pay(h.hold("s0")).is(201).location()
+			h.settled(booking)
+			last := h.get(path).fields(fields{event + "ticket_type_states.early.status": "upcoming", event + "ticket_type_info.early.preselect": true, event + "ticket_types.early.gold.amount": 4000})
+			changesTo := func(status string, left int) {
+				t.Helper()
+				last = h.get(path, "If-None-Match: "+last.header.Get("ETag")).is(200).
+					fields(fields{event + "ticket_type_states.early.status": status, event + "ticket_type_states.early.left": left})
+				h.get(path, "If-None-Match: "+last.header.Get("ETag")).is(304)
+			}
+			time.Sleep(6 * time.Second)
+			changesTo("on_sale", 2)
+			h.post(booking+"/move", `{"ticket_types":{"s0":"early"}}`).is(200)
+			changesTo("on_sale", 1)
+			time.Sleep(6 * time.Second)
+			changesTo("ended", 1)
+		})
+	}
+}

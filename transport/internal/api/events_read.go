@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"net/http"
 
@@ -98,6 +99,10 @@ func settingsTag(e *engine.Event) string {
 	}
 	if r := e.Refunds; r != nil {
 		name += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
+	}
+	if len(e.TicketTypeStates) > 0 { // they also change with time, and with exchanges that keep their seats
+		states, _ := json.Marshal(e.TicketTypeStates) // sorts them, and cannot fail
+		name += fmt.Sprintf(".%.8x", sha256.Sum256(states))
 	}
 	if e.Audience != "" { // the cache has one response for all callers, and gives it only to those for whom the name is the same
 		name += fmt.Sprintf(".%.16x", sha256.Sum256([]byte(e.Audience)))
