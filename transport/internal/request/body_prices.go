@@ -1,10 +1,13 @@
 package request
 
 import (
+	"bytes"
+	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart/jsonread"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
 )
@@ -65,11 +68,7 @@ func readFee(body *Fields) engine.Fee {
 }
 
 func readTax(body *Fields) (rate tax.Rate) {
-	if raw := body.Any("percent"); raw == nil {
-		body.Refuse("percent", "is missing")
-	} else if err := rate.Percent.UnmarshalJSON(raw); err != nil {
-		body.Refuse("percent", err.Error())
-	}
+	readPercent(body, &rate.Percent, "is missing")
 	rate.Included = body.Flag("included", false)
 	return rate
 }
@@ -103,13 +102,24 @@ func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 		return &m, 0
 	}
 	var p engine.Percent
-	raw := body.Any("percent")
-	if raw == nil {
-		body.Refuse("percent", "is missing, and so is amount: one of them is required")
-	} else if err := p.UnmarshalJSON(raw); err != nil {
-		body.Refuse("percent", err.Error())
-	}
+	readPercent(body, &p, "is missing, and so is amount: one of them is required")
 	return nil, p
+}
+
+// readPercent reads the field percent exactly, without floating point. ifMissing is the error's reason if there is none.
+func readPercent(body *Fields, to json.Unmarshaler, ifMissing string) {
+	switch raw := body.Any("percent"); {
+	case raw == nil:
+		body.Refuse("percent", ifMissing)
+	case raw[0] != '-' && (raw[0] < '0' || raw[0] > '9'):
+		body.Refuse("percent", "must be a number, not "+jsonread.Kind(raw[0]))
+	case bytes.ContainsAny(raw, "eE"):
+		body.Refuse("percent", "must be written without an exponent")
+	default:
+		if err := to.UnmarshalJSON(raw); err != nil {
+			body.Refuse("percent", err.Error())
+		}
+	}
 }
 
 func readTicketRule(body *Fields) engine.TicketRule {
