@@ -293,6 +293,7 @@ components:
         ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
         name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         price: {$ref: '#/components/schemas/Money'}
+        tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `price`.'}
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         ticket: {type: string, description: 'The [signed text](#offline-scanning) to encode in the QR code.'}
         booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}

@@ -906,7 +906,7 @@ components:
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the fee''s name.'}
         only: {type: string, enum: [online, counter], description: 'Charges the fee only for sales [at the counter](/docs/api/counter), or only for all others. By default, every sale has it.'}
         skip_free: {type: boolean, description: 'Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free.'}
-        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s. With `{}`, the fee has no tax.'}
+        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s. With `{}`, the fee has no tax. In a change, `null` restores the event''s, and `{}` removes none of the fee''s own: set each of them to `null`.'}
     TaxRate:
       type: object
       additionalProperties: false
@@ -961,7 +961,7 @@ components:
       additionalProperties: false
       properties:
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the type''s name. Requests and tickets keep using the name.'}
-        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s. With `{}`, the type has no tax.'}
+        taxes: {type: object, additionalProperties: {$ref: '#/components/schemas/TaxRate'}, description: 'Taxes that apply instead of the event''s, as for a [fee](#fee). With `{}`, the type has no tax.'}
         from: {type: string, description: 'When the type goes on sale: `2030-03-01` or `2030-03-01 10:00`, both in the event''s time zone, or RFC 3339. Responses have RFC 3339.'}
         until: {type: string, description: 'When its sale ends, in the same forms. A date includes that day. A hold that was made in time keeps its tickets.'}
         tickets: {type: integer, format: int64, minimum: 1, maximum: 100000000, description: 'The cap: how many tickets of the type can be held, booked or listed for resale at once. Earlier sales and imports count. Unlimited by default.'}
