@@ -46,6 +46,9 @@ tags:
     withdrawn meanwhile. The same applies to a voucher in the event's settings if both those vouchers and the prices have changed.
     The entry's `pricing.voucher` is then `rejected`, and the party can try that code again, or another one.
 
+    The dates and caps of ticket types apply only from the offer on. Tickets whose type is then sold out or not on sale get the
+    standard price, and the entry has `pricing.types_dropped`.
+
     ## Resale
 
     Buyers who cannot attend can [list their tickets for resale](#offer-tickets-for-resale). The seats are removed from the booking and go
@@ -95,7 +98,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 12}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
     get:
       operationId: waitlist
       tags: [Waiting list]
