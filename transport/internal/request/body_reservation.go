@@ -61,7 +61,7 @@ func Quote(body *Fields) engine.QuoteRequest {
 
 // HoldChange reads a change of a hold. An empty list or code removes what the hold has.
 func HoldChange(body *Fields) (r engine.HoldChange) {
-	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice"}, body.Has) {
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice", "waive_fees"}, body.Has) { // the counter's route reads the last
 		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, voucher or reprice")
 	}
 	switch {
