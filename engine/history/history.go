@@ -25,6 +25,8 @@ type Item struct {
 	Reason string    `json:"reason,omitempty"` // as it was given
 	Door   string    `json:"door,omitempty"`   // of a scan
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
+	// WaivedFees are the names of the fees that staff have waived, ascending. Only Booked has them.
+	WaivedFees []string `json:"waived_fees,omitempty"`
 
 	Method   string         `json:"method,omitempty"`   // of the payment that the amounts are about, if it is only one
 	Paid     *payment.Money `json:"paid,omitempty"`     // each of these amounts is nil if the item has none

@@ -1349,6 +1349,7 @@ components:
         reason: {type: string, description: 'The `Usher-Reason` of the call, or the reason for a dispute or for the event''s cancellation.'}
         door: {type: string, description: Of a scan.}
         places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a scan: the places that its tickets have now.'}
+        waived_fees: {type: array, items: {type: string}, description: 'For `booked`: the names of the fees that staff have waived. The [audit log](/docs/operations/security#audit-log) says who did.'}
         method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
         paid: {$ref: '#/components/schemas/Money'}
         refunded: {$ref: '#/components/schemas/Money', description: 'For `paid_out`: what was handed over.'}
@@ -1396,7 +1397,7 @@ components:
       properties:
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
-        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, and a ticket type outside its dates.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}

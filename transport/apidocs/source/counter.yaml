@@ -10,7 +10,8 @@ tags:
     | Channels | Their seats can be sold by the channel's name, at the channel's prices |
     | Blocked seats | Cannot be held. [Allot](/docs/api/events#block-seats) them to a channel first, so that they are never on general sale |
     | Limits per holder | Apply. Give each customer a `holder_id` of their own |
-    | Dates of the sale, ticket rules, the waiting list's priority | Apply, as for every reservation |
+    | Fees | Those with `"only":"counter"` apply instead of those with `"only":"online"`, and `waive_fees` leaves out any of them. A change of the hold through the ordinary route gets the online fees, unless it only gives seats back |
+    | Dates of the sale, dates and caps of ticket types, ticket rules, the waiting list's priority | Apply, as for every reservation |
 
     ## Tills
 
@@ -54,7 +55,7 @@ paths:
       description: |
         Works like [`POST /v1/reservations`](/docs/api/reservations#hold-seats), but needs no admission to the event's waiting room.
         The hold has the counter's [fees](/docs/api/events#fee), except those in `waive_fees`. The audit log records it as a routine
-        action.
+        action, or [as a change](/docs/operations/security#audit-log) if it waives fees.
       parameters:
       - {name: channel, in: query, schema: {type: string}, description: 'The name of a channel whose seats the hold may have.'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -83,7 +84,7 @@ paths:
       description: |
         Works like [`PATCH /v1/reservations/{hold_id}`](/docs/api/reservations#change-a-hold), but needs no admission, and no key for the
         channel that the hold already has seats of. If the change only gives seats back, ticket rules, `min_per_claim` and the orphan
-        rule do not apply. The audit log records it as a routine action.
+        rule do not apply. The audit log records it as a routine action, or as a change if it names fees in `waive_fees`.
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - {name: channel, in: query, schema: {type: string}, description: 'The name of a channel whose seats the change may add.'}
@@ -97,6 +98,8 @@ paths:
       responses:
         '200':
           description: The hold that replaces the old one.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}

@@ -110,7 +110,7 @@ paths:
         what is recorded, and for how long.
       parameters:
       - {name: key_id, in: query, description: 'Only changes made with this key and its sessions, or in the session with this id.', schema: {type: string}}
-      - {name: about, in: query, description: 'Only changes whose path contains this text, such as an `event_id`.', schema: {type: string}}
+      - {name: about, in: query, description: 'Only changes whose path contains this text, such as an `event_id` or `waive_fees`.', schema: {type: string}}
       - {name: since, in: query, description: Only changes after this time., schema: {type: string, format: date-time}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {name: limit, in: query, description: 'The page size.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -195,7 +195,7 @@ components:
               session_id: {type: string, description: The session in which the request was made.}
               name: {type: string, description: 'The name of the key, or of the session''s person.'}
               address: {type: string, description: The address that the request came from.}
-              action: {type: string, description: The request's method and path.}
+              action: {type: string, description: 'The request''s method and path. Waived fees are added to the path as `waive_fees` parameters.'}
               reason: {type: string}
               status: {type: integer, description: 'The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding.'}
               made: {type: string, description: The URL of the created resource.}

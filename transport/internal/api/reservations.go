@@ -3,6 +3,8 @@ package api
 import (
 	"cmp"
 	"context"
+	"net/url"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -19,7 +21,7 @@ func (a *API) reservationRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).If(a.Backend.Quote != nil),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
-		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil),
+		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, counterChangeReply).If(a.Backend.ChangeHold != nil),
 		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited().If(a.Backend.Quote != nil),
 		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().If(a.Backend.Holds != nil),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply),
@@ -130,11 +132,26 @@ func readCounterQuote(c *Request) engine.QuoteRequest {
 	return r
 }
 
+// maxWaivedFees is how many fees an event can have.
+const maxWaivedFees = 20
+
+// readWaivedFees returns the names as a sorted set, so that their order does not matter to a retry.
 func readWaivedFees(c *Request) []string {
-	if body := c.Body(); body.Has("waive_fees") && !body.TakeEmptyList("waive_fees") {
-		return body.Texts("waive_fees")
+	body := c.Body()
+	if !body.Has("waive_fees") {
+		return nil
 	}
-	return nil
+	body.AtMost("waive_fees", maxWaivedFees)
+	names := slices.Compact(slices.Sorted(slices.Values(body.Texts("waive_fees"))))
+	c.AuditDetails(url.Values{"waive_fees": names})
+	return names
+}
+
+// counterChangeReply gives the new hold a Location, by which the audit log links it to the old one and its waivers.
+func counterChangeReply(h engine.Hold) Response {
+	res := holdReply(h)
+	res.Location = ClaimPath + "/" + h.HoldID
+	return res
 }
 
 func quoteInScope(c *Request, r engine.QuoteRequest) error {

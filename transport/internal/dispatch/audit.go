@@ -48,6 +48,10 @@ func (r *Request) Uses(privilege string) {
 	}
 }
 
+// AuditDetails adds fields of the body to the request's entry in the audit log, as query parameters of its action, where searches
+// find them. Such an entry is retained as a change, whatever [Request.Uses] says.
+func (r *Request) AuditDetails(fields url.Values) { r.fromBody = fields.Encode() }
+
 // Audited reports whether a decoded request must be recorded in the audit log.
 func (r *Request) Audited() bool { return r.audited }
 
@@ -60,7 +64,11 @@ func (r *Request) beginAudit() (uint32, error) {
 	if !r.audited {
 		return 0, nil
 	}
-	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: r.reason, Privilege: r.privilege})
+	target, privilege := r.URL, r.privilege
+	if r.fromBody != "" { // before the caller's own parameters, because a long action is truncated
+		target.RawQuery, privilege = strings.TrimSuffix(r.fromBody+"&"+target.RawQuery, "&"), ""
+	}
+	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.reason, Privilege: privilege})
 }
 
 // failAudit records that the action of an entry has failed with err.

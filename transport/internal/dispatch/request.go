@@ -92,6 +92,7 @@ type Request struct {
 	audited   bool
 	reason    string
 	privilege string
+	fromBody  string // see AuditDetails
 
 	conditional bool // Define has to check If-Match
 	mayRepeat   bool // If-Match has failed, perhaps because an earlier attempt was applied

@@ -173,6 +173,12 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		return err
 	}
 	b := v.Inventory().Booking(booking)
+	if counter := billing.TermsOfSale(v, booking).Counter; counter != nil {
+		sale := &t.Items[0] // addSale begins with it
+		sale.WaivedFees = append(sale.WaivedFees, counter.Waived...)
+		slices.Sort(sale.WaivedFees)
+		sale.WaivedFees = slices.Compact(sale.WaivedFees)
+	}
 	addPlace := func(it *history.Item, seat uint32) { it.Places = append(it.Places, historyPlace(v, seat)) }
 	for _, one := range tickets.List {
 		if one.ReissuedAt != 0 {
