@@ -24,7 +24,7 @@ type booking struct {
 	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
 
 	imported bool
-	charges  billing.Charges // only set if the ledger may have tax
+	charges  billing.Charges
 }
 
 // soldTicket is a ticket that a booking has or had.
@@ -64,16 +64,24 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	}
 	b := booking{number: n, voucher: terms.Voucher, tickets: make([]soldTicket, max(len(sold.List), 1))}
 	b.imported = record.Money == inventory.MoneyElsewhere
-	if record.Bundle == 0 {
+	if b.charges, err = billing.ChargesOf(v, n, &terms); err != nil {
+		return booking{}, err
+	}
+	// A booking that was sold without tax can only gain some through a change of its tickets. Looking for it costs a tenth more.
+	switch mayHaveTax := b.charges.Taxed() || sold.Revision != 0; {
+	case record.Bundle != 0:
+		if b.part = partOf(v, record); mayHaveTax {
+			b.part.tax, err = billing.TaxOfPart(v, n)
+		}
+	case mayHaveTax:
 		var account *billing.Account
 		account, err = billing.TaxedAccountOf(v, n)
-		b.sale, b.ledger = billing.SaleOf(v, n), account.Ledger
-	} else {
-		b.part = partOf(v, record)
-		b.part.tax, err = billing.TaxOfPart(v, n)
+		b.ledger = account.Ledger
+	default:
+		b.ledger = billing.AccountOf(v, n).Ledger
 	}
-	if err == nil && (b.part != nil || b.ledger != nil && b.ledger.Tax != nil) {
-		b.charges, err = billing.ChargesOf(v, n, &terms)
+	if b.part == nil {
+		b.sale = saleOf(v, n, b.ledger)
 	}
 	if err != nil {
 		return booking{}, err
@@ -110,6 +118,14 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 			func(t *soldTicket) int64 { return t.amount })
 	}
 	return b, nil
+}
+
+// saleOf is billing.SaleOf, but takes the entry from the booking's ledger if it can, which is faster. l may be nil.
+func saleOf(v txn.View, n uint32, l *ledger.Ledger) ledger.Entry {
+	if l != nil && len(l.Entries) > 0 && l.Entries[0].Type == ledger.Payment && l.Entries[0].Reason == ledger.Sale {
+		return l.Entries[0]
+	}
+	return billing.SaleOf(v, n)
 }
 
 // describe sets where the ticket is now, and how it was sold.
