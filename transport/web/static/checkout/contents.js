@@ -48,10 +48,12 @@ export class Contents {
    * Returns a seat's price with fees: from the bill if the seat is in the basket, otherwise its first price.
    *
    * @param {number} i
+   * @param {boolean} [onMap]  there a selected seat keeps its first price, because a tap selects it before it shows a price
    * @returns {import('../event/money.js').Money|undefined}
    */
-  priceOf(i) {
+  priceOf(i, onMap) {
     const { checkout: c } = this;
+    if (onMap && c.choice.selection.has(i) && !c.choice.voucher) return c.prices.first({ seat: i }, this.typeOf(i));
     const own = c.phase === 'booked' || (this.#choice?.selection.has(i) ?? c.held.seats.includes(i));
     return (own && c.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.first({ seat: i });
   }

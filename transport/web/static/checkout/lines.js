@@ -58,7 +58,9 @@ export class Lines {
   /** Returns the list of ticket types for one seat or place. @param {import('../event/prices.js').Spot} spot @param {(type: string) => void} set */
   #typeSelect(key, where, chosen, offered, spot, set) {
     const { checkout: c, words } = this;
-    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), words.price(c.prices.first(spot, type), false)]));
+    // The line has the chosen type's price without the fees per booking, and a second amount beside it would confuse.
+    const priceOf = (type) => (type !== chosen || !c.bill?.fees.length) && words.price(c.prices.first(spot, type), false);
+    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), priceOf(type)]));
     return h('select', { 'data-key': key, 'aria-label': words.text('basket.type_of', { seat: where }), disabled: c.busy, onchange: (e) => set(e.target.value) }, ...['', ...offered].map(option));
   }
 

@@ -186,7 +186,7 @@ export class MapPanel {
       focus: (i) => this.#focusSeat(i),
       show: (s) => this.#showSection(s),
       view: (i) => this.view.open(i),
-      price: (i) => checkout.contents.priceOf(i),
+      price: (i) => checkout.contents.priceOf(i, true),
     });
     list.mark(checkout.marks());
     return list;

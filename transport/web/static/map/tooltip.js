@@ -51,7 +51,7 @@ export class Tooltip {
     return [
       h('em', {}, section.label === words.rowName(row) ? '' : this.#name(chart.section[i])),
       h('strong', {}, words.facts([words.rowName(row), row.kind !== 'booth' && words.text('seat.number', { number: chart.numbers[i] })])),
-      ...this.#price(chart.category[i], checkout.contents.priceOf(i)),
+      ...this.#price(chart.category[i], checkout.contents.priceOf(i, true)),
       h('em', {}, words.facts([state, ...words.flags(chart.flags[i]), row.whole && words.text('seat.whole')])),
       h('span.contested', {}, words.look(this.focus.at(i))),
     ];
