@@ -44,7 +44,7 @@ test('ticket types, fees and the prices of a channel', async (t) => {
     channel_prices: { fans: { prices: { Stalls: euros(30) } } },
     reserved_types: { [MARKUP]: { channels: ['fans'] } },
     ticket_rules: { [MARKUP]: { needs: ['adult'], per_needed: 3 } },
-    fees: { Service: { per: 'ticket', percent: 2.5 } },
+    fees: { Service: { per: 'ticket', percent: 2.5, skip_free: true } },
     seat_prices: { 'A-1': ownPrice },
   });
   await shop.fill({ 'Prices for': 'Everybody' });
@@ -52,7 +52,7 @@ test('ticket types, fees and the prices of a channel', async (t) => {
 
   await shop.press('Edit Service');
   await shop.fill({ Name: 'Booking fee', Charge: 'A fixed amount', Amount: '1.50' });
-  assert.deepEqual((await save(shop, 'Save fee')).fees, { Service: { per: 'ticket', amount: euros(1.5), display_name: 'Booking fee' } });
+  assert.deepEqual((await save(shop, 'Save fee')).fees, { Service: { per: 'ticket', amount: euros(1.5), display_name: 'Booking fee', skip_free: true } });
   await shop.press('Edit adult');
   await shop.press('Remove ticket type…');
   await shop.fill({ Reason: 'Not needed' });
@@ -61,6 +61,88 @@ test('ticket types, fees and the prices of a channel', async (t) => {
   await shop.fill({ Currency: 'JPY' });
   event = await save(shop, 'Save prices');
   assert.deepEqual([event.prices.Stalls, event.seat_prices['A-1']], [{ amount: 40, currency: 'JPY' }, { amount: 99, currency: 'JPY' }]);
+});
+
+test('taxes, the options of fees and early birds are set, and survive other edits', async (t) => {
+  const server = await Server.start(t);
+  const early = { from: '2020-01-01T10:00:30-05:00', until: '2030-04-01T00:00:00-04:00', tickets: 3, preselect: true, taxes: {} };
+  const old = { per: 'booking', amount: euros(2), taxes: {} };
+  await createEvent(server, { timezone: 'America/New_York', ticket_types: { early: { Stalls: euros(30) } }, ticket_type_info: { early, '': { display_name: 'Adult', taxes: {} } }, fees: { old } });
+  await sell(server, { event_id: HAMLET, seats: [{ seat_id: 'A-1', ticket_type: 'early' }] });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open(`/events/${HAMLET}/prices`);
+  await shop.sees('2 of 3 left');
+  await shop.press('Add a tax');
+  await shop.fill({ 'Tax name': 'VAT', 'Rate in %': '107', 'The tax is': 'Included' });
+  await shop.press('Save taxes');
+  await shop.sees('Enter a rate from 0 to 100');
+  await shop.fill({ 'Rate in %': '7 %' });
+  await shop.press('Add another tax');
+  const second = shop.page.getByRole('group', { name: 'Tax 2' });
+  await second.getByLabel('Tax name').fill('VAT ');
+  await second.getByLabel('Rate in %').fill('8,875');
+  await second.getByLabel('The tax is').selectOption('Added on top');
+  await shop.press('Save taxes');
+  await shop.sees('There is a tax with this name.');
+  await second.getByLabel('Tax name').fill(MARKUP);
+  await shop.inspectAlsoNarrow('events-taxes');
+  assert.deepEqual((await save(shop, 'Save taxes')).taxes, { VAT: { percent: 7, included: true }, [MARKUP]: { percent: 8.875, included: false } });
+
+  await shop.press('Add a fee');
+  await shop.fill({ Name: 'Service', Amount: '1.50', Applies: 'Online only', Tax: 'Its own tax' });
+  await shop.press('Remove tax 1');
+  await shop.fill({ 'Rate in %': '19' });
+  await shop.inspectAlsoNarrow('events-fee-tax');
+  await save(shop, 'Save fee');
+  await shop.press('Add a ticket type');
+  await shop.fill({ Name: 'Late', 'On sale from': '2030-04-01T00:00', 'On sale until': '2030-03-01T00:00', 'Number of tickets': 50, 'Preselect it while it is on sale': true });
+  await shop.press('Save ticket type');
+  await shop.sees('must end after it begins');
+  await shop.fill({ 'On sale until': '' });
+  await shop.inspectAlsoNarrow('events-early-bird');
+  await save(shop, 'Save ticket type');
+  for (const [name, Name, button] of [['early', 'Early bird', 'Save ticket type'], ['Adult', '', 'Save ticket type'], ['old', 'Postage', 'Save fee']]) {
+    await shop.press(`Edit ${name}`);
+    await shop.fill({ Name });
+    await save(shop, button);
+  }
+  let event = await server.call('GET', PATH);
+  const service = { per: 'ticket', amount: euros(1.5) };
+  assert.deepEqual(event.fees, { old: { ...old, display_name: 'Postage' }, Service: { ...service, only: 'online', skip_free: true, taxes: { VAT: { percent: 19, included: true } } } });
+  assert.deepEqual(event.ticket_type_info, { '': { taxes: {} }, early: { ...early, display_name: 'Early bird' }, Late: { from: early.until, tickets: 50, preselect: true } });
+  assert.deepEqual(event.ticket_type_states, { early: { status: 'on_sale', left: 2 }, Late: { status: 'upcoming', left: 50 } });
+  await shop.inspectAlsoNarrow('events-prices-tax');
+
+  await shop.press('Edit Service');
+  await shop.fill({ Applies: 'Online and at the counter', 'Leave out free tickets': false, Tax: 'No tax' });
+  assert.deepEqual((await save(shop, 'Save fee')).fees.Service, { ...service, taxes: {} });
+  await shop.press('Edit Early bird');
+  await shop.fill({ 'On sale from': '', 'On sale until': '', 'Number of tickets': '', 'Preselect it while it is on sale': false, Tax: 'Same as the event' });
+  await save(shop, 'Save ticket type');
+  await shop.press('Edit taxes');
+  await shop.press('Remove tax 1');
+  await shop.fill({ 'Tax name': 'MwSt.' });
+  event = await save(shop, 'Save taxes');
+  assert.deepEqual([event.taxes, event.ticket_type_info.early], [{ 'MwSt.': { percent: 7, included: true } }, { display_name: 'Early bird' }]);
+});
+
+test('a copy has the taxes, and its early bird ends with the original’s or moves with its date', async (t) => {
+  const server = await Server.start(t);
+  const source = await createEvent(server, {
+    taxes: { VAT: { percent: 7, included: true } }, fees: { web: { per: 'ticket', percent: 5, only: 'online', skip_free: true, taxes: {} } },
+    ticket_types: { early: { Stalls: euros(30) } }, ticket_type_info: { early: { until: '2030-03-15', tickets: 20, preselect: true } },
+  });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  for (const [day, how, shown, end] of [['2030-06-01', 'Move with each event’s date', '16 Apr', '2030-04-16T00:00:00+02:00'], ['2030-06-02', 'Stay the same for all events', '16 Mar', '2030-03-16T00:00:00+01:00']]) {
+    await shop.open(`/events/new?copy=${HAMLET}`);
+    await shop.fill({ Date: day, Stalls: '40', 'Dates of ticket types': how });
+    await shop.sees(`Until ${shown} 2030`);
+    await shop.inspectAlsoNarrow('events-copy-tax');
+    await shop.press('Create event');
+    await shop.sees('The event is created.');
+    const copy = await server.call('GET', `/v1/events/playhouse:${day}:19:30`);
+    assert.deepEqual([copy.taxes, copy.fees, copy.ticket_type_info], [source.taxes, source.fees, { early: { until: end, tickets: 20, preselect: true } }]);
+  }
 });
 
 test('vouchers are added, generated, imported, exported and withdrawn', async (t) => {

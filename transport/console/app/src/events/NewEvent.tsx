@@ -20,7 +20,8 @@ import { DatesField, newDates, slotsOf } from './DatesField';
 import { TimeZoneField } from './fields';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { copyOf, newPlan, specOf, type Plan } from './plan';
-import { BasicFields, editingOf, PriceFields, RoomFields, SaleFields } from './PlanFields';
+import { BasicFields, editingOf, PriceFields, RoomFields, SaleFields, TypeDateFields } from './PlanFields';
+import { useTaxFields } from './taxFields';
 import { labelOf, VenueField, venueOfChart } from './VenueField';
 import { warningText } from './Warnings';
 
@@ -66,6 +67,7 @@ async function startOf(copy: string | null, chartId: string | null, signal: Abor
 
 function PlanForm({ first, venues, firstVenue }: Start) {
   const [plan, setPlan] = useState(first);
+  const taxes = useTaxFields(first.settings.taxes, { startBlank: false });
   const [typedVenue, setTypedVenue] = useState<string>();
   const chartId = plan.chart?.chart_id;
   const keepsVenue = Boolean(first.source) || chartId === first.chart?.chart_id;
@@ -87,8 +89,9 @@ function PlanForm({ first, venues, firstVenue }: Start) {
     if (slots.length > MAX_SLOTS) throw new InputError('', t('Create at most {n} events at once.', { n: MAX_SLOTS }));
     if (!chart.value) throw new InputError('chart_id', t('The chart is still loading.'));
     const categories = chart.value.chart.categories.map((category) => category.name);
+    const taxed = { ...plan, settings: { ...plan.settings, taxes: taxes.read() } };
     const id = venueId ?? await findOrCreateVenue(venue);
-    await create(slots, (slot) => specOf(plan, id, categories, slot));
+    await create(slots, (slot) => specOf(taxed, id, categories, slot));
     const event = resultOf(slots[0])?.event;
     if (many || !event) return;
     toast(t('The event is created.'));
@@ -97,7 +100,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
   }
   return (
     <Form submit={many && left > 0 ? plural('Create {n} event', 'Create {n} events', left) : t('Create event')} disabled={slots.length > 0 && left === 0} onSubmit={submit}>
-      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees and settings of {name}. It gets no orders, vouchers, blocks or channel seats.', { name: eventName(first.source) })}</Notice>}
+      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees, taxes and settings of {name}. It gets no orders, vouchers, blocks or channel seats.', { name: eventName(first.source) })}</Notice>}
       <div class="columns">
         <div class="stack">
           <Card title={t('Event')}>
@@ -112,6 +115,8 @@ function PlanForm({ first, venues, firstVenue }: Start) {
         <div class="stack">
           <Card title={t('Prices')}>
             {plan.chart ? <Loaded load={chart}>{(loaded) => <PriceFields {...{ plan, change }} chart={loaded.chart} />}</Loaded> : <p class="muted">{t('Choose a chart to see its categories.')}</p>}
+            {taxes.fields}
+            <TypeDateFields {...{ plan, change }} first={slots[0]} />
           </Card>
           <Card title={t('Sale')}>
             <SaleFields {...{ plan, change }} />

@@ -4,13 +4,17 @@ import { Link } from 'wouter-preact';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
 import { DRAW_PATH } from '../charts/lists';
+import { typeName } from '../counter/names';
 import type { Chart } from '../map/seats';
+import { formatDay, localTimeOf } from '../text/format';
 import { t } from '../text/t';
-import { CheckField, NumberField, SelectField, TextField } from '../ui';
+import { Badge, CheckField, Facts, NumberField, SelectField, TextField } from '../ui';
+import type { Slot } from './dates';
 import { currencyIn, inCurrency, type Editing } from './editable';
 import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
 import { entry, withEntry } from './patch';
-import type { Plan } from './plan';
+import { typeInfoOf, type Plan } from './plan';
+import { periodText } from './typeStates';
 
 interface Props {
   plan: Plan;
@@ -46,6 +50,23 @@ export function PriceFields({ chart, ...props }: Props & { chart: Chart }) {
         ))}
       </div>
       <small class="muted">{t('Enter 0 for free tickets. Ticket types, fees and vouchers follow in the event’s tab Prices.')}</small>
+    </>
+  );
+}
+
+/** Asks what a copy does with the dates of ticket types, and shows the result for the first date. */
+export function TypeDateFields({ plan, change, first }: Props & { first?: Slot }) {
+  const dated = Object.entries(plan.settings.ticket_type_info).filter(([, info]) => info.from ?? info.until).map(([type]) => type);
+  if (dated.length === 0) return null;
+  const moved = first && /^2\d{3}-/.test(first.day) && typeInfoOf(plan, first); // not while the year is being typed
+  const now = localTimeOf(Date.now(), plan.timezone);
+  return (
+    <>
+      <SelectField
+        label={t('Dates of ticket types')} hint={moved && t('For the event on {day}:', { day: formatDay(first.day) })} value={plan.fixedTypeDates ? 'fixed' : 'moved'} onChange={(how) => change({ fixedTypeDates: how === 'fixed' })}
+        options={[['moved', t('Move with each event’s date')], ['fixed', t('Stay the same for all events')]]}
+      />
+      {moved && <Facts items={dated.map((type) => [typeName(plan.settings, type), <>{periodText(moved[type])} {(moved[type].until ?? now) < now && <Badge tone="warn">{t('Ended')}</Badge>}</>])} />}
     </>
   );
 }

@@ -1,5 +1,5 @@
-// An event's Prices tab, with its ticket types, fees and vouchers. The type '' is the standard one, and the channel '' general
-// sale.
+// An event's Prices tab, with its ticket types, fees, taxes and vouchers. The type '' is the standard one, and the channel ''
+// general sale.
 import { useRef, useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
@@ -15,6 +15,7 @@ import { currencyIn, editable, inCurrency, type Editing } from './editable';
 import { Fees } from './Fees';
 import { CurrencyField, MoneyField, usualCurrency } from './fields';
 import { entry, isEmpty, withEntry } from './patch';
+import { Taxes } from './Taxes';
 import { TicketTypes } from './TicketTypes';
 import { Vouchers } from './Vouchers';
 import './events.css';
@@ -36,9 +37,10 @@ export function Prices(tab: EventTabProps) {
           {(loaded) => <SettingsForm {...tab} submit={t('Save prices')}>{(editing) => <Matrix {...editing} chart={loaded.chart} channels={channels} fallback={currency} onCurrency={setChosen} />}</SettingsForm>}
         </Loaded>
       </Card>
+      <TicketTypes {...tab} channels={channels} />
       <div class="columns">
-        <TicketTypes {...tab} channels={channels} />
         <Fees {...tab} currency={currency} />
+        <Taxes {...tab} />
       </div>
       <Vouchers {...tab} currency={currency} />
     </div>

@@ -37,3 +37,14 @@ export function repeat(first: string, last: string, weekdays: number[], times: s
 export function before({ day, time }: Slot, minutes: number): string {
   return new Date(Date.parse(`${day}T${time || '00:00'}Z`) - minutes * 60_000).toISOString().slice(0, 16);
 }
+
+/**
+ * Moves a local time from one event to another by whole days. A time during the event's own day, such as that of a price at the
+ * door, keeps its distance from the start instead.
+ */
+export function moveWith(local: string, from: Slot, to: Slot): string {
+  const [day, time] = local.split('T');
+  const followsStart = day === from.day && time !== '00:00' && from.time && to.time;
+  const minutes = (Date.parse(`${from.day}T${from.time || '00:00'}Z`) - Date.parse(`${local}Z`)) / 60_000;
+  return before(followsStart ? to : { day: to.day, time: from.time }, minutes);
+}

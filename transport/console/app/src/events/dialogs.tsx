@@ -41,6 +41,7 @@ export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: (
               {sold > 0 && <WhoIsTold event={tab.event} />}
               <DateFields {...editing} />
               {!endsWithDay(tab.event) && <SaleEndsField {...editing} />}
+              {Object.values(editing.value.ticket_type_info).some((info) => info.from ?? info.until) && <p class="muted">{t('The dates of ticket types do not move. Change them in the tab Prices.')}</p>}
             </>
           )}
         </SettingsForm>

@@ -4,14 +4,22 @@ import type { Api } from '../api/types';
 import { localTimeOf } from '../text/format';
 import { entry, isMoney, mapValues, withEntry } from './patch';
 
+export type TypeInfo = NonNullable<Api['Event']['ticket_type_info']>[string];
+
+/** Changes the times between which ticket types are on sale. */
+export function mapTypeDates(types: Record<string, TypeInfo>, change: (time: string) => string | undefined): Record<string, TypeInfo> {
+  return mapValues(types, (info) => ({ ...info, from: info.from && change(info.from), until: info.until && change(info.until) }));
+}
+
 /** Times are local, and maps are never absent, so that emptying one patches only the entries that the form has seen. */
 export function editable(event: Partial<Api['Event']>) {
   const local = (moment?: string) => moment && localTimeOf(moment, event.timezone);
   const { name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to } = event;
-  const { prices = {}, ticket_types = {}, channel_prices = {}, seat_prices = {}, fees = {}, ticket_rules = {}, reserved_types = {}, ticket_type_info = {}, limits = {}, checkout = {} } = event;
+  const { prices = {}, ticket_types = {}, channel_prices = {}, seat_prices = {}, fees = {}, taxes = {}, ticket_rules = {}, reserved_types = {}, ticket_type_info = {}, limits = {}, checkout = {} } = event;
   return {
     name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to,
-    prices, ticket_types, channel_prices, seat_prices, fees, ticket_rules, reserved_types, ticket_type_info, limits, checkout,
+    prices, ticket_types, channel_prices, seat_prices, fees, taxes, ticket_rules, reserved_types, limits, checkout,
+    ticket_type_info: mapTypeDates(ticket_type_info, local),
     onsale_at: local(event.onsale_at), offsale_at: local(event.offsale_at),
   };
 }

@@ -1,7 +1,7 @@
 // What the form for new events holds, and the request that it makes for each date.
 import type { Api } from '../api/types';
-import { addDays, before, type Slot } from './dates';
-import { editable, onlyCategories, type Editable } from './editable';
+import { addDays, before, moveWith, type Slot } from './dates';
+import { editable, mapTypeDates, onlyCategories, type Editable } from './editable';
 import { diff, isEmpty } from './patch';
 
 export type ChosenChart = Pick<Api['ListedChart'], 'chart_id' | 'sha256' | 'name'>;
@@ -16,6 +16,8 @@ export interface Plan {
   room?: Partial<Api['WaitingRoom']>;
   /** The event that is copied. */
   source?: Api['Event'];
+  /** The dates of ticket types stay those of `source`, and do not move with each copy. */
+  fixedTypeDates?: boolean;
 }
 
 export function newPlan(timezone: string, chart?: ChosenChart): Plan {
@@ -36,8 +38,14 @@ export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   };
 }
 
-export function specOf({ timezone, chart, settings, saleEnd, minutes = 0, room, source }: Plan, venue: string, categories: string[], slot: Slot): Api['EventSpec'] {
-  const known = onlyCategories(settings, categories);
+/** Returns the ticket types' settings for the event in a slot. */
+export function typeInfoOf({ settings: { ticket_type_info }, source, fixedTypeDates }: Plan, slot: Slot): Editable['ticket_type_info'] {
+  return !source || fixedTypeDates ? ticket_type_info : mapTypeDates(ticket_type_info, (time) => moveWith(time, { day: source.event_date, time: source.show_time ?? '' }, slot));
+}
+
+export function specOf(plan: Plan, venue: string, categories: string[], slot: Slot): Api['EventSpec'] {
+  const { timezone, chart, settings, saleEnd, minutes = 0, room, source } = plan;
+  const known = { ...onlyCategories(settings, categories), ticket_type_info: typeInfoOf(plan, slot) };
   if (chart?.chart_id !== source?.chart_id) known.seat_prices = {};
   const given = Object.entries(diff({}, known)).filter(([, value]) => typeof value !== 'object' || !isEmpty(value ?? undefined)); // the API rejects empty limits
   return {

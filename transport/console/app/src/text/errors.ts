@@ -48,6 +48,10 @@ function sentenceFor(error: UsherError): string | undefined {
       needs ? t('{type} is only sold together with {others}.', { type, others: needs.join(' / ') }) : t('{type} is only sold together with another ticket.', { type }),
       per_needed && t('Each such ticket allows up to {n}.', { n: per_needed }),
     ].filter(Boolean).join(' ');
+    case 'ticket_type_sold_out': return error.left
+      ? plural('Only {n} ticket of the type {type} is left. Choose another type for the rest.', 'Only {n} tickets of the type {type} are left. Choose another type for the rest.', error.left, { type })
+      : t('The ticket type {type} is sold out. Choose another type.', { type });
+    case 'ticket_type_not_on_sale': return t('The ticket type {type} is not on sale now. Choose another type.', { type });
     case 'channel_key_refused': return t('The event has no such channel.');
     case 'admission_required': return t('This event sells through its waiting room.');
     case 'unknown_voucher': return t('This event has no such voucher.');

@@ -47,7 +47,7 @@ export function fieldName(path: string): string {
   const parts = path.replace(/\[\d+\]/g, '').split('.');
   const label = fieldLabels().get(parts.at(-1)!);
   if (label) return label;
-  return parts[1] && /^(prices|vouchers|fees|ticket_types|channel_prices|seat_prices)$/.test(parts[0]) ? parts[1] : capitalized(inStaffWords(parts.at(-1)!) || inStaffWords(parts[0]));
+  return parts[1] && /^(prices|vouchers|fees|taxes|ticket_type_info|ticket_types|channel_prices|seat_prices)$/.test(parts[0]) ? parts[1] : capitalized(inStaffWords(parts.at(-1)!) || inStaffWords(parts[0]));
 }
 
 /** Returns a warning about a setting. Some of the server's leave their subject to `where`. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { before, MAX_SLOTS, repeat, slotKey } from '../../src/events/dates';
+import { before, MAX_SLOTS, moveWith, repeat, slotKey } from '../../src/events/dates';
 import { apply, clash, diff } from '../../src/events/patch';
+import { parseRate } from '../../src/text/tax';
 
 const euros = (amount) => ({ amount, currency: 'EUR' });
 
@@ -34,4 +35,16 @@ test('weekdays repeat across a change of the clocks, and include both ends', () 
   assert.deepEqual(repeat('2030-03-24', '', [0], ['']), []);
   assert.equal(repeat('0002-01-01', '9999-01-01', [0], ['']).length, MAX_SLOTS + 1);
   assert.equal(before({ day: '2030-03-01', time: '00:15' }, 30), '2030-02-28T23:45');
+});
+
+test('a type’s dates move with a copy by days, and on the event’s day with its start', () => {
+  const evening = { day: '2030-03-20', time: '19:30' };
+  const moved = (time) => ['2030-03-01T12:00', '2030-03-20T00:00', '2030-03-20T18:30'].map((at) => moveWith(at, evening, { day: '2030-04-20', time }));
+  assert.deepEqual(moved('14:00'), ['2030-04-01T12:00', '2030-04-20T00:00', '2030-04-20T13:00']);
+  assert.deepEqual(moved(''), ['2030-04-01T12:00', '2030-04-20T00:00', '2030-04-20T18:30']);
+});
+
+test('a tax rate is read as people type it', () => {
+  assert.deepEqual(['7', ' 7 % ', '8,875', '8.8750%', '0', ',5', '100', '１０％', '9.97501'].map(parseRate), [7, 7, 8.875, 8.875, 0, 0.5, 100, 10, undefined]);
+  for (const text of ['', '%', '-7', '100.01', '1e1', '7 5', '1,000.5']) assert.equal(parseRate(text), undefined, text);
 });
