@@ -1,9 +1,9 @@
-import { entry } from '../../../../web/static/event/prices.js';
 import type { Api } from '../api/types';
 import type { NamedChart } from '../map/seats';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
-import { ownTypeName, placeName } from './names';
+import { rateName, type TaxItem } from '../text/tax';
+import { feeName, ownTypeName, placeName } from './names';
 
 type Priced = Pick<Api['Quote'], 'seat_ids' | 'areas' | 'amount' | 'price'>;
 type Place = { seat_id?: string; area_id?: string; ticket_type?: string; price?: Api['Money'] };
@@ -16,7 +16,9 @@ export function placesIn({ seat_ids, areas = [], price }: Priced): Place[] {
 /** The server's price of a quote or a hold, line by line. */
 export function Bill({ event, chart, priced }: { event: Api['Event']; chart: NamedChart; priced: Priced }) {
   const places = placesIn(priced);
-  const { fees = [], discounts = [] } = priced.price ?? {};
+  const { fees = [], discounts = [], tax } = priced.price ?? {};
+  const { rates = [] } = tax ?? {};
+  const currency = priced.amount?.currency ?? '';
   return (
     <table class="counter-bill" aria-label={t('Price')}>
       <tbody>
@@ -27,11 +29,20 @@ export function Bill({ event, chart, priced }: { event: Api['Event']; chart: Nam
           </tr>
         ))}
         {discounts.map(({ voucher, amount }) => <tr key={voucher}><th scope="row">{t('Voucher {code}', { code: voucher })}</th><td>{formatMoney({ ...amount, amount: -amount.amount })}</td></tr>)}
-        {fees.map(({ name, amount }) => <tr key={name}><th scope="row">{entry(event.fees, name)?.display_name || name}</th><td>{formatMoney(amount)}</td></tr>)}
+        {fees.map(({ name, amount, waived }) => <tr key={name}><th scope="row">{feeName(event, name)}</th><td>{waived ? t('Waived') : formatMoney(amount)}</td></tr>)}
+        {rates.filter((rate) => !rate.included).map((rate) => <tr key={rateName(rate)}><th scope="row">{rateName(rate)}</th><td>{formatMoney({ amount: rate.amount, currency })}</td></tr>)}
       </tbody>
-      <tfoot>
-        <tr><th scope="row">{plural('Total for {n} ticket', 'Total for {n} tickets', places.length)}</th><td>{priced.amount ? formatMoney(priced.amount) : t('Free')}</td></tr>
-      </tfoot>
+      <Total count={places.length} amount={priced.amount} rates={rates.filter((rate) => rate.included)} />
     </table>
+  );
+}
+
+/** The foot of a bill. `rates` are the taxes that the lines above it include. */
+export function Total({ count, amount, rates = [] }: { count: number; amount?: Api['Money']; rates?: TaxItem[] }) {
+  return (
+    <tfoot>
+      <tr><th scope="row">{plural('Total for {n} ticket', 'Total for {n} tickets', count)}</th><td>{amount ? formatMoney(amount) : t('Free')}</td></tr>
+      {amount && rates.map((rate, i) => <tr key={i} class="muted"><th scope="row">{t('Includes {taxes}', { taxes: rateName(rate) })}</th><td>{formatMoney({ ...amount, amount: rate.amount })}</td></tr>)}
+    </tfoot>
   );
 }

@@ -1,5 +1,5 @@
 import { Map as MapIcon } from 'lucide-preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { useAction } from '../api/action';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
@@ -8,11 +8,13 @@ import type { NamedChart } from '../map/seats';
 import { StaffMap } from '../map/StaffMap';
 import { t } from '../text/t';
 import { Button, Card, CheckField, Notice, TextField, useEdits } from '../ui';
-import { countOf, EMPTY, isEmpty, withCount, withSeats, type Basket } from './basket';
+import { countOf, EMPTY, isEmpty, withCount, type Basket } from './basket';
 import { Bill } from './Bill';
-import { blocksOf, quote } from './holding';
+import { blocksOf, hasCode, quote } from './holding';
 import { NamedSeats } from './NamedSeats';
-import { Quantities } from './Quantities';
+import { feeName } from './names';
+import { counterFees, counterPrices, startingType, waivedFees, withTypedSeats } from './offer';
+import { FIRST_FIELD, Quantities, toQuantities } from './Quantities';
 import { Refusal } from './Refusal';
 import type { Sale } from './sale';
 import { focusField, Key, Step } from './shortcuts';
@@ -22,12 +24,12 @@ interface Props {
   chart: NamedChart;
   house: House;
   sale: Sale;
+  /** Reads the event again. */
+  onOutdated: () => void;
 }
 
-const FIRST_FIELD = '.counter-grid input:enabled';
-
 /** The first step of a counter sale: fill the basket, and see its price. Nothing is held yet. `house` has the live seat states. */
-export function Choose({ event, chart, house, sale }: Props) {
+export function Choose({ event, chart, house, sale, onOutdated }: Props) {
   const basket = sale.basket.value;
   const [showMap, setShowMap] = useState(false);
   const [confirmed, setConfirmed] = useState<string[]>([]);
@@ -46,6 +48,8 @@ export function Choose({ event, chart, house, sale }: Props) {
   const price = useLoad(async (signal) => (isEmpty(settled) ? null : quote(event, settled, blocksOf(house, settled), signal)), [settled, event.settings_version]);
   const change = (next: Basket) => holding.busy || (sale.basket.value = next);
   const error = (submitted === basket && holding.error) || (settled === basket && price.error);
+  const outdated = hasCode(error, 'ticket_type_sold_out', 'ticket_type_not_on_sale');
+  useEffect(() => void (outdated && onOutdated()), [outdated]); // eslint-disable-line react-hooks/exhaustive-deps -- once for each rejection
 
   function submit(e: Event) {
     e.preventDefault();
@@ -57,7 +61,9 @@ export function Choose({ event, chart, house, sale }: Props) {
       await sale.hold(event, blocks);
     });
   }
-  const toQuantities = () => document.querySelector<HTMLElement>(FIRST_FIELD)?.focus();
+  const prices = counterPrices(event, house.chart, basket);
+  const [fees, waived = []] = [counterFees(event), waivedFees(event, basket)];
+  const waive = (names: string[]) => change({ ...basket, waived: names });
   function clear() {
     change(EMPTY);
     setDeliberate(false);
@@ -67,13 +73,14 @@ export function Choose({ event, chart, house, sale }: Props) {
     Q: toQuantities,
     S: () => focusField('seats'),
     V: () => focusField('voucher'),
+    W: () => waive(waived.length < fees.length ? fees : []),
     M: () => setShowMap(!showMap),
     A: () => change({ ...basket, apart: !basket.apart }),
     H: () => setDeliberate(!deliberate),
     Escape: clear,
   };
   function addPlace(id: string) {
-    const cell = { of: 'area', id, type: '' } as const;
+    const cell = { of: 'area', id, type: startingType(prices, { area: house.chart.areas.findIndex((area) => area.id === id) }, basket) } as const;
     change(withCount(basket, cell, countOf(basket, cell) + 1));
   }
   const soldOut = house.seats.known && house.seats.total[0] === 0 && house.seats.free.every((left) => left === 0);
@@ -91,11 +98,17 @@ export function Choose({ event, chart, house, sale }: Props) {
             <Card title={t('Particular seats')} actions={<Button icon={MapIcon} aria-pressed={showMap} aria-keyshortcuts="M" onClick={keys.M}>{t('Map')}<Key name="M" /></Button>}>
               <NamedSeats {...{ event, chart, house, basket }} onChange={change} />
               {blocks.length > 0 && <div class="row"><CheckField label={t('Sell these seats although they are not on general sale')} value={deliberate} onChange={setDeliberate} /><Key name="H" /></div>}
-              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withSeats(basket, ids))} onArea={addPlace} />}
+              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withTypedSeats(prices, basket, ids))} onArea={addPlace} />}
             </Card>
           )}
         </div>
         <Card title={t('This sale')}>
+          {fees.length > 0 && (
+            <div class="counter-keyed counter-waivers">
+              {fees.map((fee) => <CheckField key={fee} label={t('Waive {fee}', { fee: feeName(event, fee) })} value={waived.includes(fee)} onChange={(on) => waive(on ? [...waived, fee] : waived.filter((other) => other !== fee))} />)}
+              <Key name="W" />
+            </div>
+          )}
           {price.value && !isEmpty(basket) ? <Bill {...{ event, chart }} priced={price.value} /> : !error && <p class="muted">{isEmpty(basket) ? t('Enter a quantity, or name a seat.') : t('Asking for the price…')}</p>}
           {event.has_vouchers && (
             <div class="counter-keyed">

@@ -4,6 +4,7 @@ import { saveAs, send } from '../api/client';
 import type { Api } from '../api/types';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
+import { fullRateName } from '../text/tax';
 import { ActionButton, Badge, Button, Card, Dialog, Facts, Table } from '../ui';
 import { tenderName } from './payment';
 import { PaperField, printOnly } from './sheet';
@@ -23,6 +24,18 @@ export function Difference(money: Api['Money']) {
   return <Badge tone={money.amount === 0 ? 'good' : 'warn'}>{differenceText(money)}</Badge>;
 }
 
+function Tax({ item: { method, currency, tax } }: { item: Api['TillBalance'] }) {
+  if (!tax) return null;
+  const money = (amount: number) => formatMoney({ amount, currency });
+  const rates = (tax.rates ?? []).map((rate): [string, string] => [fullRateName(rate), t('{tax} on {base}', { tax: money(rate.amount), base: money(rate.base) })]);
+  return (
+    <section class="till-balance">
+      <h3>{t('{method}: tax', { method: tenderName(method) })}</h3>
+      <Facts items={[...rates, [t('No tax'), tax.untaxed && money(tax.untaxed)], [t('Before tax'), money(tax.net)], [t('Tax'), money(tax.amount)]]} />
+    </section>
+  );
+}
+
 /** A closing, for the screen and for paper. */
 function Record({ closing }: { closing: Closing }) {
   return (
@@ -36,6 +49,8 @@ function Record({ closing }: { closing: Closing }) {
         ];
         return <section key={item.method + item.currency} class="till-balance"><h3>{tenderName(item.method)}</h3><Facts items={lines} /></section>;
       })}
+      {closing.items.map((item) => <Tax key={item.method + item.currency} item={item} />)}
+      {closing.tax_omitted && <p>{t('This closing has too many tax rates to list them.')}</p>}
     </>
   );
 }

@@ -48,6 +48,8 @@ function Desk({ event, onChange, tenders }: EventTabProps & { tenders: Tender[] 
   const house = useHouse(event, () => onChange());
   const chart = useChart(event);
   const stage = sale.stage.value;
+  const capped = Boolean(event.ticket_type_states);
+  useEffect(() => void (capped && onChange()), [stage.at]); // eslint-disable-line react-hooks/exhaustive-deps -- each step can change how many tickets of a type are left
   if (stage.at === 'resuming') return <Loaded load={resumed}>{() => null}</Loaded>;
   if (stage.at === 'choosing' && whyClosed(event)) return <Closed event={event} />;
 
@@ -58,7 +60,7 @@ function Desk({ event, onChange, tenders }: EventTabProps & { tenders: Tender[] 
         {(seats) => chart.value && (
           stage.at === 'paying' ? <Pay key={stage.hold.hold_id} {...{ event, sale, tenders }} chart={chart.value} hold={stage.hold} endsAt={stage.endsAt} />
             : stage.at === 'sold' ? <Sold {...{ event, sale }} chart={chart.value} booking={stage.booking} received={stage.received} />
-              : <Choose {...{ event, sale }} chart={chart.value} house={seats} />
+              : <Choose {...{ event, sale }} chart={chart.value} house={seats} onOutdated={onChange} />
         )}
       </Loaded>
       <p class="muted counter-foot">

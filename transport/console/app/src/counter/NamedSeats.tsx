@@ -1,6 +1,5 @@
 import { X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { Prices } from '../../../../web/static/event/prices.js';
 import type { Api } from '../api/types';
 import type { House } from '../map/house';
 import type { NamedChart } from '../map/seats';
@@ -8,6 +7,7 @@ import { t } from '../text/t';
 import { Badge, Button, Notice, SelectField, TextField } from '../ui';
 import { withSeats, type Basket } from './basket';
 import { channelName, typeName } from './names';
+import { counterPrices, withTypedSeats } from './offer';
 import { focusField, Key } from './shortcuts';
 import { readSeats } from './typed';
 
@@ -35,7 +35,7 @@ export function NamedSeats({ event, chart, house, basket, onChange }: Props) {
   const [text, setText] = useState('');
   const [fault, setFault] = useState('');
   const ids = basket.seats.map(({ seat_id }) => seat_id);
-  const prices = new Prices(event, house.chart);
+  const prices = counterPrices(event, house.chart, basket);
   void house.revision.value; // renders again when seats change
 
   /** Enter adds what is typed. In the empty field it holds the basket, as everywhere else. */
@@ -46,7 +46,7 @@ export function NamedSeats({ event, chart, house, basket, onChange }: Props) {
     const read = readSeats(house.chart, typed);
     if ('unknown' in read) return setFault(t('There is no seat “{name}”.', { name: read.unknown }));
     if ('ambiguous' in read) return setFault(t('“{name}” fits several seats, in {sections}. Type the section, the row and the number with spaces between them.', { name: read.ambiguous, sections: read.sections.slice(0, 5).join(', ') }));
-    onChange(withSeats(basket, [...ids, ...read.seatIds]));
+    onChange(withTypedSeats(prices, basket, [...ids, ...read.seatIds]));
     edit('');
   }
   function edit(value: string) {

@@ -1,12 +1,13 @@
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { AVAILABLE } from '../../../../web/static/client/packed.js';
-import { Prices } from '../../../../web/static/event/prices.js';
 import type { Api } from '../api/types';
+import { isOnSale, stateOf, statusText } from '../events/typeStates';
 import type { House } from '../map/house';
 import { formatMoney, formatNumber } from '../text/format';
 import { t } from '../text/t';
-import { countOf, withCount, type Basket, type Quantity } from './basket';
+import { countOf, EMPTY, withCount, type Basket, type Quantity } from './basket';
 import { typeName } from './names';
+import { counterPrices, startingType } from './offer';
 
 interface Line extends Pick<Quantity, 'of' | 'id'> {
   label: string;
@@ -24,6 +25,16 @@ function linesOf({ chart, seats }: House): Line[] {
     ...chart.categories.map(({ name, label }, k): Line => ({ of: 'category', id: name, label, category: name, free: seats.known ? free[k] : null })).filter((_, k) => all[k] > 0),
     ...chart.areas.map(({ id, label, category }, k): Line => ({ of: 'area', id, label, category: chart.categories[category].name, free: seats.free[k] })),
   ];
+}
+
+/** Selects the field that a sale starts in. */
+export const FIRST_FIELD = '.counter-grid [data-start]';
+
+export const toQuantities = () => document.querySelector<HTMLElement>(FIRST_FIELD)?.focus();
+
+function Availability({ event, type }: { event: Api['Event']; type: string }) {
+  const { left } = stateOf(event, type);
+  return <small>{isOnSale(event, type) ? left && t('{n} left', { n: left }) : statusText(event, type)}</small>;
 }
 
 const STEPS: Record<string, [rows: number, columns: number]> = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
@@ -46,11 +57,15 @@ function move(e: KeyboardEvent) {
 export function Quantities({ event, house, basket, onChange }: { event: Api['Event']; house: House; basket: Basket; onChange: (basket: Basket) => void }) {
   const revision = house.revision.value;
   const lines = useMemo(() => linesOf(house), [house, revision]); // eslint-disable-line react-hooks/exhaustive-deps -- the house changes in place
-  const prices = new Prices(event, house.chart);
-  const types = ['', ...prices.types.filter((type) => lines.some((line) => prices.typesOfCategory(line.category).includes(type)))];
+  const prices = counterPrices(event, house.chart, basket);
+  // A type that is no longer on sale stays while the basket has it, so that it can be taken out.
+  const offers = (line: Line, type: string) => !type || prices.typesOfCategory(line.category).includes(type) || countOf(basket, { ...line, type }) > 0;
+  const types = ['', ...prices.types.filter((type) => lines.some((line) => offers(line, type)))];
+  const columns = types.join('\n');
+  useLayoutEffect(() => void (document.activeElement === document.body && toQuantities()), [columns]); // the focus may have gone with a column
 
   function field(line: Line, type: string) {
-    if (type && !prices.typesOfCategory(line.category).includes(type)) return null;
+    if (!offers(line, type)) return null;
     const cell = { of: line.of, id: line.id, type };
     const count = countOf(basket, cell);
     const price = prices.category(line.category, type);
@@ -62,9 +77,10 @@ export function Quantities({ event, house, basket, onChange }: { event: Api['Eve
       <label>
         <input
           inputMode="numeric" maxLength={3} autocomplete="off" placeholder="0" aria-label={`${line.label}, ${typeName(event, type)}`} value={count || ''}
+          data-start={type === startingType(prices, { category: line.category }, EMPTY) || undefined}
           onFocus={(e) => e.currentTarget.select()} onInput={(e) => edited(e.currentTarget)}
         />
-        <small class="muted">{price && formatMoney(price)}</small>
+        <small class="muted">{price && (prices.first({ category: line.category }, type)?.plusTax ? t('{price} + tax', { price: formatMoney(price) }) : formatMoney(price))}</small>
       </label>
     );
   }
@@ -72,7 +88,7 @@ export function Quantities({ event, house, basket, onChange }: { event: Api['Eve
     <div class="counter-grid">
       <table aria-label={t('Quantities')} onKeyDown={move}>
         <thead>
-          <tr><th scope="col">{t('Category')}</th>{types.map((type) => <th key={type} scope="col">{typeName(event, type)}</th>)}</tr>
+          <tr><th scope="col">{t('Category')}</th>{types.map((type) => <th key={type} scope="col">{typeName(event, type)}<Availability {...{ event, type }} /></th>)}</tr>
         </thead>
         <tbody>
           {lines.map((line) => (

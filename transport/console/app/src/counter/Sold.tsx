@@ -9,6 +9,7 @@ import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Stat } from '../ui';
+import { Total } from './Bill';
 import { ownTypeName, placeName } from './names';
 import { tenderName } from './payment';
 import { PrintButton } from './print';
@@ -28,6 +29,7 @@ interface Props {
 export function Sold({ event, chart, sale, booking, received }: Props) {
   const [, navigate] = useLocation();
   const { booking_id, amount, tickets = [] } = booking;
+  const orderFees = tickets.reduce((rest, { price }) => rest - (price?.amount ?? 0), amount?.amount ?? 0);
   const mail = useMailEnabled();
   const [email, setEmail] = useState(booking.email);
   const [mailed, setMailed] = useState(event.mail_to === 'everyone');
@@ -65,7 +67,9 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
                   <td>{ticket.price && formatMoney(ticket.price)}</td>
                 </tr>
               ))}
+              {amount && orderFees > 0 && <tr><th scope="row">{t('Fees per order')}</th><td>{formatMoney({ ...amount, amount: orderFees })}</td></tr>}
             </tbody>
+            <Total count={tickets.length} amount={amount} rates={booking.tax?.rates} />
           </table>
           <div class="row"><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></div>
         </Card>

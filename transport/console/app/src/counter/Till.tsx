@@ -6,6 +6,7 @@ import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime, formatMoney, formatNumber, localTimeOf } from '../text/format';
 import { t } from '../text/t';
+import { includesTax } from '../text/tax';
 import { ActionButton, Button, Card, Dialog, Empty, Form, Loaded, Page, Stat, TextField } from '../ui';
 import { CloseTill } from './CloseTill';
 import { ClosingDialog, Closings } from './Closings';
@@ -48,9 +49,9 @@ function ChangeTill({ onClose }: { onClose: () => void }) {
 function Sums({ items }: { items: Api['TillItem'][] }) {
   return (
     <dl class="stats till-sums">
-      {items.map(({ method, currency, net, paid, paid_out }) => {
+      {items.map(({ method, currency, net, paid, paid_out, tax }) => {
         const money = (amount: number) => formatMoney({ amount, currency });
-        return <Stat key={method + currency} label={tenderName(method)} value={money(net)} note={t('{paid} taken, {out} paid out', { paid: money(paid), out: money(paid_out) })} />;
+        return <Stat key={method + currency} label={tenderName(method)} value={money(net)} note={<>{t('{paid} taken, {out} paid out', { paid: money(paid), out: money(paid_out) })}<div>{includesTax(tax, currency)}</div></>} />;
       })}
       <Stat label={t('Tickets sold')} value={formatNumber(items.reduce((sum, { tickets }) => sum + tickets, 0))} />
     </dl>

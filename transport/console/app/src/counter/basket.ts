@@ -15,6 +15,8 @@ export interface Basket {
   voucher: string;
   /** The best seats need not be side by side. */
   apart: boolean;
+  /** The fees that this customer does not pay. */
+  waived?: string[];
 }
 
 export const EMPTY: Basket = { quantities: [], seats: [], voucher: '', apart: false };
@@ -31,9 +33,19 @@ export function withCount(basket: Basket, cell: Cell, count: number): Basket {
   return { ...basket, quantities: count > 0 ? [...others, { ...cell, count }] : others };
 }
 
-/** Returns the basket with exactly these named seats. Those that it has keep their types. */
-export function withSeats(basket: Basket, seatIds: string[]): Basket {
-  return { ...basket, seats: [...new Set(seatIds)].map((id) => basket.seats.find(({ seat_id }) => seat_id === id) ?? { seat_id: id }) };
+/** Returns the basket with exactly these named seats. Those that it has keep their types. `typeOf` chooses for the others, one by one. */
+export function withSeats(basket: Basket, seatIds: string[], typeOf?: (seatId: string, basket: Basket) => string): Basket {
+  const next = { ...basket, seats: basket.seats.filter(({ seat_id }) => seatIds.includes(seat_id)) };
+  for (const seat_id of seatIds) {
+    if (next.seats.some((seat) => seat.seat_id === seat_id)) continue;
+    const ticket_type = typeOf?.(seat_id, next);
+    next.seats.push(ticket_type ? { seat_id, ticket_type } : { seat_id });
+  }
+  return next;
+}
+
+export function ticketsOfType({ quantities, seats }: Basket, type: string): number {
+  return quantities.reduce((sum, one) => sum + (one.type === type ? one.count : 0), seats.filter((seat) => seat.ticket_type === type).length);
 }
 
 /** Adds up the quantities of each category or area. `types` has one entry for each place. */

@@ -6,6 +6,7 @@ import type { Api } from '../api/types';
 import type { Block, House } from '../map/house';
 import { t } from '../text/t';
 import { placesOf, type Basket, type FindBest } from './basket';
+import { waivedFees } from './offer';
 
 /** Blocked seats are moved to this channel to be sold. Unblocking them would put them on general sale for a moment. */
 export const HOUSE_CHANNEL = 'counter.house-seats';
@@ -41,7 +42,7 @@ function searcher({ event_id, limits }: Api['Event'], signal?: AbortSignal): Fin
 
 export async function quote(event: Api['Event'], basket: Basket, blocks: Block[], signal: AbortSignal): Promise<Api['Quote']> {
   const query = { channel: channelOf(blocks) };
-  return call('POST', '/v1/counter/quotes', { query, body: { event_id: event.event_id, ...await placesOf(basket, searcher(event, signal)) }, signal });
+  return call('POST', '/v1/counter/quotes', { query, body: { event_id: event.event_id, waive_fees: waivedFees(event, basket), ...await placesOf(basket, searcher(event, signal)) }, signal });
 }
 
 /** What one attempt to hold a basket may have taken. */
@@ -71,7 +72,7 @@ export async function hold(event: Api['Event'], basket: Basket, blocks: Block[],
   for (let search = 1; ; search++) {
     const places = await placesOf(basket, searcher(event));
     try {
-      return await call('POST', '/v1/counter/reservations', { query, body: { event_id, holder_id, mode: 'direct', ...places }, idempotencyKey: newKey() });
+      return await call('POST', '/v1/counter/reservations', { query, body: { event_id, holder_id, mode: 'direct', waive_fees: waivedFees(event, basket), ...places }, idempotencyKey: newKey() });
     } catch (error) {
       const lost = hasCode(error, 'seats_unavailable') ? (error.conflicts ?? []) : [];
       if (search === SEARCHES || lost.length === 0 || lost.some(({ seat_id }) => named.has(seat_id))) throw error;

@@ -8,6 +8,8 @@ export const ownTypeName = (event: Pick<Api['Event'], 'ticket_type_info'>, type 
 
 export const typeName = (event: Pick<Api['Event'], 'ticket_type_info'>, type = '') => ownTypeName(event, type) || t('Standard');
 
+export const feeName = (event: Pick<Api['Event'], 'fees'>, fee: string) => entry(event.fees, fee)?.display_name || fee;
+
 /** The counter sells blocked seats through a channel of its own. */
 export const channelName = (channel: string) => (channel === 'counter.house-seats' ? t('House seats') : channel);
 

@@ -6,6 +6,7 @@ import type { Api } from '../api/types';
 import { loadChart, type NamedChart } from '../map/seats';
 import { eventName, eventStart, formatMoney } from '../text/format';
 import { t } from '../text/t';
+import { includesTax } from '../text/tax';
 import { ActionButton } from '../ui';
 import { readVenue, type Profile } from '../venues/known';
 import { loadLogo } from '../venues/logo';
@@ -48,6 +49,14 @@ async function loadTickets(booking_id: string): Promise<Printable[]> {
   return all;
 }
 
+/** A ticket must fit its page of the roll, so a longer list of taxes is printed as their sum. */
+const LONGEST_TAX_LINE = 100;
+
+function taxLine({ tax, price }: Api['SignedTicket']): string {
+  const line = includesTax(tax, price?.currency);
+  return line.length <= LONGEST_TAX_LINE ? line : t('Includes {amount} in tax', { amount: formatMoney({ ...price!, amount: tax!.amount }) });
+}
+
 function Ticket({ ticket, event, venue, chart, code, number, count }: Printable & { number: number; count: number }) {
   const details = [typeName(event, ticket.ticket_type), ticket.price && formatMoney(ticket.price)];
   return (
@@ -62,6 +71,7 @@ function Ticket({ ticket, event, venue, chart, code, number, count }: Printable 
         <p class="print-place">{placeName(chart, ticket)}</p>
         {ticket.name && <p>{ticket.name}</p>}
         <p>{details.filter(Boolean).join(' · ')}</p>
+        {ticket.tax && <p class="print-tax">{taxLine(ticket)}</p>}
         <p>{t('Order {code}', { code: ticket.booking_code ?? '' })} · {t('Ticket {number} of {count}', { number, count })}</p>
       </div>
       <svg role="img" aria-label={t('QR code')} viewBox={`0 0 ${code.side} ${code.side}`} shape-rendering="crispEdges"><path d={code.path} /></svg>

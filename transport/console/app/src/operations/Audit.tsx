@@ -66,10 +66,12 @@ const whoOf = (entry: Entry) => sellerName(entry.name) || t('Not signed in');
 function Action({ entry, keys }: { entry: Entry; keys?: Api['Key'][] }) {
   const { kind, id } = subjectOf(entry);
   const Name = kind && { events: EventName, bookings: OrderLink, charts: ChartName, venues: VenueName, staff: StaffName }[kind];
+  const waived = /^\w+ \/v1\/counter\/reservations/.test(entry.action) ? new URLSearchParams(entry.action.split('?')[1]).getAll('waive_fees') : [];
   return (
     <div class="operations-action">
       <small class="muted operations-phone">{whoOf(entry)} · {formatDateTime(entry.at)}</small>
       <p><strong>{actionText(entry.action) ?? t('Made another change')}</strong> {Name ? <Name id={id} /> : kind === 'keys' ? keys?.find(({ key_id }) => key_id === id)?.name : id}</p>
+      {waived.length > 0 && <p>{t('Waived fees: {fees}', { fees: waived.join(', ') })}</p>}
       {entry.reason && <q>{entry.reason}</q>}
       <Details
         items={[
