@@ -7,11 +7,13 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { EventPicker } from '../events/EventPicker';
+import { isOnSale } from '../events/typeStates';
 import { useMailEnabled } from '../mail/sending';
 import { useChart } from '../map/seats';
 import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
+import { includesTax, type Breakdown } from '../text/tax';
 import { Confirm, Facts, Loaded, Notice, toast } from '../ui';
 import { cancellationOf, claimOf, exchange, keepInformed, setsOff, type Line, type Progress } from './exchange';
 import { explainTaken, useTender } from './MoveDialog';
@@ -33,7 +35,7 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
 
   function chooseEvent(chosen: Api['Event'] | undefined) {
     setEvent(chosen);
-    setTargets(order.tickets.map(({ ticket_type = '' }) => ({ text: '', type: Object.hasOwn(chosen?.ticket_types ?? {}, ticket_type) ? ticket_type : '' })));
+    setTargets(order.tickets.map(({ ticket_type = '' }) => ({ text: '', type: Object.hasOwn(chosen?.ticket_types ?? {}, ticket_type) && isOnSale(chosen!, ticket_type) ? ticket_type : '' })));
   }
   const read: Line[] = chart.value ? targets.map(({ text, type }, i) => ({ ...readPlace(chart.value!.chart, text), type, ticket: order.tickets[i] })) : [];
   const lines = read.some((line) => line.problem) ? [] : read.filter((line) => line.seat_id ?? line.area_id);
@@ -41,18 +43,18 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   const { channel } = source;
   const sums = useLoad(async (signal) => {
     if (lines.length === 0 || !source.ready) return null;
-    const [quote, { refund }] = await Promise.all([
-      call('POST', '/v1/counter/quotes', { query: { channel }, body: claimOf(event!.event_id, lines), signal }).catch(explainTaken(chart.value!)),
+    const [quote, { refund, tax }] = await Promise.all([
+      call('POST', '/v1/counter/quotes', { query: { channel }, body: claimOf(event!.event_id, lines), signal }).catch(explainTaken({ event: event!, chart: chart.value! })),
       call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id: order.booking.booking_id }, body: cancellationOf(order, lines), signal }).catch(explainConflict),
     ]);
-    return { price: quote.amount, refund };
+    return { price: quote.amount, priceTax: quote.price?.tax, refund, refundTax: tax };
   }, [event?.event_id, lines, channel, source.ready]);
 
   async function confirm(attempt: Attempt & { reason: string }) {
     const done = { ...progress };
     const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, channel, price: sums.value?.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
       setProgress(done);
-      return explainTaken(chart.value!)(error);
+      return explainTaken({ event: event!, chart: chart.value! })(error);
     });
     source.keep();
     if (mail !== false) await keepInformed(cancelled, sold).catch(() => toast(t('The new tickets may not have been e-mailed. Check the new order’s mail.'), 'bad'));
@@ -88,13 +90,24 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   );
 }
 
-function Sums({ order, count, price, refund }: { order: Order; count: number; price: Api['Money'] | undefined; refund: number }) {
+interface SumsProps {
+  order: Order;
+  count: number;
+  price?: Api['Money'];
+  priceTax?: Breakdown;
+  refund: number;
+  refundTax?: Breakdown;
+}
+
+const withTax = (amount: Api['Money'], tax?: Breakdown) => <>{formatMoney(amount)}<small class="orders-line">{includesTax(tax, amount.currency)}</small></>;
+
+function Sums({ order, count, price, priceTax, refund, refundTax }: SumsProps) {
   const currency = order.booking.ledger?.currency;
   const more = (price?.amount ?? 0) - refund;
   const difference = more > 0 ? t('The buyer pays {amount} more.', { amount: money(more, currency) }) : more < 0 ? t('The buyer gets {amount} back.', { amount: money(-more, currency) }) : t('The price stays the same.');
   return (
     <>
-      <Facts items={[[t('New tickets'), price && formatMoney(price)], [t('Refund of the old ones'), currency && money(refund, currency)]]} />
+      <Facts items={[[t('New tickets'), price && withTax(price, priceTax)], [t('Refund of the old ones'), currency && withTax({ amount: refund, currency }, refundTax)]]} />
       <Notice>
         <p>
           <strong>{setsOff(order, price) ? difference : price ? t('The buyer pays {amount} now.', { amount: formatMoney(price) }) : t('The new tickets are free.')}</strong>

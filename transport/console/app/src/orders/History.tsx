@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { feeName } from '../counter/names';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Card, Loaded } from '../ui';
@@ -45,6 +46,7 @@ export function History({ order }: { order: Order }) {
     shown.current = order;
   }, [order, reload]);
   const places = (all: Api['HistoryPlace'][] = []) => all.map((place) => placeIn(order, place)).join('; ');
+  const waived = (fees?: string[]) => fees && t('Waived fees: {fees}', { fees: fees.map((fee) => feeName(order.event, fee)).join(', ') });
   return (
     <Card title={t('History')}>
       <Loaded load={load}>
@@ -56,7 +58,7 @@ export function History({ order }: { order: Order }) {
                   <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
                   <div>
                     <p><strong>{titleOf(item)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
-                    {[moneyOf(item), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
+                    {[moneyOf(item), waived(item.waived_fees), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
                     {item.reason && <p><q>{item.reason}</q></p>}
                   </div>
                 </li>

@@ -1,7 +1,9 @@
 import type { ComponentChildren } from 'preact';
 import type { Api } from '../api/types';
+import { TaxTable } from '../reports/TaxTable';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
+import { taxAmounts } from '../text/tax';
 import { Badge, Card, Table } from '../ui';
 import { eventIn, type Order } from './order';
 import { methodName, money, sellerName } from './words';
@@ -12,7 +14,7 @@ export function entryName({ type, reason }: Entry): string {
   if (type === 'payment') return reason === 'move' ? t('Surcharge') : t('Sale');
   if (reason === 'waived') return t('Refund of kept money');
   if (type === 'refund') return reason === 'move' ? t('Refund of a difference') : reason === 'resale' ? t('Refund after resale') : t('Refund');
-  return { kept: t('Kept'), chargeback: t('Chargeback'), chargeback_reversal: t('Chargeback reversed') }[type];
+  return { kept: t('Kept'), chargeback: t('Chargeback'), chargeback_reversal: t('Chargeback reversed'), tax_adjustment: t('Tax changed by a move') }[type];
 }
 
 function EntryState({ entry }: { entry: Entry }) {
@@ -20,10 +22,12 @@ function EntryState({ entry }: { entry: Entry }) {
   return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{entry.type === 'kept' ? t('No longer kept') : t('Not made')}</Badge> }[entry.state];
 }
 
+const isOutgoing = ({ type }: Entry) => type === 'refund' || type === 'chargeback';
+
 /** The amounts that count add up to the ledger's net. The others are in brackets. */
 function amountOf(entry: Entry, currency: string) {
   if (entry.type === 'kept' || entry.state === 'cancelled') return <span class="muted">({money(entry.amount, currency)})</span>;
-  return `${entry.type === 'refund' || entry.type === 'chargeback' ? '−' : ''}${money(entry.amount, currency)}`;
+  return `${isOutgoing(entry) ? '−' : ''}${money(entry.amount, currency)}`;
 }
 
 export function Ledger({ order, actions }: { order: Order; actions?: ComponentChildren }) {
@@ -31,17 +35,19 @@ export function Ledger({ order, actions }: { order: Order; actions?: ComponentCh
   if (!ledger) return null;
   const about = (entry: Entry) => [entry.at && formatDateTime(entry.at, order.event.timezone), eventIn(order, entry.event_id)].filter(Boolean).join(' · ');
   const methodOf = (entry: Entry) => methodName(entry.paid_out_with ?? entry.method);
+  const taxOf = (entry: Entry) => entry.state !== 'cancelled' && <small class="orders-line">{taxAmounts(entry.tax, ledger.currency, isOutgoing(entry) ? -1 : 1)}</small>;
   return (
     <Card title={t('Ledger')} actions={actions}>
       <Table
         label={t('Ledger entries')} rows={ledger.entries} rowKey={(_, i) => i}
         columns={[
-          { title: t('Entry'), total: t('Net'), cell: (entry) => <span class="orders-text">{entryName(entry)} <EntryState entry={entry} /><small class="orders-line">{about(entry)}</small><small class="orders-line orders-phone">{methodOf(entry)}</small></span> },
+          { title: t('Entry'), total: t('Net'), cell: (entry) => <span class="orders-text">{entryName(entry)} <EntryState entry={entry} /><small class="orders-line">{about(entry)}</small>{taxOf(entry)}<small class="orders-line orders-phone">{methodOf(entry)}</small></span> },
           { title: t('Method'), minor: true, cell: methodOf },
           { title: t('By'), minor: true, cell: (entry) => (entry.type === 'payment' ? sellerName(entry.seller) : entry.paid_out_by) },
           { title: t('Amount'), end: true, total: money(ledger.net, ledger.currency), cell: (entry) => amountOf(entry, ledger.currency) },
         ]}
       />
+      {ledger.tax?.rates && <TaxTable label={t('Tax in this order')} tax={ledger.tax} currency={ledger.currency} />}
     </Card>
   );
 }

@@ -1,14 +1,16 @@
 // The dialog that gives an order's tickets other seats or ticket types within their event, and settles the price difference.
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { hasCode } from '../counter/holding';
 import { PaymentChoice, paymentOf, tillName, useTenders, type Tender } from '../counter/payment';
-import type { NamedChart } from '../map/seats';
+import { withTypeNames } from '../counter/Refusal';
 import { plural, t } from '../text/t';
+import { taxAmounts } from '../text/tax';
 import { CheckField, Dialog, Form, Loaded, Notice, TextField, toast } from '../ui';
-import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
+import { explainConflict, splitsTable, type ChangeProps, type Order, type Venue } from './order';
 import { refundRoute, warnOfRules } from './RefundDialog';
 import { Targets } from './Targets';
 import { readPlace, type Target } from './places';
@@ -28,9 +30,9 @@ function moveOf({ tickets, chart }: Order, targets: Target[]) {
   return { move: { seats, ticket_types }, taken, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
 }
 
-/** Rethrows an error with the names of the seats that are taken. */
-export const explainTaken = (chart: NamedChart) => (error: unknown): never => {
-  if (!(error instanceof UsherError && error.code === 'seats_unavailable')) throw error;
+/** Rethrows an error with the names of the seats or ticket types that are not available. */
+export const explainTaken = ({ event, chart }: Venue) => (error: unknown): never => {
+  if (!hasCode(error, 'seats_unavailable')) throw withTypeNames(error, event);
   const names = [...(error.conflicts ?? []).map((seat) => chart.label(seat.seat_id)), ...(error.areas ?? []).map((area) => chart.areaLabel(area.area_id))];
   throw new UsherError({ ...error, detail: t('Not available: {seats}. Choose other seats.', { seats: names.join('; ') }) });
 };
@@ -54,9 +56,12 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
   const { move, taken, count } = moveOf(order, targets);
   const source = useSource(booking.event_id, taken);
   const request = { ...move, channel: source.channel, override, if_revision: booking.revision };
-  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(order.chart)).catch(explainConflict);
+  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(order)).catch(explainConflict);
   const preview = useLoad(async (signal) => (count > 0 && source.ready ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count, source.ready]);
   const { due = 0, currency = '' } = preview.value ?? {};
+  const exception = splitsTable(preview.error) ? t('Split the table anyway') : hasCode(preview.error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
+  const overridden = useRef(''); // the box keeps its label once it has removed the error
+  if (exception) overridden.current = exception;
 
   async function save(attempt: Attempt) {
     const payment = due > 0 ? { payment: paymentOf(tender!, { amount: due, currency }), seller: tillName() } : {};
@@ -75,7 +80,7 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
     <Dialog wide title={t('Move or change tickets')} onClose={onClose}>
       <Form submit={t('Change tickets')} disabled={!preview.value || (due > 0 && !tender)} onSubmit={save} onCancel={onClose}>
         <Targets order={order} to={order} value={targets} onChange={setTargets}>
-          {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
+          {(exception || override !== undefined) && <CheckField label={overridden.current} value={Boolean(override)} onChange={setOverride} />}
           {source.fields}
           <div class="orders-outcome">
             <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
@@ -88,13 +93,14 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
   );
 }
 
-function Difference({ booking, count, preview: { due, refund, currency } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
+function Difference({ booking, count, preview: { due, refund, currency, tax } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
   return (
     <Notice>
       <p>
         <strong>{due > 0 ? t('The buyer pays {amount} more.', { amount: money(due, currency) }) : refund > 0 ? t('The buyer gets {amount} back.', { amount: money(refund, currency) }) : t('The price stays the same.')}</strong>
         {refund > 0 && ` ${refundRoute(booking)}`}
       </p>
+      {tax?.rates && <p>{t('The order’s tax changes by {taxes}', { taxes: taxAmounts(tax, currency, refund > 0 ? -1 : 1) })}</p>}
       <p>{plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', count)}</p>
     </Notice>
   );

@@ -2,10 +2,11 @@
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
-import { useLoad } from '../api/load';
+import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { warningText } from '../text/server';
 import { plural, t } from '../text/t';
+import { taxAmounts, type Breakdown } from '../text/tax';
 import { AmountField, CheckField, Confirm, Loaded, Notice, SelectField, toast } from '../ui';
 import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
 import { TicketChoice } from './TicketChoice';
@@ -32,9 +33,13 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const most = toBuyer + covered;
   const currency = booking.ledger?.currency ?? '';
   const kept = { nothing: 0, fees, amount: amount ?? 0, all: most }[keep];
+  const body = { ...selection, keep: kept > 0 ? { amount: kept, currency } : undefined };
+  // Kept money keeps its tax, and only the server knows at which rates.
+  const partial = useSettled(kept) === kept && kept > 0 && kept < most && Boolean(preview.value?.tax);
+  const rest = useLoad(async (signal) => (partial ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body, signal }) : null), [body, partial]);
+  const tax = (kept > 0 ? rest : preview).value?.tax;
 
   async function refund(attempt: Attempt) {
-    const body = { ...selection, keep: kept > 0 ? { amount: kept, currency } : undefined };
     const changed = await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, ...attempt }).catch(explainConflict);
     toast(whole ? t('The order is cancelled.') : plural('{n} ticket is cancelled.', '{n} tickets are cancelled.', chosen.length));
     warnOfRules(changed);
@@ -59,14 +64,14 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
         <Loaded load={preview}>
           {(loaded) => (!loaded ? <p class="muted">{t('Choose the tickets to refund.')}</p>
             : kept > most ? <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>
-            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={Math.max(toBuyer - kept, 0)} covered={covered} kept={kept} />)}
+            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={Math.max(toBuyer - kept, 0)} {...{ covered, kept, tax }} />)}
         </Loaded>
       </div>
     </Confirm>
   );
 }
 
-function Consequences({ order, count, refund, covered, kept }: { order: Order; count: number; refund: number; covered: number; kept: number }) {
+function Consequences({ order, count, refund, covered, kept, tax }: { order: Order; count: number; refund: number; covered: number; kept: number; tax?: Breakdown }) {
   const { ledger } = order.booking;
   return (
     <Notice>
@@ -76,6 +81,7 @@ function Consequences({ order, count, refund, covered, kept }: { order: Order; c
         </strong>
         {kept > 0 && ` ${t('You keep {amount}.', { amount: money(kept, ledger!.currency) })}`}
       </p>
+      {tax?.rates && <p>{t('The refund includes {taxes}', { taxes: taxAmounts(tax, ledger?.currency) })}</p>}
       <p>{order.event.status === 'open' && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
       {covered > 0 && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
     </Notice>

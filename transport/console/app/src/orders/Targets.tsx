@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
 import { placeName, typeName } from '../counter/names';
+import { isOnSale, statusText } from '../events/typeStates';
 import { StaffMap } from '../map/StaffMap';
 import { t } from '../text/t';
 import { Badge, SelectField, TextField, useId } from '../ui';
@@ -24,7 +25,10 @@ export function Targets({ order, to: { event, chart }, value, onChange, children
   const row = useRef<number>();
   const places = value.map(({ text }) => readPlace(chart.chart, text));
   const selected = places.flatMap((place) => place.seat_id ?? []);
-  const offered = ['', ...Object.keys(event.ticket_types ?? {})];
+  // A move can override a type's dates, or swap a sold-out type between tickets. An exchange is a new sale, which cannot.
+  const isMove = event === order.event;
+  const offered = ['', ...Object.keys(event.ticket_types ?? {})].filter((type) => isMove || isOnSale(event, type));
+  const labelOf = (type: string, own?: string) => (type === own || isOnSale(event, type) ? typeName(event, type) : `${typeName(event, type)} (${statusText(event, type)})`);
   const set = (at: number, change: Partial<Target>) => onChange(value.map((target, i) => (i === at ? { ...target, ...change } : target)));
 
   function clicked(id: string) {
@@ -43,7 +47,7 @@ export function Targets({ order, to: { event, chart }, value, onChange, children
           {order.tickets.map((ticket, i) => {
             const from = placeIn(order, ticket);
             const { problem, seat_id, area_id } = places[i];
-            const types = [...new Set([...offered, ...(event === order.event ? [ticket.ticket_type ?? ''] : [])])];
+            const types = [...new Set([...offered, ...(isMove ? [ticket.ticket_type ?? ''] : [])])];
             return (
               <li key={ticket.ticket_id}>
                 <p><strong>{from}</strong> <span class="muted">{ticket.name}</span> {ticket.checked_in_at && <Badge tone="info">{t('Checked in')}</Badge>}</p>
@@ -54,7 +58,7 @@ export function Targets({ order, to: { event, chart }, value, onChange, children
                       hint={problem ? <span class="orders-problem">{problem}</span> : (seat_id ?? area_id) && `→ ${placeName(chart, places[i])}`}
                     />
                   </div>
-                  {types.length > 1 && <SelectField label={t('Type for {seat}', { seat: from })} hideLabel value={value[i].type} onChange={(type) => set(i, { type })} options={types.map((type) => [type, typeName(event, type)])} />}
+                  {types.length > 1 && <SelectField label={t('Type for {seat}', { seat: from })} hideLabel value={value[i].type} onChange={(type) => set(i, { type })} options={types.map((type) => [type, labelOf(type, ticket.ticket_type)])} />}
                 </div>
               </li>
             );

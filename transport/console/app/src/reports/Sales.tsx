@@ -9,6 +9,7 @@ import { Downloads, type FileQuery } from './Downloads';
 import { keyNames, type By } from './keys';
 import { SalesPlots } from './SalesPlots';
 import { SalesTable } from './SalesTable';
+import { TaxTable } from './TaxTable';
 import { Totals } from './Totals';
 import './reports.css';
 
@@ -64,6 +65,9 @@ function Rows({ by, events, sales }: { by: By; events: number; sales: Api['Repor
   const { total, items } = sales;
   if (events === 0) return <Empty icon={ChartColumn} title={t('No events')}>{t('The venue has no events on these dates.')}</Empty>;
   if (total.tickets === 0 && total.paid.amount === 0) return <Empty icon={ChartColumn} title={t('Nothing is sold yet')}>{t('The figures appear here with the first order.')}</Empty>;
+  if (by === 'tax') {
+    return total.tax ? <TaxTable label={t('Rows of the report')} tax={total.tax} currency={total.net.currency} /> : <Empty icon={ChartColumn} title={t('No tax was charged')}>{t('Set taxes in an event’s tab Prices. They apply to later sales.')}</Empty>;
+  }
   return (
     <>
       <SalesPlots by={by} items={items} currency={total.paid.currency} />

@@ -31,6 +31,7 @@ export function SalesTable({ by, sales: { total, items: listed, omitted = 0, res
     items.some((item) => item.charged_back.amount !== 0) && money(t('Charged back'), 'charged_back'),
     money(t('Net'), 'net'),
     total.fees.amount !== 0 && money(t('Of which fees'), 'fees'),
+    items.some((item) => item.tax) && figure(t('Of which tax'), (row) => formatMoney({ ...row.net, amount: row.tax?.amount ?? 0 })),
   ];
   return <Table label={t('Rows of the report')} rows={items} rowKey={(item) => item.key} columns={columns.filter((column) => column !== false)} />;
 }

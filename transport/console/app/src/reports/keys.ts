@@ -8,7 +8,7 @@ import { EVENT_NAME } from './bars';
 export type By = NonNullable<Query<'GET', '/v1/venues/{venue_id}/report'>['by']>;
 export type Item = Api['ReportItem'];
 
-export const EVENT_KEYS = ['category', 'section', 'ticket_type', 'channel', 'voucher', 'payment_method', 'seller', 'day'] as const;
+export const EVENT_KEYS = ['category', 'section', 'ticket_type', 'channel', 'voucher', 'payment_method', 'seller', 'day', 'tax'] as const;
 export const VENUE_KEYS = ['event', ...EVENT_KEYS] as const;
 
 /** Each order may have a voucher of its own, so only the largest are listed. */
@@ -32,6 +32,7 @@ export function keyNames(): Record<By, [name: string, none: string]> {
     payment_method: [t('Payment method'), t('Paid elsewhere')],
     seller: [t('Seller'), t('No seller')],
     day: [t('Day'), ''],
+    tax: [t('Tax rate'), t('No tax')],
   };
 }
 
