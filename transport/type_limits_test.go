@@ -98,6 +98,7 @@ func TestOfferDropsATypeThatHasEnded(t *testing.T) {
 	h.delete(hold).is(204)
 	h.eventually("the party has an offer", func() bool { return h.settled(entry).at("hold_id") != nil })
 	offer := h.get(entry).is(200).fields(fields{"pricing.types_dropped": true, "pricing.ticket_types": nil}).str("hold_id")
+	h.dial("").follow(1, "entry_id", h.get(entry).str("entry_id")).has(`"types_dropped":true`)
 	h.get("/v1/reservations/" + offer).is(200).fields(fields{"amount.amount": 2500, "price.tax.amount": 164})
 	h.put(entry+"/tickets", `{"ticket_types":{"early":1}}`).fails(409, "ticket_type_not_on_sale").field("ticket_type", "early")
 }
