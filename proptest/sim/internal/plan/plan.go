@@ -34,6 +34,8 @@ type Plan struct {
 	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
 
 	Room, Gateway, Backup, Webhooks, Erasure, Mail bool // the optional workloads
+	// Pricing gives all events taxes, and a ticket type with a cap.
+	Pricing bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
 	Disaster string
 
@@ -107,7 +109,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	for name, v := range map[string]*bool{
 		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
-		"mail": &p.Mail,
+		"mail": &p.Mail, "pricing": &p.Pricing,
 	} {
 		s.BoolVar(v, name, *v, "")
 	}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -82,7 +83,7 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 		if err != nil {
 			return err
 		}
-		if err := ev.compare(m); err != nil {
+		if err := errors.Join(ev.compare(m), ev.checkEarlyBirds(ctx, e)); err != nil {
 			return err
 		}
 	}

@@ -103,6 +103,9 @@ func checkMoney() error {
 			if cost := cost(booking); paid != cost || booking.Ledger.Net != cost {
 				return fmt.Errorf("%s's tickets cost %d, the provider has kept %d, and the ledger says %+v", b.holder, cost, paid, *booking.Ledger)
 			}
+			if err := checkTax(booking); err != nil {
+				return fmt.Errorf("%s's booking: %w", b.holder, err)
+			}
 		}
 		if len(kept) > 0 {
 			return fmt.Errorf("the provider has kept money without a booking: %v", kept)
@@ -114,16 +117,21 @@ func checkMoney() error {
 // cost returns the price of a booking's tickets by the price list, not by what the booking says.
 func cost(b engine.Booking) (cents int64) {
 	for _, t := range b.Tickets {
-		switch cents += ticketFee; {
-		case t.AreaID != "":
-			cents += pitPrice
-		case t.TicketType == "child":
-			cents += childPrice
-		case seatNumber(t.SeatID) >= firstPremium:
-			cents += premiumPrice
-		default:
-			cents += seatPrice
+		if cents += listPrice(t) + ticketFee; script.Pricing {
+			cents += feeTax
 		}
 	}
 	return cents
+}
+
+func listPrice(t engine.Ticket) int64 {
+	switch {
+	case t.AreaID != "":
+		return pitPrice
+	case t.TicketType != "": // early birds pay as much as children
+		return childPrice
+	case seatNumber(t.SeatID) >= firstPremium:
+		return premiumPrice
+	}
+	return seatPrice
 }

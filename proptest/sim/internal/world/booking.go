@@ -25,7 +25,7 @@ func (b *buyer) pay() bool {
 		r.PaymentOptions = fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
 	}
 	r.Email = b.email()
-	b.countInPit(-1)
+	b.countTaken(-1)
 	booking, s, err := call(b.holder+" pays "+outcome, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) })
 	switch outcome {
 	case "decline":
@@ -43,7 +43,7 @@ func (b *buyer) pay() bool {
 		return false
 	}
 	expect(b.holder+"'s payment", err)
-	b.countInPit(1)
+	b.countTaken(1)
 	b.booking, b.booked, b.status = booking, s, engine.SeatBooked
 	b.recordOp(book, s.start, s.end)
 	eventByID(booking.EventID).acknowledge(booking.Version)
@@ -82,7 +82,7 @@ func (b *buyer) changeBooking() {
 		return
 	}
 	if !kernel.OneIn(8) {
-		b.countInPit(-1)
+		b.countTaken(-1)
 		s := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
 		b.recordOp(free, s.start, s.end)
 	}
@@ -101,7 +101,9 @@ func (b *buyer) cancel(r engine.CancelRequest) (s span) {
 func (b *buyer) cancelSeat() {
 	seat := b.parts[0].SeatIDs[0]
 	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
+	b.countTaken(-1)
 	b.giveUp(seat, b.cancel(r))
+	b.countTaken(1)
 	count("partial refund")
 	if r.KeepAll { // checkMoney expects it back, exactly once
 		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
@@ -134,6 +136,9 @@ func (b *buyer) move() {
 		count("move")
 		b.booking = moved
 		b.giveUp(from, s)
+		if b.earlySeat == from {
+			b.earlySeat = to
+		}
 		ev := eventByID(moved.EventID)
 		ev.record([]string{to}, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
 		ev.record([]string{to}, operation{holder: b.holder, verb: book, start: s.start, end: s.end})

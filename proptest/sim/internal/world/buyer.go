@@ -31,8 +31,9 @@ type buyer struct {
 	booked  span
 
 	// What the buyer has in the end.
-	parts  []engine.HoldItem
-	status engine.SeatStatus
+	parts     []engine.HoldItem
+	status    engine.SeatStatus
+	earlySeat string // has an early-bird ticket, as long as it is in parts
 
 	// A rejected claim or move that began at this time may have taken effect all the same; see span.unsure.
 	unsureClaim, unsureMove time.Duration
@@ -86,6 +87,9 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	default:
 		r.SeatIDs = pair(rand.N([]int{hotSeats - 1, seatCount - 1}[rand.N(2)]))
 		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
+		if script.Pricing && !kernel.OneIn(3) {
+			r.Tickets[0].Type = earlyBird
+		}
 	}
 	if kernel.OneIn(10) {
 		r.TTL = shortTTL
@@ -110,6 +114,13 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	r.HolderID, r.IdempotencyKey = b.holder, b.holder
 	b.request = r
 	h, s, err := b.send(r)
+	if err != nil && s.unsure {
+		b.unsureClaim = s.start
+	}
+	if errors.Is(err, engine.ErrTicketTypeSoldOut) {
+		count("ticket type sold out")
+		return false
+	}
 	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); ok {
 		b.rejected(taken, s)
 		return false
@@ -128,9 +139,6 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 }
 
 func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
-	if s.unsure {
-		b.unsureClaim = s.start
-	}
 	ev := eventByID(taken.EventID)
 	ev.checkFresh("the rejection of "+b.holder, taken.Version, s.lastAttempt)
 	for _, c := range taken.Conflicts {
@@ -163,6 +171,9 @@ func places(areas []engine.AreaRequest) (n int) {
 // got records a hold that was granted between two times.
 func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
+	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
+		b.earlySeat = t[0].SeatID
+	}
 	b.parts = partsOf(h.Items, engine.HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version})
 	for _, p := range b.parts {
 		ev := eventByID(p.EventID)
@@ -172,6 +183,9 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 		}
 		if ev.inPit += places(p.Areas); ev.inPit > pitCapacity {
 			fail("oversold", "%s got places in the pit of %s, where buyers now have %d of %d", b.holder, ev.id, ev.inPit, pitCapacity)
+		}
+		if ev.earlyBirds += b.earlyBirdsIn(ev); ev.earlyBirds > earlyBirdCap {
+			fail("oversold", "%s got an early-bird ticket of %s, where buyers now have %d of %d", b.holder, ev.id, ev.earlyBirds, earlyBirdCap)
 		}
 	}
 }
@@ -190,11 +204,13 @@ func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	}
 }
 
-// countInPit updates the count of standing places that are certainly taken. Call it with -1 before a call that may free the buyer's
-// places, and with 1 if that call has not.
-func (b *buyer) countInPit(sign int) {
+// countTaken updates the counts of standing places and early-bird tickets that are certainly taken. Call it with -1 before a call that
+// may free the buyer's, and with 1 for what is left after it.
+func (b *buyer) countTaken(sign int) {
 	for _, p := range b.parts {
-		eventByID(p.EventID).inPit += sign * places(p.Areas)
+		ev := eventByID(p.EventID)
+		ev.inPit += sign * places(p.Areas)
+		ev.earlyBirds += sign * b.earlyBirdsIn(ev)
 	}
 }
 
@@ -239,7 +255,7 @@ func (b *buyer) exceedLimit() {
 }
 
 func (b *buyer) release() {
-	b.countInPit(-1)
+	b.countTaken(-1)
 	_, s := mustCall(b.holder+" releases", func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
 	})
@@ -250,7 +266,7 @@ func (b *buyer) release() {
 // hold that an earlier attempt has won, a new one, or a rejection.
 func (b *buyer) resolveClaim() {
 	h, _, err := b.send(b.request)
-	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
+	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
 		return
 	}
 	if b.got(h, b.unsureClaim, never); b.request.TTL == shortTTL {

@@ -56,6 +56,7 @@ type event struct {
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
 	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
 	inPit        int               // places that are certainly taken in the pit, the small standing area
+	earlyBirds   int               // tickets that certainly have that type
 }
 
 var (
@@ -106,6 +107,9 @@ func createEvent(change func(*engine.EventSpec)) *event {
 	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(ticketFee))}}
 	if script.Mail {
 		spec.MailTo = engine.MailToEveryone
+	}
+	if script.Pricing {
+		withPricing(&spec)
 	}
 	if change != nil {
 		change(&spec)

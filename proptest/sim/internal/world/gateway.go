@@ -80,6 +80,8 @@ func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 			taken.Conflicts = append(taken.Conflicts, engine.SeatConflict{SeatID: c.SeatID, Status: status})
 		}
 		return h, taken
+	case problem.Code == "ticket_type_sold_out":
+		return h, engine.ErrTicketTypeSoldOut
 	case problem.Code == "admission_replayed":
 		return h, engine.ErrAdmissionReplayed
 	case problem.Code == "admission_expired":
