@@ -104,7 +104,7 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, 1, events)
 		return l, err
 	}
-	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1)
+	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1, false)
 	l.stage, l.sale = sale.stage, &apiSale{sale, shop, c.Best}
 	return l, err
 }

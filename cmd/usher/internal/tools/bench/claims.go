@@ -18,6 +18,7 @@ type ClaimsCmd struct {
 
 	Real     bool          `json:"real,omitempty" help:"Make the claims of a real on-sale: a pair of seats, with an admission from the waiting room, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule. Default: one named seat, with none of these."`
 	Best     bool          `json:"best,omitempty" help:"With --real: ask for the best available seats instead of naming them."`
+	Tax      bool          `json:"tax,omitempty" help:"With --real: also charge two rates of tax, and give the ticket type an end and a cap."`
 	Chart    cli.File      `json:"chart,omitempty" placeholder:"FILE" help:"With --real --best: sell out this seat map, to parties of 1 to 4 who each want one category. It replaces --seats, and may be in any format that usher chart import reads."`
 	Clients  *int          `json:"clients" placeholder:"N" help:"Callers, each with one call at a time. Default: 4096, or 64 with --batch."`
 	Batch    int           `json:"batch,omitempty" placeholder:"N" help:"Claims in each call: N independent ones, by HoldMany. Default: one, by Hold."`
@@ -89,6 +90,7 @@ func (c *ClaimsCmd) validate() error {
 		InRange("--duration", c.Duration, 1, MaxDuration),
 		Fault(c.OnSale > 1 && c.Hot > 0, "give --hot or --on-sale, not both: the hot seats belong to one event"),
 		Fault(c.Best && !c.Real, "--best needs --real"),
+		Fault(c.Tax && !c.Real, "--tax needs --real"),
 		Fault(c.Chart != "" && !c.Best, "--chart needs --real and --best"),
 		Fault(c.Real && c.Hot > 0, "give --hot or --real, not both: a real buyer claims once and keeps the seats"),
 	)
@@ -179,6 +181,9 @@ func (r *claimsReport) Print(t *cli.Term) {
 	}
 	if r.Real {
 		t.Printf("  with an admission, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule\n")
+		if r.Tax {
+			t.Printf("  and with tax, and a cap on the ticket type\n")
+		}
 		t.Printf("  joining and admitting took another %.2f s, outside the measured time\n", r.Admitting)
 	}
 	r.PrintRates(t)

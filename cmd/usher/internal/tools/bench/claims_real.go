@@ -41,7 +41,7 @@ type realLoad struct {
 }
 
 func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venue *chart.Chart, r *claimsReport) error {
-	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale)
+	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale, claims.cmd.Tax)
 	if err != nil {
 		return err
 	}

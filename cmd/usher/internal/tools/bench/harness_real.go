@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
 )
 
 const stadiumSection = 50 // rows
@@ -27,6 +28,17 @@ func RealSpec(c *chart.Chart) engine.EventSpec {
 	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(inEuros(250))}}
 	spec.TicketTypes = map[string]map[string]engine.Money{buyer.ChildTicket: reduced}
 	return spec
+}
+
+// addTaxAndCap gives a RealSpec an included tax on its tickets and another on its fee, and limits its ticket type. Every claim is
+// counted against the cap, but none reaches it.
+func addTaxAndCap(spec *engine.EventSpec, seats int) {
+	spec.Taxes = tax.Rates{"VAT": {Percent: 7_0000, Included: true}}
+	for name, fee := range spec.Fees {
+		fee.Taxes = &tax.Rates{"VAT": {Percent: 19_0000, Included: true}}
+		spec.Fees[name] = fee
+	}
+	spec.TicketTypeInfo = map[string]engine.TicketTypeInfo{buyer.ChildTicket: {Until: "2999-12-31", Tickets: seats}}
 }
 
 // Stadium returns a chart with coordinates and one category. Its sections stand in lines of ten.

@@ -31,8 +31,12 @@ type realBuyer struct {
 }
 
 // newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
-func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int) (*realStage, error) {
-	s, err := newStage(ctx, e, c, RealSpec(c), series, 0)
+func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int, taxed bool) (*realStage, error) {
+	spec := RealSpec(c)
+	if taxed {
+		addTaxAndCap(&spec, c.Seats())
+	}
+	s, err := newStage(ctx, e, c, spec, series, 0)
 	return &realStage{stage: s}, err
 }
 

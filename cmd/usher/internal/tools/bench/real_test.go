@@ -17,7 +17,7 @@ func TestRealClaimsAreChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	s, err := newRealStage(ctx, e, Stadium(100), 1)
+	s, err := newRealStage(ctx, e, Stadium(100), 1, false)
 	if err != nil {
 		t.Fatal(err)
 	}
