@@ -113,6 +113,10 @@ func (c *claim) oneGroup() bool {
 // claimFirstPossible tries items in several groups one after the other. Each try has its own key, derived
 // from the caller's, so that a retry finds its earlier result.
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (firstErr error) {
+	// A retry must not get an item that has become available since it was granted a later one.
+	if err := c.replayOr(ctx, ErrSeatsUnavailable, h); !errors.Is(err, ErrSeatsUnavailable) {
+		return err
+	}
 	for i := range c.parts {
 		err := c.onlyItem(i).runInGroup(ctx, h)
 		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
