@@ -11,7 +11,7 @@ import (
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
-// *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
+// *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, *TicketTypeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
 // ErrUnknownChannel, ErrNoPlan, idempotency errors, and consensus errors.
 func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {

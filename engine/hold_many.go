@@ -29,7 +29,7 @@ type HoldResult struct {
 // want the same seat, either may get it.
 //
 // Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. A few
-// kinds are no faster than with Hold: those with Items, Channels or a TTL of more than an hour, and those that
+// kinds are no faster than with Hold: those with Items, Channels, AtCounter or a TTL of more than an hour, and those that
 // Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
 // with ErrOverloaded; a few hundred are enough for the full speed.
 //

@@ -194,6 +194,41 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	wantHeldLimit(t, "one seat too many", errOf(e.Hold(eve, r)), 200, 150)
 }
 
+// TestTaxesAndCapsWaitForAllNodes: older nodes would ignore them. The counter keeps selling meanwhile, and a later cap counts its sales.
+func TestTaxesAndCapsWaitForAllNodes(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a")
+	e := start(t, m.old(raftfsm.Version16))
+	event := enginetest.Hall(t, e, withEarlyBird(engine.TicketTypeInfo{}), func(s *engine.EventSpec) {
+		s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 10_00}}
+	})
+	changes := []func(*engine.EventSpec){
+		withEarlyBird(engine.TicketTypeInfo{Tickets: 3}),
+		func(s *engine.EventSpec) { s.Taxes = *includedVAT(7) },
+		func(s *engine.EventSpec) {
+			s.Fees["service"] = engine.Fee{Per: engine.PerTicket, Percent: 10_00, SkipFree: true}
+		},
+	}
+	for _, change := range changes {
+		wantRefusal(t, "a new setting", changeSpec(t, e, event, change), engine.ErrStarting)
+	}
+	r := earlyBirds(event, 2)
+	r.AtCounter = true
+	b := payInSandbox(t, e, claim(t, e, r).HoldID)
+	r.WaiveFees = []string{"service"}
+	refused(t, e, r, engine.ErrStarting)
+
+	e = reopen(t, e, m.old(0))
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(shard.TaxVersion) })
+	for _, change := range changes {
+		noError(t, changeSpec(t, e, event, change))
+	}
+	wantEarlyBirdsLeft(t, e, event, 1)
+	if b = must(e.BookingByID(t.Context(), b.BookingID))(t); b.Tax != nil || b.Amount.Amount != 2200 {
+		t.Errorf("the earlier sale costs %v with %+v", b.Amount, b.Tax)
+	}
+}
+
 // TestRetriesSpanTheUpgradeToTwoFingerprints: beside older nodes a key has one fingerprint and no rejection is logged.
 func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
 	t.Parallel()
