@@ -102,8 +102,13 @@ func (s *List) Total(lines ...Line) (total tax.Breakdown) {
 	return total
 }
 
-// Gross returns Total(lines...).Gross.
-func (s *List) Gross(lines ...Line) int64 { return s.Total(lines...).Gross }
+// Gross returns Total(lines...).Gross without allocating.
+func (s *List) Gross(lines ...Line) (gross int64) {
+	for _, line := range lines {
+		gross += line.taxes.Gross(line.price, s.step)
+	}
+	return gross
+}
 
 // FeesOn returns the fees on a discounted price, without added tax. Use perTicket if price is that of one ticket, and perBooking
 // if it is the total of a booking.

@@ -74,7 +74,8 @@ func TestTaxAddsUp(t *testing.T) {
 				t.Fatalf("%+v in %+v", it, b.Tax)
 			}
 		}
-		if listed != price || sum != b.Tax.Amount || sum != b.Places[0].TaxAmount || b.Tax.Net+sum != b.Amount.Amount || b.Tax.Gross != b.Amount.Amount {
+		if listed != price || sum != b.Tax.Amount || sum != b.Places[0].TaxAmount || b.Tax.Net+sum != b.Amount.Amount ||
+			b.Tax.Gross != b.Amount.Amount || b.Tax.Gross != rates.Set().Gross(price, step) {
 			t.Fatalf("%v has %+v", b.Amount, b.Tax)
 		}
 		if next := flatPrice(price+1, currency, rates).Price(make([]pricing.Place, 1), ""); next.Amount.Amount <= b.Amount.Amount {

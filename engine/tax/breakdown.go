@@ -53,10 +53,7 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	if price == 0 {
 		return 0, 0
 	}
-	net := price
-	if s.included > 0 {
-		net = min(decimal.Round(price, MaxPercent, MaxPercent+s.included, step), price)
-	}
+	net := s.net(price, step)
 	includedLeft, percentLeft := price-net, s.included
 	for i := range s.keys {
 		k := &s.keys[i]

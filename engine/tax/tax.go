@@ -78,3 +78,22 @@ func (r Rates) Set() *Set {
 	slices.SortFunc(s.keys, Key.Compare)
 	return s
 }
+
+// net returns a price without its included taxes.
+func (s *Set) net(price, step int64) int64 {
+	if s.included == 0 {
+		return price
+	}
+	return min(decimal.Round(price, MaxPercent, MaxPercent+s.included, step), price)
+}
+
+// Gross returns a price with its added taxes, as Breakdown.Charge does.
+func (s *Set) Gross(price, step int64) int64 {
+	gross := price
+	for i := 0; s != nil && i < len(s.keys); i++ {
+		if k := &s.keys[i]; !k.Included {
+			gross += decimal.Round(s.net(price, step), int64(k.Percent), MaxPercent, step)
+		}
+	}
+	return gross
+}
