@@ -32,7 +32,8 @@ func (s *Settings) fillTypeLimits() error {
 			return err
 		}
 		if t.Until != "" && storedTime(t.Until) <= storedTime(t.From) {
-			return input.Invalid(field+".until", "%s is not after from, %s", t.Until, t.From)
+			typed := s.TicketTypeInfo[name]
+			return input.Invalid(field+".until", "%s is not after from, %s", typed.Until, typed.From)
 		}
 		s.TicketTypeInfo[name] = t
 	}
