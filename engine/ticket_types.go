@@ -52,13 +52,13 @@ func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[strin
 	return states
 }
 
-// CappedTypes is a cheap way to find out whether a ticket type has sold out. It returns the status of each type that has a cap and
-// is not reserved, so the result is the same for all callers. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) CappedTypes(ctx context.Context, eventID string) (map[string]TicketTypeStatus, error) {
+// LimitedTypes is a cheap way to find out which ticket types are on sale. It returns the status of each type that has dates or a cap
+// and is not reserved, so the result is the same for all callers. Errors: ErrUnknownEvent, read errors.
+func (eng *Engine) LimitedTypes(ctx context.Context, eventID string) (map[string]TicketTypeStatus, error) {
 	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (types map[string]TicketTypeStatus, _ error) {
 		issued := v.Office.TicketsIssued(v.No)
 		for i, limit := range v.Inventory().TypeLimits() {
-			if _, reserved := v.Settings.ReservedTypes[limit.Name]; reserved || limit.Tickets == 0 {
+			if _, reserved := v.Settings.ReservedTypes[limit.Name]; reserved {
 				continue
 			}
 			if types == nil {

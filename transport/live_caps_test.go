@@ -21,13 +21,13 @@ func (h *testServer) holdOfType(seat, ticketType string, headers ...string) repl
 }
 
 func (a reply) earlyIs(status string) reply {
-	return a.field("capped_types.early", status).lacks("crew")
+	return a.field("limited_types.early", status).lacks("crew")
 }
 
-func TestSoldOutTypesAreSent(t *testing.T) {
+func TestStatusOfTypesIsSent(t *testing.T) {
 	test := func(n *keyedNode, g *testServer) {
 		c := g.dial("")
-		c.followSettings(1).lacks("capped_types")
+		c.followSettings(1).lacks("limited_types")
 		n.capTypes(n.admin)
 		c.next("settings").earlyIs("on_sale")
 		first := n.holdOfType("s0", "early", n.shop)
@@ -48,6 +48,11 @@ func TestSoldOutTypesAreSent(t *testing.T) {
 		n.post(booking+"/move", `{"ticket_types":{"s4":"early"}}`, n.admin).is(200) // changes no seat
 		start := time.Now()
 		c.next("settings").earlyIs("sold_out").require(time.Since(start) < 3*time.Second, "it took %v", time.Since(start))
+
+		until := time.Now().Add(5 * time.Second).Format(time.RFC3339)
+		n.patch(testEvent, `{"ticket_type_info":{"early":{"tickets":null,"until":"`+until+`"}}}`, n.admin).is(200)
+		c.next("settings").earlyIs("on_sale")
+		c.next("settings").earlyIs("ended")
 	}
 	synctest.Test(t, func(t *testing.T) {
 		n := newKeyedNode(t)

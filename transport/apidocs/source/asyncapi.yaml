@@ -60,17 +60,17 @@ info:
     [Read the event](/docs/api/events#read-an-event) then, at a random time within `spread_seconds`. Ignore a frame that is older than
     what you have: after a reconnect, the node may be behind.
 
-    If ticket types have a cap, every frame has their status in `capped_types`. When one sells out or is available again, you get a
+    If ticket types have dates or a cap, every frame has their status in `limited_types`. When it changes, you get a
     frame with the same `settings_version`, and need not read the event:
 
     ```text
-    ← {"settings":{"event_id":"metalist:2030-05-01:19:30","epoch":"…","settings_version":2,"capped_types":{"early":"sold_out"},"spread_seconds":1}}
+    ← {"settings":{"event_id":"metalist:2030-05-01:19:30","epoch":"…","settings_version":2,"limited_types":{"early":"sold_out"},"spread_seconds":1}}
     ```
 
     - The last frame takes precedence over the `ticket_type_states` of an event with the same `settings_version`.
     - These frames are at least a second apart, or a second for every 10,000 subscribers of the event on your server. One can take
       up to two seconds longer.
-    - Reserved types are left out. Poll the event for a capped type that the frames do not name.
+    - Reserved types are left out. Poll the event for a limited type that the frames do not name.
 
     ## A holder's tickets
 
@@ -340,7 +340,7 @@ components:
       examples: [{name: again, payload: {id: 1, subscribe: {event_id: 'metalist:2030-05-01:19:30', since: {epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 7}}}}]
     subscribeSettings:
       title: Subscribe to an event's settings
-      summary: 'The server responds with a `settings` frame, and sends another when [prices, dates or rules change](#prices-dates-and-cancellations), a ticket type sells out, or the event is cancelled.'
+      summary: 'The server responds with a `settings` frame, and sends another when [prices, dates or rules change](#prices-dates-and-cancellations), the status of a ticket type changes, or the event is cancelled.'
       payload:
         type: object
         additionalProperties: false
@@ -674,10 +674,10 @@ components:
               epoch: {type: string, description: The version counts within this epoch.}
               settings_version: {type: integer}
               cancelled: {type: boolean, description: 'A cancellation does not change `settings_version`.'}
-              capped_types:
+              limited_types:
                 type: object
                 additionalProperties: {type: string}
-                description: 'The status of each ticket type that has a cap and is not reserved: `upcoming`, `on_sale`, `sold_out` or `ended`.'
+                description: 'The status of each ticket type that has dates or a cap, and is not reserved: `upcoming`, `on_sale`, `sold_out` or `ended`.'
               event: {type: object, description: 'The [event](/docs/api/events#event) at that version.'}
               spread_seconds: {type: integer, description: 'Without `event`: if you must read it, do so at a random time within this many seconds.'}
       examples: [{name: first, payload: {id: 6, settings: {event_id: 'hall:2030-05-01', epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, settings_version: 2, spread_seconds: 1}}}]

@@ -26,7 +26,7 @@ type Backend struct {
 	Keys *access.Access
 	// Integrations has the webhooks and origins of venues. It is nil for an engine without them.
 	Integrations *integration.Service
-	// Settings returns an event's settings as this server has them: only their revision and Capped, unless they are newer than known.
+	// Settings returns an event's settings as this server has them: only their revision and Limited, unless they are newer than known.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
 
 	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would

@@ -49,7 +49,7 @@ type Optional struct {
 	CancelEvent         func(context.Context, engine.EventCancellation) (engine.Event, error)
 	PreviewCancellation func(ctx context.Context, eventID string) (preview.Cancellation, error)
 	EventRevision       func(ctx context.Context, eventID string) (engine.EventRevision, error)
-	CappedTypes         func(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
+	LimitedTypes        func(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
 	Published           func(ctx context.Context, eventID string) (bool, error)
 
 	// Mail

@@ -112,9 +112,9 @@ func (o *Optional) bind(from any) {
 		o.EventRevision = has.EventRevision
 	}
 	if has, ok := from.(interface {
-		CappedTypes(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
+		LimitedTypes(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
 	}); ok {
-		o.CappedTypes = has.CappedTypes
+		o.LimitedTypes = has.LimitedTypes
 	}
 	if has, ok := from.(interface {
 		Published(ctx context.Context, eventID string) (bool, error)

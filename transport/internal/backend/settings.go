@@ -20,12 +20,12 @@ type Settings struct {
 	Event json.RawMessage `json:"event,omitempty"`
 	// Private means that staff, or buyers with channels, see more than Event has.
 	Private bool `json:"private,omitempty"`
-	// Capped changes within a revision, so gateways get it separately.
-	Capped CappedTypes `json:"-"`
+	// Limited changes within a revision, so gateways get it separately.
+	Limited LimitedTypes `json:"-"`
 }
 
-// CappedTypes is a result of [engine.Engine.CappedTypes]. It is shared, and never changes.
-type CappedTypes = map[string]engine.TicketTypeStatus
+// LimitedTypes is a result of [engine.Engine.LimitedTypes]. It is shared, and never changes.
+type LimitedTypes = map[string]engine.TicketTypeStatus
 
 // Newer reports whether the settings are to replace those of a revision. Epochs have no order, so any other one is newer.
 func (s *Settings) Newer(than engine.EventRevision) bool {
@@ -37,13 +37,13 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{})
 	s, err := b.readRevision(asStaff, eventID, known)
-	if err == nil && b.CappedTypes != nil {
-		s.Capped, err = b.CappedTypes(asStaff, eventID)
+	if err == nil && b.LimitedTypes != nil {
+		s.Limited, err = b.LimitedTypes(asStaff, eventID)
 	}
 	return s, err
 }
 
-// readRevision reads all but Settings.Capped. Without EventRevision, which is cheap, each call reads the whole event.
+// readRevision reads all but Settings.Limited. Without EventRevision, which is cheap, each call reads the whole event.
 func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
 	if b.EventRevision != nil {
 		if s.Revision, err = b.EventRevision(asStaff, eventID); err != nil || !s.Newer(known) {

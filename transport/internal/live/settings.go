@@ -21,11 +21,11 @@ const (
 	maxSpread      = 60 // seconds
 )
 
-// A ticket type at its cap changes with every hold that ends. So frames about capped types are at least cappedPause apart, and
-// further if the event would get more than cappedPerSecond of them from this server.
+// A ticket type at its cap changes with every hold that ends. So frames about limited types are at least limitedPause apart, and
+// further if the event would get more than limitedPerSecond of them from this server.
 const (
-	cappedPause     = time.Second
-	cappedPerSecond = 10_000
+	limitedPause     = time.Second
+	limitedPerSecond = 10_000
 )
 
 // mirroredSettings returns the settings with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads
@@ -41,17 +41,17 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 	return &s, err
 }
 
-// settingsFeed tells the followers of an event's settings when these or the status of a capped ticket type change, or the event is
-// cancelled. A hub owns it. Invariant between ticks: every subscription in subs has been sent revision and, unless unsent is set, capped.
+// settingsFeed tells the followers of an event's settings when these or the status of a limited ticket type change, or the event is
+// cancelled. A hub owns it. Invariant between ticks: every subscription in subs has been sent revision and, unless unsent is set, limited.
 type settingsFeed struct {
 	subs     map[*sub]struct{}
 	pending  map[*sub]struct{} // new subscriptions; those with sub.settings set already have their response
 	revision engine.EventRevision
 	due      bool // they may have changed
 
-	capped backend.CappedTypes
-	unsent bool      // stays set if capped changes back, since newcomers got what was in between
-	sendAt time.Time // the earliest time of the next frame about capped alone
+	limited backend.LimitedTypes
+	unsent  bool      // stays set if limited changes back, since newcomers got what was in between
+	sendAt  time.Time // the earliest time of the next frame about limited alone
 }
 
 func (f *settingsFeed) add(s *sub) {
@@ -78,14 +78,14 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	if err != nil {
 		return err
 	}
-	f.unsent = len(f.subs) > 0 && (f.unsent || !maps.Equal(current.Capped, f.capped))
-	f.due, f.capped = false, current.Capped
+	f.unsent = len(f.subs) > 0 && (f.unsent || !maps.Equal(current.Limited, f.limited))
+	f.due, f.limited = false, current.Limited
 	switch {
 	case current.Newer(f.revision):
 		f.revision, f.unsent = current.Revision, false
 		broadcastSettings(f.subs, h.eventID, &current)
 	case f.unsent && !time.Now().Before(f.sendAt): // otherwise the hub's check for staleness makes the feed due again
-		f.unsent, f.sendAt = false, time.Now().Add(max(cappedPause, time.Duration(len(f.subs))*time.Second/cappedPerSecond))
+		f.unsent, f.sendAt = false, time.Now().Add(max(limitedPause, time.Duration(len(f.subs))*time.Second/limitedPerSecond))
 		broadcastRevision(f.subs, h.eventID, &current)
 	}
 	if len(f.pending) == 0 {
@@ -97,7 +97,7 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 			reply := revisionFrame(&s.id, h.eventID, &current, len(f.pending))
 			reply.sub = s
 			s.conn.send(reply)
-		} else if current.Newer(s.settings.Revision) || !maps.Equal(current.Capped, s.settings.Capped) {
+		} else if current.Newer(s.settings.Revision) || !maps.Equal(current.Limited, s.settings.Limited) {
 			behind[s] = struct{}{}
 		}
 		f.subs[s], s.settings = struct{}{}, nil
@@ -149,8 +149,8 @@ func appendRevision(to []byte, id *uint64, eventID string, s *backend.Settings) 
 	if r.Cancelled {
 		to = append(to, `,"cancelled":true`...)
 	}
-	if len(s.Capped) > 0 {
-		to = response.AppendValue(to, `,"capped_types":`, s.Capped)
+	if len(s.Limited) > 0 {
+		to = response.AppendValue(to, `,"limited_types":`, s.Limited)
 	}
 	return to
 }

@@ -2,9 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Best } from '../static/checkout/best.js';
-import { ServerClock } from '../static/event/clock.js';
 import { Prices } from '../static/event/prices.js';
-import { followTypeDates } from '../static/event/typedates.js';
 import { refundedTaxes } from '../static/tickets/refund.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
@@ -130,23 +128,4 @@ test('a refund names no tax if kept money has a part of it', () => {
   const rates = [{ name: 'VAT', amount: 7 }];
   const taxes = (kept) => refundedTaxes('cancel', { amount: eur(107), tickets: [{}], ledger: { net: 107, kept, tax: { gross: 107, rates } } }, [{}]);
   assert.deepEqual([taxes(0), taxes(50)], [rates, undefined]);
-});
-
-test('the event is read around the date of a type, however far off, until its status has changed', (t) => {
-  t.mock.timers.enable({ apis: ['setInterval'] });
-  t.mock.method(Math, 'random', () => 0);
-  const until = '2040-01-01T00:00:00Z';
-  const event = { ...early('on_sale'), ticket_type_info: { early: { until } } };
-  const clock = new ServerClock(() => 0);
-  let reads = 0;
-  followTypeDates({ event, clock, signal: new AbortController().signal }, () => true, () => reads++);
-  const perMinute = (seconds) => {
-    clock.sync(new Date(Date.parse(until) + seconds * 1000).toISOString());
-    reads = 0;
-    for (let k = 0; k < 60; k++) t.mock.timers.tick(1000);
-    return reads;
-  };
-  assert.deepEqual([-40 * 86_400, -600, 4, 600].map(perMinute), [0, 2, 30, 2]);
-  Object.assign(event, early('ended'));
-  assert.equal(perMinute(4), 0);
 });

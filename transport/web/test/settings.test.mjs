@@ -83,8 +83,8 @@ const early = (status, left) => ({ ...FIRST, ticket_type_info: { early: { ticket
 
 test('a ticket type sells out and returns without a request', async (t) => {
   const { event, server, say, pass, changes } = following(t, early('on_sale', 5));
-  for (const status of ['on_sale', 'sold_out', 'sold_out', 'on_sale']) say({ capped_types: { early: status } });
-  say({ settings_version: 0, capped_types: { early: 'sold_out' } }); // from a node that is behind
+  for (const status of ['on_sale', 'sold_out', 'sold_out', 'on_sale']) say({ limited_types: { early: status } });
+  say({ settings_version: 0, limited_types: { early: 'sold_out' } }); // from a node that is behind
   await pass(120);
   assert.deepEqual(changes.map((before) => before.ticket_type_states.early.status), ['on_sale', 'sold_out']);
   assert.deepEqual([event.ticket_type_states, server.reads], [{ early: { status: 'on_sale' } }, 0]);
@@ -93,12 +93,12 @@ test('a ticket type sells out and returns without a request', async (t) => {
 test('a cached event does not bring back a type that has sold out', async (t) => {
   const { event, server, say, pass } = following(t);
   server.event = { ...early('on_sale', 1), settings_version: 2 };
-  say({ settings_version: 2, capped_types: { early: 'sold_out' } });
+  say({ settings_version: 2, limited_types: { early: 'sold_out' } });
   await pass(2);
   assert.deepEqual(event.ticket_type_states, { early: { status: 'sold_out' } });
 });
 
-test('a capped type that the messages leave out is polled', async (t) => {
+test('a limited type that the messages leave out is polled', async (t) => {
   const { event, server, say, pass, changes } = following(t, early('on_sale', 5));
   say({});
   server.event = early('sold_out', 0);

@@ -101,7 +101,7 @@ func (f *follower) refresh() {
 // update makes a request, and stores the state that results. The response shows all writes up to the given one.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	old, sent := f.state.Load(), time.Now()
-	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Capped: old.settings.Capped}
+	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Limited: old.settings.Limited}
 	if old.table != nil {
 		req.Epoch, req.Version = old.table.epoch, old.table.version.Load()
 	}
@@ -126,7 +126,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	}
 	f.state.Store(&st)
 	// Signal if the status, epoch, seats, settings or staleness have changed.
-	newSettings := res.Settings != nil || !maps.Equal(st.settings.Capped, req.Capped)
+	newSettings := res.Settings != nil || !maps.Equal(st.settings.Limited, req.Limited)
 	if st.status != old.status || st.table != old.table || res.Version > req.Version || newSettings || st.staleSince.IsZero() == req.Stale {
 		f.signalWatchers()
 	}
@@ -167,7 +167,7 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	if res.Settings != nil {
 		st.settings = *res.Settings
 	}
-	st.settings.Capped = res.Capped
+	st.settings.Limited = res.Limited
 	if st.status, st.staleSince = published, (time.Time{}); res.Stale > 0 {
 		st.staleSince = received.Add(-res.Stale)
 	}

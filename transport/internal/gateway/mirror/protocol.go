@@ -24,8 +24,8 @@ type SeatsRequest struct {
 	Stale   bool   `json:"stale,omitempty"`
 	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
 	Settings *engine.EventRevision `json:"settings,omitempty"`
-	// Capped is that of the last response. An older gateway never sends it, so an empty one does not end a long poll.
-	Capped backend.CappedTypes `json:"capped,omitempty"`
+	// Limited is that of the last response. An older gateway never sends it, so an empty one does not end a long poll.
+	Limited backend.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
 }
@@ -41,8 +41,8 @@ type SeatsResponse struct {
 	Tick    time.Duration `json:"tick,omitempty"` // how long to wait before the next poll, so that changes share a response
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
-	// Capped is in every response, so that a mirror forgets it when it moves to an older upstream, which would not update it.
-	Capped backend.CappedTypes `json:"capped,omitempty"`
+	// Limited is in every response, so that a mirror forgets it when it moves to an older upstream, which would not update it.
+	Limited backend.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
 	// Changed has a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.

@@ -115,8 +115,8 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || stale > 0 != req.Stale {
 			return at, err
 		}
-		newer, capped, err := s.settings(ctx, req, at)
-		if err != nil || newer != nil || len(req.Capped) > 0 && !maps.Equal(capped, req.Capped) {
+		newer, limited, err := s.settings(ctx, req, at)
+		if err != nil || newer != nil || len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) {
 			return at, err
 		}
 		select {
@@ -146,14 +146,14 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	if res.Stale, err = s.b.Stale(ctx, req.EventID); err != nil {
 		return SeatsResponse{}, err
 	}
-	if res.Settings, res.Capped, err = s.settings(ctx, req, at); err != nil {
+	if res.Settings, res.Limited, err = s.settings(ctx, req, at); err != nil {
 		return SeatsResponse{}, err
 	}
 	return res, nil
 }
 
-// settings returns the event's settings if the mirror wants them and lacks them, and the capped types that it is to have.
-func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.CappedTypes, error) {
+// settings returns the event's settings if the mirror wants them and lacks them, and the limited types that it is to have.
+func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.LimitedTypes, error) {
 	if req.Settings == nil || s.b.Settings == nil {
 		return nil, nil, nil
 	}
@@ -161,11 +161,11 @@ func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engin
 	case err != nil:
 		return nil, nil, err
 	case now.Newer(*req.Settings):
-		return &now, now.Capped, nil
+		return &now, now.Limited, nil
 	case now.Revision != *req.Settings || at.Version < req.Version: // this server is behind the mirror
-		return nil, req.Capped, nil
+		return nil, req.Limited, nil
 	default:
-		return nil, now.Capped, nil
+		return nil, now.Limited, nil
 	}
 }
 

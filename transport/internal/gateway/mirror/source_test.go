@@ -10,16 +10,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-func TestWhenCappedTypesEndALongPoll(t *testing.T) {
+func TestWhenLimitedTypesEndALongPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t)
 		at, revision := must(n.SeatVersion(bg, show)), must(n.EventRevision(bg, show))
-		onSale, soldOut := backend.CappedTypes{"early": engine.TypeOnSale}, backend.CappedTypes{"early": engine.TypeSoldOut}
+		onSale, soldOut := backend.LimitedTypes{"early": engine.TypeOnSale}, backend.LimitedTypes{"early": engine.TypeSoldOut}
 		n.b.Settings = func(context.Context, string, engine.EventRevision) (backend.Settings, error) {
-			return backend.Settings{Revision: revision, Capped: soldOut}, nil
+			return backend.Settings{Revision: revision, Limited: soldOut}, nil
 		}
 		for name, c := range map[string]struct {
-			has, gets     backend.CappedTypes
+			has, gets     backend.LimitedTypes
 			seatsAhead    uint64
 			settingsAhead uint32
 			waits         time.Duration
@@ -32,8 +32,8 @@ func TestWhenCappedTypesEndALongPoll(t *testing.T) {
 		} {
 			known, start := revision, time.Now()
 			known.SettingsVersion += c.settingsAhead
-			res := must(NewSeatSource(n.b, tick).Seats(bg, SeatsRequest{EventID: show, Epoch: at.Epoch, Version: at.Version + c.seatsAhead, Settings: &known, Capped: c.has, Wait: true}))
-			equal(t, name, res.Capped, c.gets)
+			res := must(NewSeatSource(n.b, tick).Seats(bg, SeatsRequest{EventID: show, Epoch: at.Epoch, Version: at.Version + c.seatsAhead, Settings: &known, Limited: c.has, Wait: true}))
+			equal(t, name, res.Limited, c.gets)
 			equal(t, name, time.Since(start), c.waits)
 		}
 	})

@@ -63,7 +63,7 @@ import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
  * @property {string} epoch
  * @property {number} settings_version
  * @property {boolean} [cancelled]
- * @property {Record<string, "upcoming"|"on_sale"|"sold_out"|"ended">} [capped_types]  the status of each ticket type that has a cap and is not reserved
+ * @property {Record<string, "upcoming"|"on_sale"|"sold_out"|"ended">} [limited_types]  the status of each ticket type that has dates or a cap, and is not reserved
  * @property {import('../usher.js').EventInfo} [event]  absent in the first message, and if the event is long or differs between callers
  * @property {number} [spread_seconds]  without `event`: if you lack this version, read the event at a random time within so many seconds
  *

@@ -7,7 +7,6 @@ import { feed } from '../event/feed.js';
 import { Mine } from '../event/mine.js';
 import { Seats } from '../event/seats.js';
 import { Settings } from '../event/settings.js';
-import { followTypeDates } from '../event/typedates.js';
 import { Visitor } from '../event/visitor.js';
 import { Confirming } from '../guests/confirming.js';
 import { Guest } from '../guests/guest.js';
@@ -297,7 +296,6 @@ export class Visit extends Topics {
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);
-    followTypeDates(this, () => this.#isLookedAt(), () => this.settings.ask());
     this.#changed();
     Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore(this.intent.claim))); // the request for a hold may need the admission
     return true;

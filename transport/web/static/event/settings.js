@@ -28,8 +28,8 @@ export class Settings {
   follow(live, wanted) {
     const { event, signal } = this.o;
     // Messages leave out reserved types, and those of an older gateway all types.
-    const unreported = ([name, info]) => info.tickets && !this.#lastMessage.capped_types?.[name];
-    const poll = () => (!this.#lastMessage || Object.entries(event.ticket_type_info ?? {}).some(unreported)) && wanted() && this.ask();
+    const unreported = (name) => !this.#lastMessage.limited_types?.[name];
+    const poll = () => (!this.#lastMessage || Object.keys(event.ticket_type_states ?? {}).some(unreported)) && wanted() && this.ask();
     const pollLater = () => later(async () => {
       await poll();
       pollLater();
@@ -81,7 +81,7 @@ export class Settings {
     let changed = newer;
     for (const name of Object.keys(states)) {
       // The last message wins over a read, because no further message would correct an outdated read.
-      const status = this.#lastMessage?.settings_version === now.settings_version && this.#lastMessage.capped_types?.[name];
+      const status = this.#lastMessage?.settings_version === now.settings_version && this.#lastMessage.limited_types?.[name];
       if (status && status !== states[name].status) states[name] = { status };
       changed ||= states[name].status !== event.ticket_type_states?.[name]?.status;
     }
