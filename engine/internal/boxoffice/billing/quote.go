@@ -1,7 +1,9 @@
 package billing
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
@@ -40,7 +42,7 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 		newTerms.HoldTerms = oldTerms.HoldTerms
 	}
 	if newTerms.Counter = next.Counter; atCounter { // staff choose the fees themselves
-		oldTerms.Counter = next.Counter
+		oldTerms.Counter = withWaivers(v, oldTerms.Counter, next.Counter)
 	}
 	oldSale, err := Compute(v.Event, hold.Seats, &oldTerms)
 	if err != nil {
@@ -54,6 +56,17 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 		}
 	}
 	return risen, err
+}
+
+// withWaivers returns the sale at the counter that waives what next does, and those of old's fees that the event no longer has. Both
+// may be nil, which at the counter means only that its fees were those of an online sale.
+func withWaivers(v txn.View, old, next *boxoffice.CounterSale) *boxoffice.CounterSale {
+	var none boxoffice.CounterSale
+	gone := slices.DeleteFunc(slices.Clone(cmp.Or(old, &none).Waived), func(name string) bool {
+		_, exists := v.Prices.Fees[name]
+		return exists
+	})
+	return &boxoffice.CounterSale{Waived: append(gone, cmp.Or(next, &none).Waived...)}
 }
 
 // Total returns the sum of a sale; zero if nothing costs anything.
