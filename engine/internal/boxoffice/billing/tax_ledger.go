@@ -32,9 +32,24 @@ func TaxedAccountOf(v txn.View, booking uint32) (*Account, error) {
 	}
 	a := &Account{trail: t, sources: make(taxSources)}
 	if a.build(v, booking); a.Ledger != nil {
+		a.shareKept()
 		a.sources.resolve(a.Ledger)
 	}
 	return a, nil
+}
+
+// shareKept makes the entries of kept money share the tax that its refunds have left. A ledger cancels the last such entries,
+// whichever money was refunded.
+func (a *Account) shareKept() {
+	if !a.trail.waived {
+		return
+	}
+	token := a.sources.token(a.trail.kept)
+	for i := range a.Ledger.Entries {
+		if e := &a.Ledger.Entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.Tax != nil {
+			e.Tax = token
+		}
+	}
 }
 
 // taxOfPayment returns the tokens of a payment, and of its entries that the journal lacks. Both are nil if it has no tax.

@@ -17,6 +17,7 @@ type trail struct {
 	open    pool // neither refunded nor kept
 	ending  pool // the part of open that the current change refunds or keeps
 	kept    pool
+	waived  bool // some kept money has been refunded
 
 	payments    map[uint32]pool   // of those that have tax
 	journaled   map[uint32][]pool // by payment: one for each refund and each kept amount
@@ -82,7 +83,7 @@ func trailOf(v txn.View, booking uint32) (trail, error) {
 		case r.Kind == shard.JournalKept:
 			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.keep(r.Amount))
 		case r.Kind == shard.JournalRefund && r.Reason == shard.RefundOfKept:
-			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.kept.take(r.Amount))
+			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.waive(r.Amount))
 		case r.Kind == shard.JournalRefund:
 			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.end(r.Amount, (*pool).take))
 		}
@@ -114,6 +115,13 @@ func (t *trail) pay(payment uint32, p pool) {
 func (t *trail) keep(amount int64) pool {
 	taken := t.end(amount, (*pool).takeFeesFirst)
 	t.kept.add(taken, 1)
+	return taken
+}
+
+// waive removes an amount from the kept money. What stays counts as fees first, as if only that had been kept.
+func (t *trail) waive(amount int64) (taken pool) {
+	stays := t.kept.takeFeesFirst(max(t.kept.gross()-amount, 0))
+	taken, t.kept, t.waived = t.kept, stays, true
 	return taken
 }
 
