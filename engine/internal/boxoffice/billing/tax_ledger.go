@@ -122,6 +122,7 @@ func (s taxSources) resolve(l *ledger.Ledger) {
 			entries = append(entries, e)
 		}
 	}
+	var replaced pool                   // the refunds that are cancelled
 	var left pool                       // the ledger's total so far
 	taxes := make([]pool, len(entries)) // of entries
 	reversalOf, lastOut := pairReversals(entries), -1
@@ -131,18 +132,22 @@ func (s taxSources) resolve(l *ledger.Ledger) {
 			taxes[j] = taxes[i]
 		} else if e.Type != ledger.ChargebackReversal {
 			taxes[i] = s[e.Tax].take(e.Amount)
-			left.add(taxes[i], e.Sign())
-		}
-	}
-	for i, e := range entries { // chargebacks take their share of what the refunds leave
-		if _, reversed := reversalOf[i]; e.Sign() < 0 && !reversed {
-			if lastOut = i; taxes[i].gross() < e.Amount {
-				taxes[i].add(left.take(e.Amount-taxes[i].gross()), 1)
+			if left.add(taxes[i], e.Sign()); e.Type == ledger.Refund && e.State == ledger.Cancelled {
+				replaced.add(taxes[i], 1)
 			}
 		}
 	}
-	if lastOut >= 0 && left.gross() == 0 { // a sale was voided, and only a later payment had to be refunded
-		taxes[lastOut].add(left, 1)
+	// Chargebacks take the tax of the refunds that they have replaced, and then their share of what is left.
+	rest := trail{open: left, ending: replaced}
+	for i, e := range entries {
+		if _, reversed := reversalOf[i]; e.Sign() < 0 && !reversed {
+			if lastOut = i; taxes[i].gross() < e.Amount {
+				taxes[i].add(rest.end(e.Amount-taxes[i].gross(), (*pool).take), 1)
+			}
+		}
+	}
+	if lastOut >= 0 && rest.open.gross() == 0 { // a sale was voided, and only a later payment had to be refunded
+		taxes[lastOut].add(rest.open, 1)
 	}
 	for i, e := range entries {
 		e.Tax = taxes[i].breakdown(e.Amount)
