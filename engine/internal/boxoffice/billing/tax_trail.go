@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
@@ -168,8 +169,39 @@ func TaxOfChange(v txn.View, booking uint32, note string, keep, refund int64) (*
 	if t.payments == nil || refund == 0 || err != nil {
 		return nil, err
 	}
-	if t.ending = change.times(-1); keep > 0 && t.charges.Taxed() { // money is kept from the first payment on
-		t.keep(keep)
+	payments, left := undisputedMoney(v, booking, keep+refund)
+	t.ending = change.times(-1)
+	// The log keeps money from the first payment on, and refunds from the last. Some payments of an imported booking have no tax.
+	draw := func(i int, amount *int64) (part int64, taxed bool) {
+		part = min(*amount, left[i])
+		*amount, left[i] = *amount-part, left[i]-part
+		_, taxed = t.payments[payments[i]]
+		return part, taxed && part > 0
 	}
-	return t.end(refund, (*pool).take).breakdown(refund), nil
+	for i := range payments {
+		if part, taxed := draw(i, &keep); taxed {
+			t.keep(part)
+		}
+	}
+	var refunded pool
+	for i, rest := len(payments)-1, refund; i >= 0; i-- {
+		if part, taxed := draw(i, &rest); taxed {
+			refunded.add(t.end(part, (*pool).take), 1)
+		}
+	}
+	return refunded.breakdown(refund), nil
+}
+
+// undisputedMoney returns the payments of a booking, and how much of each can be kept or refunded. A single one has all that is wanted.
+func undisputedMoney(v txn.View, booking uint32, wanted int64) (payments []uint32, left []int64) {
+	payments = append([]uint32{booking}, v.Seats().ExtraPayments(v.No, booking)...)
+	if len(payments) == 1 {
+		return payments, []int64{wanted}
+	}
+	for _, n := range payments {
+		var r Remaining
+		r.add(v, n, ledger.Sale)
+		left = append(left, r.ByProvider+r.ByHand)
+	}
+	return payments, left
 }
