@@ -46,7 +46,7 @@ func lineOfEntry(e ledger.Entry) (l line) {
 		l[chargedBack] = -e.Amount
 		return l
 	}
-	l[map[ledger.Type]int{ledger.Payment: paid, ledger.Refund: refunded, ledger.Kept: kept, ledger.Chargeback: chargedBack}[e.Type]] = e.Amount
+	l[map[ledger.Type]int{ledger.Payment: paid, ledger.TaxAdjustment: paid, ledger.Refund: refunded, ledger.Kept: kept, ledger.Chargeback: chargedBack}[e.Type]] = e.Amount
 	if e.State == ledger.Owed {
 		l[owed] = e.Amount
 	}
@@ -62,6 +62,7 @@ type item struct {
 // accounts are what the auditor expects of some events.
 type accounts struct {
 	lines map[item]line
+	taxes map[item]cost // of what is neither refunded nor charged back
 	// Of an item by ticket, the auditor knows the prices of the valid tickets. The item's other money may differ from these only by
 	// what the bookings have paid for no valid ticket (surplus), or have failed to pay (deficit).
 	prices           map[item]int64
@@ -70,12 +71,12 @@ type accounts struct {
 
 var (
 	byTicket  = []report.By{report.ByCategory, report.BySection, report.ByTicketType, report.ByChannel}
-	byBooking = []report.By{report.ByVoucher, report.ByPaymentMethod, report.BySeller, report.ByDay}
+	byBooking = []report.By{report.ByVoucher, report.ByPaymentMethod, report.BySeller, report.ByDay, report.ByTax}
 	newYork   = must(time.LoadLocation(zone))
 )
 
 func newAccounts() *accounts {
-	return &accounts{map[item]line{}, map[item]int64{}, map[string]int64{}, map[string]int64{}}
+	return &accounts{map[item]line{}, map[item]cost{}, map[item]int64{}, map[string]int64{}, map[string]int64{}}
 }
 
 // enter adds an event's share of a booking. currency is for a booking without a price.
@@ -83,6 +84,7 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 	var entries []ledger.Entry
 	if b.Ledger != nil {
 		currency, entries = b.Ledger.Currency, b.Ledger.Entries
+		flowsOf(b)
 	}
 	add := func(by report.By, key string, l line) {
 		k.lines[item{currency, by, key}] = k.lines[item{currency, by, key}].plus(l)
@@ -120,6 +122,10 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		if e.EventID == n.id {
 			w.seen[fmt.Sprint(e.Type, " ", e.Reason, " ", e.State)] = 1
 			addPayment(e.Method, e.Seller, e.At, lineOfEntry(e))
+			k.enterTax(currency, e, map[report.By]string{
+				"": "", report.ByEvent: n.id, report.ByVoucher: w.voucherOf(b.BookingID, n),
+				report.ByPaymentMethod: e.Method, report.BySeller: e.Seller, report.ByDay: e.At.In(newYork).Format(time.DateOnly),
+			})
 			whole = whole.plus(lineOfEntry(e))
 		}
 	}
@@ -148,11 +154,14 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 		if got, want := lineOf(sales.Total), k.lines[item{currency, "", ""}]; got != want {
 			return fmt.Errorf("the total in %s is %v, and the ledgers have %v", currency, got, want)
 		}
+		if err := k.compareTax(item{currency, "", ""}, sales.Total); err != nil {
+			return fmt.Errorf("the total in %s: %w", currency, err)
+		}
 		delete(unlisted, item{currency, "", ""})
 		var fees, discounts int64
 		for _, it := range sales.Items {
 			at := item{currency, r.By, it.Key}
-			if err := k.compareItem(w, at, it.Figures); err != nil {
+			if err := cmp.Or(k.compareItem(w, at, it.Figures), k.compareTax(at, it.Figures)); err != nil {
 				return fmt.Errorf("item %q in %s: %w", it.Key, currency, err)
 			}
 			delete(unlisted, at)
@@ -163,7 +172,7 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 		}
 	}
 	for at, l := range unlisted {
-		if (at.by == r.By || at.by == "") && l != (line{}) {
+		if (at.by == r.By || at.by == "") && (l != line{} || k.taxes[at] != cost{}) {
 			return fmt.Errorf("%v with %v is missing", at, l)
 		}
 	}
@@ -173,7 +182,11 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 
 func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 	got, want := lineOf(f), k.lines[at]
-	if f.Net.Amount != got[paid]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || slices.Min(got[:]) < 0 && at.by != report.ByDay {
+	if at.by == report.ByTax {
+		clear(got[:paid]) // only the sums of its counts are checked
+	}
+	negative := slices.Min(got[:]) < 0 && at.by != report.ByDay && at.by != report.ByTax
+	if f.Net.Amount != got[paid]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || negative {
 		return fmt.Errorf("it is %+v", f)
 	}
 	if !slices.Contains(byTicket, at.by) {
@@ -271,7 +284,7 @@ func (w *world) auditLedgers(k *accounts) error {
 	}); err != nil {
 		return err
 	}
-	for _, currency := range []string{"EUR", "USD", "CHF"} {
+	for _, currency := range []string{w.code, "USD", "CHF"} {
 		want := k.lines[item{currency, report.ByDay, today.Format(time.DateOnly)}]
 		if clear(want[:paid]); got[currency] != want {
 			return fmt.Errorf("today's ledgers have %v %s, want %v", got[currency], currency, want)

@@ -1,9 +1,10 @@
 // Package features tests the features of a box office together, through the public API of a real engine. It exports nothing.
 //
-// Each run opens a small theater for two nights, with limits, a waiting room, invitations, ticket rules and fees switched on at
-// random. Buyers and staff then take random steps. The model keeps its own record of every ticket and every cent, and computes
-// its own prices. It predicts whether a request is rejected, and why. It only leaves to the engine when a waiting party gets
-// an offer, and for which seats.
+// Each run opens a small theater for two nights, in a currency with 0, 2 or 3 decimals. Limits, a waiting room, invitations, ticket
+// rules, fees, taxes, and caps and dates of ticket types are switched on at random. Buyers and staff then take random steps. The
+// model keeps its own record of every ticket and every cent, and computes its own prices and taxes. It predicts whether a request
+// is rejected, and why. It only leaves to the engine when a waiting party gets an offer, and for which seats, and how the tax in a
+// part of an amount is rounded.
 //
 // After each step the bookings, their ledgers, the feed, the seat maps, the door lists and the providers' books must agree with
 // the model, every id that was ever issued must resolve, and the engine's own invariants must hold. Some steps retry an earlier

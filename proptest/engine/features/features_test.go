@@ -3,14 +3,14 @@ package features
 import (
 	"cmp"
 	"flag"
+	"slices"
 	"strconv"
 	"testing"
 	"testing/synctest"
 
-	"pgregory.net/rapid"
-
 	"github.com/usherhq/usher/proptest/internal/property"
 	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
+	"pgregory.net/rapid"
 )
 
 // A run needs an engine, so rapid makes a tenth of the runs that it makes for a simulation. The command line overrides this.
@@ -46,8 +46,9 @@ func TestFeaturesFromSeeds(t *testing.T) {
 // TestFeaturesWhileAnEventIsCancelled scans the tickets for one night before the cancellation of the other has reached it.
 func TestFeaturesWhileAnEventIsCancelled(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 2, 60, property.Once("event ends: two nights", "event owes: two nights"), inBubble(t, func(w *world) error {
+	property.Seeds(t, 2, 60, property.Once("event ends: import", "event ends: two nights", "event owes: two nights"), inBubble(t, func(w *world) error {
 		w.open()
+		w.importBooking()
 		for range 20 {
 			w.buy()
 		}
@@ -55,7 +56,32 @@ func TestFeaturesWhileAnEventIsCancelled(t *testing.T) {
 		w.cancelEvent(property.Pick(w, w.nights...))
 		w.verify()
 		w.payOut()
-		return w.Verify()
+		return w.Thaw()
+	}))
+}
+
+// TestTaxesFromSeeds changes a few holds and bookings again and again, while the rates and the fees change.
+func TestTaxesFromSeeds(t *testing.T) {
+	t.Parallel()
+	reach := property.Once(
+		"a move changes only the tax", "a surcharge lowers a tax", "taxed surcharge of an import", "move: chargeback", "move: kept money",
+		"change of hold: ended type", "smaller hold: old rates",
+	)
+	property.Seeds(t, 1, 60, reach, inWorld(t, func(w *world) error {
+		w.plainOdds, w.counterOdds = 4, 2
+		w.open()
+		for range 15 {
+			w.changeOutdatedHold()
+		}
+		for range 60 {
+			if slices.ContainsFunc(w.orders, func(o *order) bool { return len(o.terms) == 1 && o.with(valid) != nil }) {
+				w.pickStep(moneySteps).take(w)
+			} else {
+				property.Pick(w, w.buy, w.buy, w.buyAndDispute, w.buyAndDispute, w.importBooking)()
+			}
+			w.verify()
+		}
+		return nil
 	}))
 }
 
@@ -82,30 +108,49 @@ func reach() property.Tally {
 	cases := property.Once(
 		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits", "the second night cancels on a dispute",
 		"offline scan of a moved ticket", "ticket named by its type", "override", "category renamed while a party waits",
+		"import beyond a cap", "offer without its type",
 	)
 	for what, with := range map[string][]string{
-		"sale":              {"area", "table", "channel", "type", "voucher", "fees", "two nights", "waiting room", "offer"},
-		"cancel":            {"area", "type", "voucher", "fees", "import", "inside", "resale", "two methods", "kept money", "chargeback"},
-		"move":              {"area", "table", "channel", "type", "voucher", "fees", "import", "inside", "resale", "old prices"},
-		"type change":       {"area", "voucher", "fees", "inside"},
-		"give back":         {"area", "table", "type", "voucher", "import", "inside"},
-		"take back":         {"area", "type", "waiting room"},
-		"resold":            {"area", "voucher", "import"},
-		"reissue":           {"area", "inside", "two nights"},
-		"check-in":          {"area", "import", "two nights"},
-		"event ends":        {"import", "resale"},
-		"event owes":        {"import"},
-		"dispute":           {"two nights", "kept money"},
-		"refund kept":       {"two nights", "import"},
-		"correct tender":    {"two nights"},
-		"retry":             {"hold", "book", "cancel", "move", "give back", "take back", "reissue", "check-in", "import", "wait", "rejection"},
-		"no hold":           {"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over"},
-		"change of hold":    {"area", "table", "channel", "type", "voucher", "fees", "waiting room", "listed place"},
-		"no change of hold": {"taken", "table", "ticket rule", "limit", "prices", "two nights", "no admission"},
-		"smaller hold":      {"area", "type", "voucher", "fees", "old prices"},
+		"sale": {
+			"area", "table", "channel", "type", "voucher", "fees", "two nights", "waiting room", "offer",
+			"tax in EUR", "tax in JPY", "tax in KWD", "counter fees", "waiver", "skipped fee",
+		},
+		"cancel": {
+			"area", "type", "voucher", "fees", "import", "inside", "resale", "two methods", "kept money", "chargeback",
+			"old rates", "cap",
+		},
+		"move": {
+			"area", "table", "channel", "type", "voucher", "fees", "import", "inside", "resale", "old prices",
+			"old rates", "waiver", "skipped fee",
+		},
+		"type change":    {"area", "voucher", "fees", "inside", "tax", "cap", "ended type"},
+		"give back":      {"area", "table", "type", "voucher", "import", "inside", "cap"},
+		"take back":      {"area", "type", "waiting room"},
+		"resold":         {"area", "voucher", "import", "tax", "cap"},
+		"reissue":        {"area", "inside", "two nights"},
+		"check-in":       {"area", "import", "two nights"},
+		"event ends":     {"resale", "tax"},
+		"event owes":     {"import"},
+		"dispute":        {"two nights", "kept money", "tax"},
+		"refund kept":    {"two nights", "import", "tax"},
+		"correct tender": {"two nights"},
+		"retry":          {"hold", "book", "cancel", "move", "give back", "take back", "reissue", "check-in", "import", "wait", "rejection"},
+		"no hold": {
+			"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over",
+			"type sold_out", "too few of a type", "type upcoming", "type ended",
+		},
+		"change of hold": {
+			"area", "table", "channel", "type", "voucher", "fees", "waiting room", "listed place",
+			"counter fees", "waiver", "cap",
+		},
+		"no change of hold": {"taken", "table", "ticket rule", "limit", "prices", "two nights", "no admission", "type sold_out"},
+		"smaller hold":      {"area", "type", "voucher", "fees", "old prices", "waiver"},
 		"move to channel":   {"area", "voucher", "fees"},
 		"no give back":      {"ticket rule", "table", "inside"},
 		"no take back":      {"limit", "taken"},
+		"no move":           {"type sold_out", "type ended"},
+		"late sale":         {"old rates", "waiver", "two nights", "cap", "ended type"},
+		"no late sale":      {"type sold_out"},
 	} {
 		for _, other := range with {
 			cases[what+": "+other] = 1

@@ -21,7 +21,8 @@ type night struct {
 	offsale   time.Time
 	cancelled bool
 
-	onDispute payment.DisputeStatus // cancel_on_dispute
+	onDispute  payment.DisputeStatus // cancel_on_dispute
+	typeLimits map[string]typeLimit
 
 	tickets []*ticket // all that were ever held or imported
 	resale  []*ticket // those that are listed, in the order in which they are sold
@@ -93,6 +94,8 @@ type order struct {
 	imported  bool
 	cancelled bool
 	payments  []*charge
+	charged   cost  // the sum of the payments, and of the moves that have changed only the tax
+	keptFees  cost  // the fees in the money that is kept
 	paidOut   int64 // of the refunds that Usher cannot make itself
 }
 
@@ -100,6 +103,7 @@ type order struct {
 type terms struct {
 	prices  *priceList
 	voucher *voucher
+	desk
 }
 
 func (o *order) with(states ...ticketState) []*ticket { return where(o.tickets, is(states...)) }
@@ -116,6 +120,7 @@ type party struct {
 	kind                 string // the type of one of its tickets
 	voucher              *voucher
 	offer                *order
+	replaced             bool // its offer has replaced another, whose ticket types it may keep
 	leftAt               time.Time
 }
 
@@ -220,15 +225,27 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 	n := o.night()
 	bought := o.terms[n]
 	some := func(f func(*ticket) bool) bool { return slices.ContainsFunc(tickets, f) }
+	skips := slices.ContainsFunc(bought.prices.fees, func(f fee) bool { return f.skipFree && f.amount > 0 })
 	for feature, present := range map[string]bool{
-		"area":         some(func(t *ticket) bool { return t.place.isArea() }),
-		"table":        some(func(t *ticket) bool { return t.place.whole }),
-		"channel":      some(func(t *ticket) bool { return t.place.channel != "" }),
-		"type":         some(func(t *ticket) bool { return t.kind != "" }),
-		"inside":       slices.ContainsFunc(o.tickets, isInside),
-		"resale":       len(o.with(listed)) > 0,
-		"voucher":      bought.voucher != nil,
-		"fees":         bought.prices.ticketFee+bought.prices.percentFee > 0,
+		"area":             some(func(t *ticket) bool { return t.place.isArea() }),
+		"table":            some(func(t *ticket) bool { return t.place.whole }),
+		"channel":          some(func(t *ticket) bool { return t.place.channel != "" }),
+		"type":             some(func(t *ticket) bool { return t.kind != "" }),
+		"inside":           slices.ContainsFunc(o.tickets, isInside),
+		"resale":           len(o.with(listed)) > 0,
+		"voucher":          bought.voucher != nil,
+		"fees":             len(bought.prices.fees) > 0,
+		"tax":              o.isTaxed(),
+		"tax in " + w.code: o.isTaxed(),
+		"old rates":        o.isTaxed() && !slices.Equal(bought.prices.taxes, n.prices.taxes),
+		"counter fees":     bought.counter && slices.ContainsFunc(bought.prices.fees, func(f fee) bool { return f.only != "" }),
+		"waiver":           len(bought.waived) > 0,
+		"skipped fee":      !o.imported && skips && some(func(t *ticket) bool { return t.price == t.off }),
+		"cap":              some(func(t *ticket) bool { return t.night.typeLimits[t.kind].tickets > 0 }),
+		"ended type": some(func(t *ticket) bool {
+			until := t.night.typeLimits[t.kind].until
+			return !until.IsZero() && w.isPast(until)
+		}),
 		"old prices":   bought.prices != n.prices,
 		"import":       o.imported,
 		"two nights":   len(o.terms) > 1,
@@ -238,8 +255,12 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"waiting room": n.room != nil,
 		"offer":        slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
 	} {
-		if present {
-			w.seen[step+": "+feature]++
-		}
+		w.sawIf(present, step+": "+feature)
+	}
+}
+
+func (w *world) sawIf(present bool, what string) {
+	if present {
+		w.seen[what]++
 	}
 }

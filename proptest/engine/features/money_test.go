@@ -127,7 +127,7 @@ func (w *world) tender(amount int64) tender {
 	switch {
 	case amount > 0 && property.OneIn(w, 3):
 		if method := w.inTurn(external, cash, card); method != external {
-			return tender{method: method, options: fmt.Appendf(nil, `{"method":%q,"amount":{"amount":%d,"currency":"EUR"}}`, method, amount)}
+			return tender{method: method, options: fmt.Appendf(nil, `{"method":%q,"amount":{"amount":%d,"currency":%q}}`, method, amount, w.code)}
 		}
 		return w.prepaid(amount)
 	case amount > 0 && property.OneIn(w, 12):
@@ -138,16 +138,32 @@ func (w *world) tender(amount int64) tender {
 
 // prepaid is money that the shop has taken. It names the amount, so the engine rejects any other price.
 func (w *world) prepaid(amount int64) tender {
-	const form = `{"method":"external","reference":"%s","amount":{"amount":%d,"currency":"EUR"}}`
-	return tender{method: external, options: fmt.Appendf(nil, form, w.unique("receipt"), amount)}
+	const form = `{"method":"external","reference":"%s","amount":{"amount":%d,"currency":%q}}`
+	return tender{method: external, options: fmt.Appendf(nil, form, w.unique("receipt"), amount, w.code)}
 }
 
 // bank is the sandbox with books of its own. It outlives the engines of a run.
 type bank struct {
 	*payment.Sandbox
-	down     atomic.Bool // it fails all refunds
-	mu       sync.Mutex
-	payments map[string]payment.Payment // those that were captured, by id
+	down      atomic.Bool // it fails all refunds
+	redirects atomic.Bool // it shows payments as waiting for their buyers
+	mu        sync.Mutex
+	payments  map[string]payment.Payment // those that were captured, by id
+}
+
+func (b *bank) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	return b.show(b.Sandbox.Authorize(ctx, c))
+}
+
+func (b *bank) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	return b.show(b.Sandbox.Lookup(ctx, c))
+}
+
+func (b *bank) show(p payment.Payment, err error) (payment.Payment, error) {
+	if b.redirects.Load() && p.Status == payment.Authorized {
+		p.Status, p.Redirect, p.Next = payment.Pending, true, []byte(`{"type":"redirect"}`)
+	}
+	return p, err
 }
 
 func (b *bank) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {

@@ -15,24 +15,51 @@ const (
 	senior = "senior"
 )
 
-// priceList is a version of a night's prices. All amounts in this package are in cents.
+// kinds include the base type.
+var kinds = []string{"", child, senior}
+
+// priceList is a version of a night's prices. All amounts in this package are in minor units.
 type priceList struct {
-	usual                 map[string]int64 // by category
-	ticketFee, bookingFee int64
-	percentFee            int64 // per ticket
-	percentPerBooking     int64
+	currency
+	usual     map[string]int64 // by category
+	fees      []fee
+	taxes     taxes
+	typeTaxes map[string]taxes
 }
 
-func randomPrices(d property.Dice) *priceList {
-	l := &priceList{usual: make(map[string]int64)}
+func (w *world) randomPrices() *priceList {
+	l := &priceList{currency: w.currency, usual: make(map[string]int64), taxes: taxes{}, typeTaxes: make(map[string]taxes)}
 	for _, category := range categories {
-		l.usual[category] = property.Pick[int64](d, 2000, 4000, 10000, 3333)
+		l.usual[category] = property.Pick(w, 2000, 4000, 10000, w.divide(3333, 1))
 	}
-	if property.OneIn(d, 2) {
-		l.ticketFee, l.bookingFee, l.percentFee = property.Pick[int64](d, 150, 0), property.Pick[int64](d, 250, 0), property.Pick[int64](d, 0, 7)
-		l.percentPerBooking = property.Pick[int64](d, 0, 0, 3)
+	if w.Roll(w.plainOdds) > 0 {
+		l.fees = randomFees(w)
+	}
+	if w.Roll(w.plainOdds) == 0 {
+		return l
+	}
+	own := func() taxes { return property.Pick(w, nil, property.Pick(w, taxChoices...)) }
+	l.taxes = property.Pick(w, taxChoices...)
+	for i := range l.fees {
+		l.fees[i].taxes = own()
+	}
+	for _, kind := range kinds {
+		l.typeTaxes[kind] = own()
 	}
 	return l
+}
+
+func (l *priceList) isTaxed() bool {
+	return len(l.taxes) > 0 || slices.ContainsFunc(l.fees, func(f fee) bool { return len(f.taxes) > 0 }) ||
+		slices.ContainsFunc(kinds, func(kind string) bool { return len(l.typeTaxes[kind]) > 0 })
+}
+
+// line returns what a ticket or a fee costs, which may have taxes of its own.
+func (l *priceList) line(price int64, own taxes) cost {
+	if own == nil {
+		own = l.taxes
+	}
+	return l.charge(price, own)
 }
 
 // of returns the price of a ticket before fees and discounts.
@@ -57,42 +84,20 @@ func (l *priceList) general(t *ticket) int64 {
 // apply writes the list into an event's settings.
 func (l *priceList) apply(s *engine.EventSpec, called names) {
 	s.Prices, s.Fees = make(map[string]engine.Money), make(map[string]engine.Fee)
-	s.TicketTypes = map[string]map[string]engine.Money{child: {}, senior: {called.of("stalls"): euros(1500)}}
-	s.ChannelPrices = map[string]engine.ChannelPrices{fanClub: {Prices: map[string]engine.Money{called.of("stalls"): euros(1800)}}}
+	s.TicketTypes = map[string]map[string]engine.Money{child: {}, senior: {called.of("stalls"): l.money(1500)}}
+	s.ChannelPrices = map[string]engine.ChannelPrices{fanClub: {Prices: map[string]engine.Money{called.of("stalls"): l.money(1800)}}}
 	for category, amount := range l.usual {
-		s.Prices[called.of(category)], s.TicketTypes[child][called.of(category)] = euros(amount), euros(500)
+		s.Prices[called.of(category)], s.TicketTypes[child][called.of(category)] = l.money(amount), l.money(500)
 	}
-	if l.ticketFee > 0 {
-		s.Fees["printing"] = engine.Fee{Per: engine.PerTicket, Amount: new(euros(l.ticketFee))}
+	for _, f := range l.fees {
+		s.Fees[f.name] = f.setting(l.currency)
 	}
-	if l.percentFee > 0 {
-		s.Fees["service"] = engine.Fee{Per: engine.PerTicket, Percent: engine.Percent(100 * l.percentFee)}
-	}
-	if l.percentPerBooking > 0 {
-		s.Fees["insurance"] = engine.Fee{Per: engine.PerBooking, Percent: engine.Percent(100 * l.percentPerBooking)}
-	}
-	if l.bookingFee > 0 {
-		s.Fees["postage"] = engine.Fee{Per: engine.PerBooking, Amount: new(euros(l.bookingFee))}
-	}
-}
-
-// withFees returns what a ticket costs with this price after its discount.
-func (l *priceList) withFees(price int64) int64 {
-	return price + l.ticketFee + percent(price, l.percentFee)
-}
-
-// bookingFees returns the fees that belong to none of the tickets.
-func (l *priceList) bookingFees(tickets []*ticket) int64 {
-	sum := int64(0)
-	for _, t := range tickets {
-		sum += t.price - t.off
-	}
-	return l.bookingFee + percent(sum, l.percentPerBooking)
+	s.Taxes = *l.taxes.setting()
 }
 
 // shares returns each ticket's share of a voucher, which may be nil. They are in proportion to the prices, and the cents that
 // rounding leaves go to later places of the hall.
-func shares(tickets []*ticket, v *voucher) map[*ticket]int64 {
+func (c currency) shares(tickets []*ticket, v *voucher) map[*ticket]int64 {
 	var sum, before, shared int64
 	for _, t := range tickets {
 		sum += t.price
@@ -100,7 +105,7 @@ func shares(tickets []*ticket, v *voucher) map[*ticket]int64 {
 	each := make(map[*ticket]int64)
 	for _, t := range inHallOrder(tickets) {
 		before += t.price
-		each[t] = before*v.off(sum)/sum - shared
+		each[t] = before*v.off(sum, c)/sum/c.step*c.step - shared
 		shared += each[t]
 	}
 	return each
@@ -131,28 +136,21 @@ var vouchers = []*voucher{
 }
 
 // off returns the discount on a sum. v may be nil.
-func (v *voucher) off(sum int64) int64 {
+func (v *voucher) off(sum int64, c currency) int64 {
 	if v == nil {
 		return 0
 	}
-	return min(v.amount, sum) + percent(sum, v.percent)
+	return min(v.amount, sum) + c.divide(sum*v.percent, 100)
 }
 
-func (v *voucher) setting() engine.Voucher {
+func (v *voucher) setting(c currency) engine.Voucher {
 	s := engine.Voucher{Percent: engine.Percent(100 * v.percent), Uses: v.uses, Tickets: v.tickets, TicketsPerUse: v.perUse}
-	if !v.until.IsZero() {
-		s.ValidUntil = v.until.Format(time.RFC3339)
-	}
+	s.ValidUntil = timeSetting(v.until)
 	if v.amount > 0 {
-		s.Amount = new(euros(v.amount))
+		s.Amount = new(c.money(v.amount))
 	}
 	return s
 }
-
-// percent rounds half up.
-func percent(amount, n int64) int64 { return (amount*n + 50) / 100 }
-
-func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 
 // cents returns 0 for nil.
 func cents(m *engine.Money) int64 {

@@ -32,7 +32,7 @@ func TestReportsFromSeeds(t *testing.T) {
 			w.open()
 		}
 		w.playAudited(where(steps, func(s step) bool { return s.name != "reopen" }), w.catchUp)
-		w.addNight("2030-05-22", "EUR")
+		w.addNight("2030-05-22", w.code)
 		w.addNight("2030-05-23", property.Pick(w, "USD", ""))
 		w.playAudited(unpredictedSteps, func() { enginetest.Drain(w.t, w.e) })
 		return nil
@@ -41,12 +41,8 @@ func TestReportsFromSeeds(t *testing.T) {
 
 // playAudited takes random steps, and calls settle after each.
 func (w *world) playAudited(from []step, settle func()) {
-	var weighted []step
-	for _, s := range from {
-		weighted = append(weighted, slices.Repeat([]step{s}, s.weight)...)
-	}
 	for left := 50; left > 0; left-- {
-		property.Pick(w, weighted...).take(w)
+		w.pickStep(from).take(w)
 		if settle(); left == 1 || property.OneIn(w, 3) {
 			check(w.audit(nil))
 		}
@@ -61,7 +57,7 @@ func (w *world) openLarge() {
 	for i := range items {
 		items[i] = engine.ImportItem{
 			EventID: w.nights[0].id, HolderID: w.unique("guest"), Areas: []engine.AreaRequest{{AreaID: "field", Quantity: 1}},
-			Amount: new(euros(int64(1000 + i))), OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")},
+			Amount: new(w.money(int64(1000 + i))), OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")},
 		}
 	}
 	for part := range slices.Chunk(items, engine.MaxImport) {

@@ -17,6 +17,8 @@ type reason struct {
 	err  error
 }
 
+func (r reason) String() string { return fmt.Sprintf("%s (%v)", r.name, r.err) }
+
 type reasons []reason
 
 func (r *reasons) add(applies bool, name string, err error) {
@@ -36,7 +38,12 @@ func (w *world) expect(what string, err error, why reasons) bool {
 		return true
 	}
 	_, invalid := errors.AsType[*engine.InvalidError](err)
-	i := slices.IndexFunc(why, func(r reason) bool { return errors.Is(err, r.err) || invalid && r.err == errInvalid })
+	i := slices.IndexFunc(why, func(r reason) bool {
+		if want, ok := r.err.(*engine.TicketTypeError); ok { // its text has all its fields
+			return errors.Is(err, want.Unwrap()) && err.Error() == want.Error()
+		}
+		return errors.Is(err, r.err) || invalid && r.err == errInvalid
+	})
 	need(i >= 0, "%s returns %v, but must be rejected for one of %v", what, err, why)
 	w.seen["no "+what+": "+why[i].name]++
 	return false

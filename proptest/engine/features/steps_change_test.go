@@ -1,19 +1,21 @@
 package features
 
 import (
+	"context"
 	"slices"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
 // quote asks for the price of a claim for one night, which the engine is about to grant.
-func (w *world) quote(o *order, r *engine.HoldRequest) {
-	q := must(w.e.Quote(buyer(o.holder), engine.QuoteRequest{
+func (w *world) quote(by context.Context, o *order, r *engine.HoldRequest) {
+	q := must(w.e.Quote(by, engine.QuoteRequest{
 		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Tickets: r.Tickets, Voucher: r.Voucher, ChannelKey: r.ChannelKey,
-		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken,
+		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees,
 	}))
-	same(q.Amount.Amount, o.due(), "the quote for", r.SeatIDs, r.Areas)
+	verifyPrice(o, q.Amount.Amount, q.Price, "a quote")
 }
 
 // changeHold gives a hold other places, ticket types or another voucher. Mostly it makes the hold first, since few are left unpaid.
@@ -31,6 +33,10 @@ func (w *world) changeHold() {
 		w.changeSettings()
 	case 2:
 		w.raiseBookingFee(old.night())
+	case 3:
+		w.changeTypeLimit()
+	case 4:
+		w.chargeFeesEverywhere(old.night())
 	}
 	var admission engine.Place
 	if !property.OneIn(w, 5) {
@@ -46,6 +52,28 @@ func (w *world) changeHold() {
 	if o := w.orders[len(w.orders)-1]; isHeld(o) && property.OneIn(w, 2) {
 		w.book(o)
 	}
+}
+
+// changeOutdatedHold makes a hold, changes the settings that it depends on, changes the hold, and releases it.
+func (w *world) changeOutdatedHold() {
+	o := w.hold()
+	if o == nil {
+		return
+	}
+	n := o.night()
+	if property.OneIn(w, 4) {
+		n.typeLimits[property.Pick(w, child, senior)] = typeLimit{until: w.clock.Now().Truncate(time.Second)}
+	}
+	if property.OneIn(w, 4) {
+		n.prices = w.randomPrices()
+	}
+	w.chargeFeesEverywhere(n)
+	w.replaceHold(o, "")
+	w.release(w.orders[len(w.orders)-1])
+	w.catchUp()
+	clear(n.typeLimits)
+	n.prices = w.randomPrices()
+	w.sendSettings(n)
 }
 
 // replaceHold sends the change of a hold. If it succeeds, the model has a new order in place of the old one.
@@ -70,11 +98,16 @@ func (w *world) replaceHold(old *order, admission string) {
 	added := where(tickets, func(t *ticket) bool { return after[t.place] > before[t.place] })
 	offered, _ := pick(w, where(n.parties, func(p *party) bool { return p.offer == old }))
 
-	by, atCounter := buyer(old.holder), property.OneIn(w, 4)
+	by, atCounter := buyer(old.holder), property.OneIn(w, 4) != old.terms[n].counter
+	sameWaivers := true
 	if r.AtCounter = atCounter || property.OneIn(w, 2); atCounter { // it does nothing for a buyer
 		by, r.AdmissionToken = staff, ""
+		if bought.desk = (desk{true, where(old.terms[n].waived, n.prices.hasFee)}); property.OneIn(w, 3) {
+			r.WaiveFees = new(w.pickWaivers(n))
+			sameWaivers, bought.waived = slices.Equal(*r.WaiveFees, bought.waived), *r.WaiveFees
+		}
 	}
-	shrinks := !r.Reprice && bought.voucher == old.terms[n].voucher && isPartOf(tickets, has)
+	shrinks := !r.Reprice && sameWaivers && bought.voucher == old.terms[n].voucher && isPartOf(tickets, has)
 
 	var why reasons
 	if !shrinks || n.cancelled {
@@ -85,7 +118,7 @@ func (w *world) replaceHold(old *order, admission string) {
 		why.add(!atCounter && n.childrenAlone(tickets) > n.childrenAlone(has), "ticket rule", engine.ErrTicketsMissing)
 	} else {
 		why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
-		why.add(!r.Reprice && hasRisen(old, n, bought.voucher), "prices", engine.ErrPricesChanged)
+		why.add(!r.Reprice && hasRisen(old, n, bought), "prices", engine.ErrPricesChanged)
 	}
 	why.add(len(old.terms) > 1, "two nights", engine.ErrNotChangeable)
 	why.add(offered != nil && (len(added) > 0 || len(tickets) != len(has)), "offer", engine.ErrNotChangeable)
@@ -99,6 +132,7 @@ func (w *world) replaceHold(old *order, admission string) {
 		r.ChannelKey = property.Pick(w, fanClubKey, fanClubKey, "")
 		why.add(r.ChannelKey == "" && !(atCounter && slices.ContainsFunc(has, isInChannel)), "channel", engine.ErrSeatsUnavailable)
 	}
+	why = append(why, n.unavailable(tickets, has, w.clock.Now())...)
 	expires := old.expires
 	old.endHold(engine.HoldReleased, w.clock.Now()) // so that its use of the voucher does not count
 	if !shrinks {
@@ -164,19 +198,24 @@ func (w *world) changedTickets(o *order, n *night, has []*ticket) (tickets []*ti
 }
 
 // hasRisen reports whether a hold's tickets for a night, or any one of them, cost more at its current prices. The voucher counts if it stays.
-func hasRisen(o *order, n *night, next *voucher) bool {
-	if next != o.terms[n].voucher {
-		next = nil
+// The fees that staff choose at the counter are no rise.
+func hasRisen(o *order, n *night, next terms) bool {
+	old := o.terms[n]
+	if next.voucher != old.voucher {
+		next.voucher, old.voucher = nil, nil
 	}
-	at := func(prices *priceList) *order {
+	if next.counter {
+		old.desk = desk{true, append(without(old.waived, where(old.waived, n.prices.hasFee)), next.waived...)}
+	}
+	at := func(bought terms) *order {
 		var copies []*ticket
 		for _, t := range where(o.tickets, func(t *ticket) bool { return t.night == n }) {
 			copies = append(copies, new(*t))
 		}
 		priced := &order{terms: make(map[*night]terms)}
-		priced.add(n, terms{prices, next}, copies)
+		priced.add(n, bought, copies)
 		return priced
 	}
-	was, is := at(o.terms[n].prices), at(n.prices)
+	was, is := at(old), at(next)
 	return is.due() > was.due() || !slices.EqualFunc(is.tickets, was.tickets, func(now, then *ticket) bool { return now.amount <= then.amount })
 }

@@ -31,23 +31,36 @@ func (w *world) changeSettings() {
 	case 1:
 		n.childRule = !n.childRule
 	default:
-		n.prices = randomPrices(w)
+		n.prices = w.randomPrices()
 	}
 	w.sendSettings(n)
 }
 
 // raiseBookingFee makes orders more expensive, but none of their tickets. Random prices almost never do that.
 func (w *world) raiseBookingFee(n *night) {
-	if n.cancelled {
+	if n.cancelled || len(n.prices.fees) > 2*len(feeChoices) {
 		return
 	}
 	n.prices = new(*n.prices) // orders keep the list of their sale
-	n.prices.bookingFee += 50
+	n.prices.fees = append(slices.Clone(n.prices.fees), fee{name: w.unique("handling"), per: engine.PerBooking, amount: 50})
+	w.sendSettings(n)
+}
+
+// chargeFeesEverywhere changes nothing but where the fees apply.
+func (w *world) chargeFeesEverywhere(n *night) {
+	if n.cancelled {
+		return
+	}
+	n.prices = new(*n.prices)
+	n.prices.fees = slices.Clone(n.prices.fees)
+	for i := range n.prices.fees {
+		n.prices.fees[i].only = ""
+	}
 	w.sendSettings(n)
 }
 
 func (w *world) sendSettings(n *night) {
-	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v", n.id, n.limit, n.childRule, *n.prices))
+	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v, types %v", n.id, n.limit, n.childRule, *n.prices, n.typeLimits))
 	w.changeEvent(n, n.apply)
 }
 

@@ -1,7 +1,7 @@
 package features
 
 import (
-	"fmt"
+	"encoding/json"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -20,7 +20,7 @@ func (w *world) keep(r *engine.CancelRequest, most int64) int64 {
 		r.KeepAll = true
 		return most
 	}
-	r.Keep = new(euros(min(most, 700)))
+	r.Keep = new(w.money(min(most, property.Pick[int64](w, 700, 100))))
 	return r.Keep.Amount
 }
 
@@ -44,7 +44,7 @@ func (w *world) cancelTickets() {
 	if !r.Override {
 		why = splitTables(before, after)
 	}
-	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
+	b, ok := w.sendCancel(o, r, tickets, kept, why)
 	if !ok {
 		return
 	}
@@ -62,8 +62,9 @@ func (w *world) cancelBooking() {
 		return
 	}
 	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
-	o.keep(w.keep(&r, o.refundable()))
-	send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, nil)
+	kept := w.keep(&r, o.refundable())
+	w.sendCancel(o, r, o.with(valid, listed), kept, nil)
+	o.keep(kept)
 	w.saw("cancel", o, o.with(valid)...)
 	o.cancel()
 }
@@ -90,10 +91,22 @@ func (w *world) dispute() {
 			candidates = rare
 		}
 	}
-	o, ok := pick(w, candidates)
-	if !ok {
-		return
+	if o, ok := pick(w, candidates); ok {
+		w.recordDispute(o, status)
 	}
+}
+
+// buyAndDispute makes a booking whose later changes all meet a chargeback.
+func (w *world) buyAndDispute() {
+	if o := w.hold(); o != nil {
+		if w.book(o); o.total(sandbox).paid > 0 {
+			w.catchUp()
+			w.recordDispute(o, payment.DisputeOpen)
+		}
+	}
+}
+
+func (w *world) recordDispute(o *order, status payment.DisputeStatus) {
 	r := ledger.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
 	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
 	w.saw("dispute", o)
@@ -118,9 +131,14 @@ func (w *world) refundKept() {
 	r, left := ledger.KeptRefund{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, o.kept()
 	if property.OneIn(w, 2) {
 		left = min(left, 300)
-		r.Amount = new(euros(left))
+		r.Amount = new(w.money(left))
 	}
-	send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
+	before, stays := w.flows(o).kept, o.kept()-left
+	b, _ := send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
+	if len(o.terms) == 1 && !o.imported && o.payments[0].dispute == "" {
+		near(flowsOf(&b).kept, before.keeping(stays, o.keptFees), "what stays kept of", o.bookingID)
+		o.keptFees = o.keptFees.share(min(stays, o.keptFees.gross))
+	}
 	w.saw("refund kept", o)
 	for _, c := range slices.Backward(o.payments) {
 		if part := min(left, c.kept); !c.isChargedBack() {
@@ -147,7 +165,7 @@ func changesNoFigure(take func(*world)) func(*world) {
 	return func(w *world) {
 		figures := func() (text string) {
 			for _, by := range byTicket {
-				text += fmt.Sprintln(must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))
+				text += string(must(json.Marshal(must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))))
 			}
 			return text
 		}

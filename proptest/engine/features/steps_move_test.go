@@ -21,9 +21,9 @@ func (w *world) move() {
 	if len(tickets) == 0 {
 		return
 	}
-	fees := o.reprice(next)
+	o.reprice(next)
 	before, after := o.with(valid), where(next, is(valid))
-	difference := amountOf(after) - amountOf(before) + fees
+	difference := amountOf(after) - amountOf(before) + o.bookingFees(next).gross - o.bookingFees(o.tickets).gross
 	var why reasons
 	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
 	why.add(n.lacks(after, before), "taken", engine.ErrSeatsUnavailable)
@@ -32,8 +32,10 @@ func (w *world) move() {
 		r.Channel = property.Pick(w, fanClub, fanClub, "")
 		why.add(r.Channel == "" && !leaves, "channel", engine.ErrSeatsUnavailable)
 	}
-	if !r.Override {
-		why = append(why, splitTables(before, after)...)
+	if r.Override {
+		why = append(why, n.unavailable(after, before, anyTime)...)
+	} else {
+		why = slices.Concat(why, splitTables(before, after), n.unavailable(after, before, w.clock.Now()))
 	}
 	pay := w.tender(difference)
 	if difference > 0 && why != nil && !property.OneIn(w, 4) {
@@ -45,9 +47,17 @@ func (w *world) move() {
 		r.PaymentMethod, r.PaymentOptions, r.Seller = pay.method, pay.options, w.inTurn(sellers...)
 		why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	}
+	was, oldCost := w.flows(o), o.cost()
+	preview, err := w.e.PreviewMove(staff, r)
 	b, ok := send(staff, w, "move", (*engine.Engine).MoveBooking, r, why)
 	if !ok {
 		return
+	}
+	verifyPreview(o, must(preview, err), was, flowsOf(&b))
+	if o.imported && difference > 0 {
+		surcharge := costOf(preview.Tax, difference)
+		w.verifySurcharge(o, next, surcharge)
+		o.charged = o.charged.plus(surcharge)
 	}
 	broken := n.broken(before, after)
 	if len(r.Seats) > 0 {
@@ -61,6 +71,11 @@ func (w *world) move() {
 	}
 	for i, t := range o.tickets {
 		*t = *next[i]
+	}
+	if more := o.cost().minus(oldCost); !o.imported && difference >= 0 {
+		o.charged = o.charged.plus(more)
+		w.sawIf(difference == 0 && more != cost{}, "a move changes only the tax")
+		w.sawIf(difference > 0 && slices.Min(more.tax[:]) < 0, "a surcharge lowers a tax")
 	}
 	w.issue(tickets, &b, false)
 	o.refund(max(-difference, 0))
@@ -100,9 +115,9 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 	return next, changed
 }
 
-// reprice gives the changed ones in the next version of an order's tickets what they would cost today, with the fees and the voucher
-// of the sale, and returns by how much the fees per booking rise. Tickets that have ended keep their share of the voucher.
-func (o *order) reprice(next []*ticket) (fees int64) {
+// reprice gives the changed ones in the next version of an order's tickets what they would cost today, with the fees, the taxes and
+// the voucher of the sale. Tickets that have ended keep their share of the voucher.
+func (o *order) reprice(next []*ticket) {
 	today, sale := o.night().prices, o.terms[o.night()]
 	var repriced []*ticket
 	for i, old := range o.tickets {
@@ -110,17 +125,18 @@ func (o *order) reprice(next []*ticket) (fees int64) {
 		enters := takesChannelSeat(o.with(valid), next[i:i+1])
 		joined := old.place.channel != "" && old.channel == ""
 		if today.of(t) == today.of(old) || !enters && !joined && t.kind == old.kind && today.general(t) == today.general(old) {
+			t.amount = t.cost().gross // another type may have other taxes
 			continue
 		}
 		if o.imported {
-			t.off = max(t.off, today.withFees(today.of(old))-old.amount)
-			t.amount = max(today.withFees(today.of(t))-t.off, 0)
+			t.off = max(t.off, terms{prices: today}.withFees(today.of(old), old.kind).gross-old.amount)
+			t.amount = max(terms{prices: today}.withFees(today.of(t), t.kind).gross-t.off, 0)
 			continue
 		}
 		t.price, repriced = today.of(t), append(repriced, t)
 	}
 	if len(repriced) == 0 {
-		return 0
+		return
 	}
 	v := sale.voucher
 	if v != nil && v.amount > 0 {
@@ -129,11 +145,10 @@ func (o *order) reprice(next []*ticket) (fees int64) {
 			v.amount -= t.off
 		}
 	}
-	each := shares(where(next, is(valid)), v)
+	each := today.shares(where(next, is(valid)), v)
 	for _, t := range repriced {
-		t.off, t.amount = each[t], sale.prices.withFees(t.price-each[t])
+		t.off, t.amount = each[t], sale.withFees(t.price-each[t], t.kind).gross
 	}
-	return sale.prices.bookingFees(next) - sale.prices.bookingFees(o.tickets)
 }
 
 // takesChannelSeat reports whether a move takes a seat that is not on general sale.

@@ -108,20 +108,24 @@ func (w *world) hold() *order {
 	}
 	admission := w.admit(nights[0], o.holder)
 	r := engine.HoldRequest{HolderID: o.holder, AdmissionToken: admission.AdmissionToken, IdempotencyKey: w.unique("key")}
+	by := buyer(o.holder)
+	if property.OneIn(w, w.counterOdds) {
+		by, r.AdmissionToken, r.AtCounter, r.WaiveFees = staff, "", true, w.pickWaivers(nights[0])
+	}
 	var why reasons
 	for _, n := range nights {
-		item, against := w.claim(o, n)
+		item, against := w.claim(o, n, desk{r.AtCounter, r.WaiveFees})
 		r.Items, why = append(r.Items, item), append(why, against...)
-		why.add(n.room != nil && r.AdmissionToken == "", "no admission", engine.ErrAdmissionRequired)
+		why.add(n.room != nil && r.AdmissionToken == "" && !r.AtCounter, "no admission", engine.ErrAdmissionRequired)
 	}
 	if len(nights) == 1 {
 		it := r.Items[0]
 		r.Items, r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nil, it.EventID, it.SeatIDs, it.Areas, it.Tickets, it.Voucher, it.ChannelKey
 		if len(why) == 0 {
-			w.quote(o, &r)
+			w.quote(by, o, &r)
 		}
 	}
-	h, ok := send(buyer(o.holder), w, "hold", (*engine.Engine).Hold, r, why)
+	h, ok := send(by, w, "hold", (*engine.Engine).Hold, r, why)
 	if ok {
 		w.noteHold(o, &h)
 	}
@@ -136,11 +140,11 @@ func (w *world) hold() *order {
 }
 
 // claim adds tickets for a night to an order. It returns their part of the request, and the reasons against it.
-func (w *world) claim(o *order, n *night) (engine.ItemRequest, reasons) {
-	tickets, bought := w.wish(o, n), terms{prices: n.prices}
+func (w *world) claim(o *order, n *night, at desk) (engine.ItemRequest, reasons) {
+	tickets, bought := w.wish(o, n), terms{prices: n.prices, desk: at}
 	item := engine.ItemRequest{EventID: n.id, Tickets: typesOf(tickets)}
 	item.SeatIDs, item.Areas = n.layout.request(tickets)
-	why := append(w.closed(n), n.limits(o.holder, len(tickets))...)
+	why := slices.Concat(w.closed(n), n.limits(o.holder, len(tickets)), n.unavailable(tickets, nil, w.clock.Now()))
 	why.add(n.lacks(tickets, nil), "taken", engine.ErrSeatsUnavailable)
 	why.add(restOfTables(tickets) != nil, "table", engine.ErrPartOfWhole)
 	why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
@@ -162,24 +166,20 @@ func (o *order) add(n *night, bought terms, tickets []*ticket) {
 	for _, t := range tickets {
 		t.price = bought.prices.of(t)
 	}
-	for t, share := range shares(tickets, bought.voucher) {
-		t.off, t.amount = share, bought.prices.withFees(t.price-share)
+	for t, share := range bought.prices.shares(tickets, bought.voucher) {
+		t.off, t.amount = share, bought.withFees(t.price-share, t.kind).gross
 	}
 	o.terms[n], o.tickets = bought, append(o.tickets, tickets...)
 }
 
 // due returns what a hold costs.
-func (o *order) due() int64 {
-	sum := amountOf(o.tickets)
-	for n, bought := range o.terms {
-		sum += bought.prices.bookingFees(where(o.tickets, func(t *ticket) bool { return t.night == n }))
-	}
-	return sum
-}
+func (o *order) due() int64 { return amountOf(o.tickets) + o.bookingFees(o.tickets).gross }
 
 func (w *world) noteHold(o *order, h *engine.Hold) {
 	o.holdID, o.hold, o.expires = h.HoldID, engine.HoldHeld, h.ExpiresAt
-	same(h.Amount.Amount, o.due(), "the amount of", h.HoldID)
+	if same(h.Amount.Amount, o.due(), "the amount of", h.HoldID); h.Status == engine.HoldHeld {
+		verifyPrice(o, h.Amount.Amount, h.Price(), h.HoldID)
+	}
 	w.noteOrder(o)
 }
 
@@ -202,12 +202,16 @@ func (w *world) endHold() {
 	switch {
 	case !ok:
 	case property.OneIn(w, 4):
-		w.log("release", o.holdID)
-		check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
-		o.endHold(engine.HoldReleased, w.clock.Now())
+		w.release(o)
 	default:
 		w.book(o)
 	}
+}
+
+func (w *world) release(o *order) {
+	w.log("release", o.holdID)
+	check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
+	o.endHold(engine.HoldReleased, w.clock.Now())
 }
 
 func (w *world) book(o *order) {
@@ -223,7 +227,8 @@ func (w *world) book(o *order) {
 		o.endHold(engine.HoldReleased, w.clock.Now())
 		return
 	}
-	o.hold = engine.HoldBooked
+	o.hold, o.charged = engine.HoldBooked, o.cost()
+	same(costOf(b.Tax, cents(b.Amount)), o.charged, "the amount of the new booking", b.BookingID)
 	o.pay(pay.method, o.due())
 	w.noteBooking(o, &b)
 	w.saw("sale", o, o.tickets...)
@@ -271,18 +276,20 @@ func (w *world) importBooking() {
 	item.SeatIDs, item.Areas = n.layout.request(o.tickets)
 	for _, t := range o.tickets {
 		t.amount, t.name = property.Pick[int64](w, 10000, 2500, 0), w.unique("Guest")
-		it := engine.ImportTicket{SeatID: n.layout[t.place], TicketType: t.kind, Name: t.name, Amount: new(euros(t.amount))}
+		it := engine.ImportTicket{SeatID: n.layout[t.place], TicketType: t.kind, Name: t.name, Amount: new(w.money(t.amount))}
 		if t.place.isArea() {
 			it.SeatID, it.AreaID = "", it.SeatID
 		}
 		item.Tickets = append(item.Tickets, it)
 	}
-	item.Amount = new(euros(amountOf(o.tickets) + property.Pick[int64](w, 0, 300)))
+	item.Amount = new(w.money(amountOf(o.tickets) + property.Pick[int64](w, 0, 300)))
 	var why reasons
 	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
 	why.add(n.lacks(o.tickets, nil), "taken", engine.ErrSeatsUnavailable)
 	if r, ok := send(staff, w, "import", importOne, item, why); ok {
 		o.pay(imported, item.Amount.Amount)
+		o.charged = untaxed(item.Amount.Amount)
+		w.sawIf(n.unavailable(o.tickets, nil, anyTime) != nil, "import beyond a cap")
 		w.noteOrder(o)
 		w.noteBooking(o, new(must(w.e.BookingByID(staff, r.BookingID))))
 	}

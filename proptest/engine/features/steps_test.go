@@ -2,7 +2,10 @@ package features
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	"github.com/usherhq/usher/proptest/internal/property"
 )
 
 type step struct {
@@ -17,6 +20,7 @@ var steps = []step{
 	{"hold", 1, func(w *world) { w.hold() }},
 	{"change a hold", 3, (*world).changeHold},
 	{"end a hold", 2, (*world).endHold},
+	{"pay late", 1, (*world).payLate},
 	{"import", 2, (*world).importBooking},
 
 	{"cancel tickets", 3, (*world).cancelTickets},
@@ -39,12 +43,34 @@ var steps = []step{
 	{"stop waiting", 1, (*world).leaveWaitlist},
 
 	{"change the settings", 1, (*world).changeSettings},
+	{"limit a type", 1, (*world).changeTypeLimit},
 	{"change the chart", 2, (*world).changeChart},
 	{"end a night", 1, (*world).endNight},
 
 	{"let time pass", 1, (*world).letTimePass},
 	{"retry", 5, (*world).retry},
 	{"reopen", 1, (*world).reopen},
+}
+
+// moneySteps keep few bookings alive, so that each gets a long ledger.
+var moneySteps = []step{
+	{"change a hold", 2, (*world).changeHold},
+	{"pay late", 1, (*world).payLate},
+	{"cancel tickets", 5, (*world).cancelTickets},
+	{"cancel a booking", 1, (*world).cancelBooking},
+	{"move", 14, (*world).move},
+	{"give back", 1, (*world).giveBack},
+	{"dispute", 1, (*world).dispute},
+	{"refund kept money", 2, (*world).refundKept},
+	{"change the settings", 3, (*world).changeSettings},
+}
+
+func (w *world) pickStep(from []step) step {
+	var weighted []step
+	for _, s := range from {
+		weighted = append(weighted, slices.Repeat([]step{s}, s.weight)...)
+	}
+	return property.Pick(w, weighted...)
 }
 
 // Actions implements property.Run. All actions are equally likely, so a step is listed as often as its weight says.

@@ -77,6 +77,9 @@ func (w *world) changeEntry() {
 	next := *p
 	r := engine.EntryChange{EntryID: p.id, OfferTickets: next.ask(property.Pick(w, without(vouchers, []*voucher{p.voucher})...)), IdempotencyKey: w.unique("key")}
 	why := append(w.closed(n), w.unusable(n, next.voucher, p.quantity, w.clock.Now())...)
+	if next.replaced = p.offer != nil; next.replaced {
+		why = append(why, n.unavailable([]*ticket{{kind: next.kind}}, p.offer.tickets, w.clock.Now())...)
+	}
 	if _, ok := send(buyer(p.holder), w, "change of entry", (*engine.Engine).ChangeWaitlistEntry, r, why); !ok {
 		return
 	}
@@ -132,7 +135,14 @@ func (w *world) noteOffers(n *night) {
 		}
 		need(over || w.unusable(n, bought.voucher, p.quantity, h.HeldAt) == nil, "the offer %s has a voucher that cannot be used", h.HoldID)
 		tickets = inHallOrder(tickets)
-		tickets[len(tickets)-1].kind = p.kind
+		if refusal := n.refusal(p.kind, 1, h.HeldAt); p.kind != "" && entry.Tickets.TypesDropped {
+			// A cap may have been full only until another hold expired.
+			need(refusal != nil || n.typeLimits[p.kind].tickets > 0 && h.HeldAt.Before(w.clock.Now()), "the offer %s has lost its type", h.HoldID)
+			w.seen["offer without its type"]++
+		} else {
+			need(over || p.replaced || refusal == nil, "the offer %s has a type despite: %v", h.HoldID, refusal)
+			tickets[len(tickets)-1].kind = p.kind
+		}
 		o.add(n, bought, tickets)
 		w.noteHold(o, &h)
 		if p.offer = o; over {

@@ -26,11 +26,13 @@ func (w *world) verify() {
 			b := must(w.e.BookingByID(staff, o.bookingID))
 			verifyTickets(o, &b, "booking")
 			verifyMoney(o, &b, "booking")
+			w.verifyTax(o, &b, "booking")
 			w.verifyCode(o, &b)
 			if b = w.feed.bookings[o.bookingID]; !slices.ContainsFunc(o.tickets, (*ticket).isRemote) {
 				verifyTickets(o, &b, "the feed's copy of")
 			}
 			verifyMoney(o, &b, "the feed's copy of")
+			w.verifyTax(o, &b, "the feed's copy of")
 			w.verifyResale(o)
 			w.verifyEndedCodes(o)
 		}
@@ -41,6 +43,7 @@ func (w *world) verify() {
 		w.verifyDoor(n)
 		w.verifyDebts(n)
 		w.verifyWaitlist(n)
+		w.verifyTypes(n)
 		for _, v := range must(w.e.Vouchers(staff, n.id)) {
 			i := slices.IndexFunc(vouchers, func(known *voucher) bool { return known.code == v.Code })
 			uses, tickets := w.usage(n, vouchers[i])
@@ -55,16 +58,16 @@ func (w *world) verify() {
 // ticketView is what is compared of a ticket, besides its id.
 type ticketView struct {
 	event, place, kind, name string
-	price                    int64
+	price                    cost
 	inside                   bool
 }
 
 func (t *ticket) view() ticketView {
-	return ticketView{t.night.id, t.night.layout[t.place], t.kind, t.name, t.amount, isInside(t)}
+	return ticketView{t.night.id, t.night.layout[t.place], t.kind, t.name, t.cost(), isInside(t)}
 }
 
 func viewOf(t *engine.Ticket) ticketView {
-	return ticketView{t.EventID, t.SeatID + t.AreaID, t.TicketType, t.Name, cents(t.Price), t.CheckedInAt != nil}
+	return ticketView{t.EventID, t.SeatID + t.AreaID, t.TicketType, t.Name, costOf(t.Tax, cents(t.Price)), t.CheckedInAt != nil}
 }
 
 func viewsOf(tickets []engine.Ticket) map[string]ticketView {
@@ -219,7 +222,7 @@ func (w *world) verifyDoor(n *night) {
 		t := w.codes[g.TicketID]
 		need(t != nil && t.state == valid && t.id() == g.TicketID, "the door list has the ticket %s", g.TicketID)
 		want := t.view()
-		want.price = 0 // door staff see no prices
+		want.price = cost{} // door staff see no prices
 		if t.isRemote() {
 			want.name = ""
 		}

@@ -27,6 +27,10 @@ type world struct {
 	bank  *bank
 	dir   string // empty while the engine is in memory
 
+	currency
+	plainOdds   int // one in so many price lists has no fees, and one in so many no taxes
+	counterOdds int // one in so many holds is made at the counter
+
 	nights   []*night
 	orders   []*order
 	codes    map[string]*ticket // by every ticket_id that was ever issued
@@ -66,7 +70,7 @@ func newWorld(t *testing.T, d property.Dice) *world {
 	return &world{
 		Dice: d, t: t, clock: enginetest.NewClock(start),
 		bank:  &bank{Sandbox: payment.NewSandbox(0), payments: make(map[string]payment.Payment)},
-		codes: make(map[string]*ticket), seen: property.Tally{},
+		codes: make(map[string]*ticket), seen: property.Tally{}, plainOdds: 2, counterOdds: 4,
 	}
 }
 
@@ -80,6 +84,7 @@ func (w *world) options() []enginetest.Option {
 // open creates two nights. Those of a series are in one group and share a waiting room; others are in two groups.
 func (w *world) open() {
 	w.e = enginetest.Open(w.t, w.options()...)
+	w.currency = property.Pick(w, currencies...)
 	series := property.Pick(w, "", "run")
 	var shared *room
 	if property.OneIn(w, 2) {
@@ -89,8 +94,11 @@ func (w *world) open() {
 		}
 	}
 	for _, date := range []string{"2030-05-20", "2030-05-21"} {
-		n := &night{layout: firstLayout(), prices: randomPrices(w), limit: property.Pick(w, 0, 3, 5), childRule: property.OneIn(w, 2), series: series}
+		n := &night{layout: firstLayout(), prices: w.randomPrices(), limit: property.Pick(w, 0, 3, 5), childRule: property.OneIn(w, 2), series: series}
 		n.onDispute = property.Pick(w, "", "", payment.DisputeOpen, payment.DisputeLost)
+		if n.typeLimits = make(map[string]typeLimit); property.OneIn(w, 3) {
+			w.limitType(n, property.Pick(w, child, senior))
+		}
 		if series != "" || len(w.nights) == 0 {
 			n.room = shared
 		}
@@ -113,7 +121,7 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
-		s.Vouchers[v.code] = v.setting()
+		s.Vouchers[v.code] = v.setting(w.currency)
 	}
 	if n.room != nil {
 		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000, InvitedOnly: n.room.invited != nil}
@@ -128,6 +136,14 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 // apply writes the settings that can change.
 func (n *night) apply(s *engine.EventSpec) {
 	n.prices.apply(s, n.names)
+	s.TicketTypeInfo = make(map[string]engine.TicketTypeInfo)
+	for _, kind := range kinds {
+		l := n.typeLimits[kind]
+		info := engine.TicketTypeInfo{Taxes: n.prices.typeTaxes[kind].setting(), Tickets: l.tickets, From: timeSetting(l.from), Until: timeSetting(l.until)}
+		if info != (engine.TicketTypeInfo{}) {
+			s.TicketTypeInfo[kind] = info
+		}
+	}
 	s.Limits, s.TicketRules = nil, nil
 	if n.limit > 0 {
 		s.Limits = &engine.Limits{PerHolder: n.limit}

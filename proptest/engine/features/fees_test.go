@@ -1,0 +1,120 @@
+package features
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/proptest/internal/property"
+)
+
+// fee has either an amount or a percent.
+type fee struct {
+	name            string
+	per             pricing.Per
+	amount, percent int64
+	only            pricing.SaleKind
+	skipFree        bool
+	taxes           taxes
+}
+
+var feeChoices = []fee{
+	{name: "insurance", per: engine.PerBooking, percent: 3},
+	{name: "postage", per: engine.PerBooking, amount: 250},
+	{name: "printing", per: engine.PerTicket, amount: 150},
+	{name: "service", per: engine.PerTicket, percent: 7},
+}
+
+func randomFees(d property.Dice) (fees []fee) {
+	for _, f := range feeChoices {
+		if property.OneIn(d, 2) {
+			f.only, f.skipFree = property.Pick(d, "", "", "", pricing.Online, pricing.Counter), property.OneIn(d, 2)
+			fees = append(fees, f)
+		}
+	}
+	return fees
+}
+
+func (f *fee) setting(c currency) engine.Fee {
+	s := engine.Fee{Per: f.per, Percent: engine.Percent(100 * f.percent), Only: f.only, SkipFree: f.skipFree, Taxes: f.taxes.setting()}
+	if f.amount > 0 {
+		s.Amount = new(c.money(f.amount))
+	}
+	return s
+}
+
+func (l *priceList) hasFee(name string) bool {
+	return slices.ContainsFunc(l.fees, func(f fee) bool { return f.name == name })
+}
+
+// desk says where a sale is made. The zero value is online.
+type desk struct {
+	counter bool
+	waived  []string // ascending
+}
+
+// pickWaivers picks some of a night's fees, or none.
+func (w *world) pickWaivers(n *night) (waived []string) {
+	for _, f := range n.prices.fees {
+		if property.OneIn(w, 3) {
+			waived = append(waived, f.name)
+		}
+	}
+	slices.Sort(waived)
+	return waived
+}
+
+// feesOn returns the fees on the discounted price of a ticket, or of all tickets of a booking.
+func (s terms) feesOn(price int64, per pricing.Per) (sum cost) {
+	for _, f := range s.prices.fees {
+		elsewhere := f.only != "" && s.counter != (f.only == pricing.Counter)
+		if f.per == per && !elsewhere && !slices.Contains(s.waived, f.name) && !(f.skipFree && price == 0) {
+			sum = sum.plus(s.prices.line(f.amount+s.prices.divide(price*f.percent, 100), f.taxes))
+		}
+	}
+	return sum
+}
+
+// withFees returns what a ticket costs with this price after its discount.
+func (s terms) withFees(price int64, kind string) cost {
+	return s.prices.line(price, s.prices.typeTaxes[kind]).plus(s.feesOn(price, engine.PerTicket))
+}
+
+// bookingFees returns the fees that belong to none of an order's tickets. Those that have ended count.
+func (o *order) bookingFees(tickets []*ticket) (fees cost) {
+	for n, bought := range o.terms {
+		sum := int64(0)
+		for _, t := range where(tickets, func(t *ticket) bool { return t.night == n }) {
+			sum += t.price - t.off
+		}
+		if !o.imported {
+			fees = fees.plus(bought.feesOn(sum, engine.PerBooking))
+		}
+	}
+	return fees
+}
+
+func (t *ticket) cost() cost {
+	if t.order.imported {
+		return untaxed(t.amount)
+	}
+	return t.order.terms[t.night].withFees(t.price-t.off, t.kind)
+}
+
+// worth returns what some of an order's tickets cost, with the fees per booking if whole is set, and how much of that is fees.
+func (o *order) worth(tickets []*ticket, whole bool) (all, fees cost) {
+	if whole {
+		fees = o.bookingFees(o.tickets)
+	}
+	all = fees
+	for _, t := range tickets {
+		all, fees = all.plus(t.cost()), fees.plus(o.terms[t.night].feesOn(t.price-t.off, engine.PerTicket))
+	}
+	return all, fees
+}
+
+// cost returns the money of an order that is neither refunded nor kept.
+func (o *order) cost() cost {
+	all, _ := o.worth(o.with(held, valid, listed), !o.cancelled)
+	return all
+}

@@ -1,0 +1,146 @@
+package features
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// verifyPrice compares the price of a quote or a new hold.
+func verifyPrice(o *order, amount int64, p *engine.Price, of string) {
+	all, fees := o.worth(o.tickets, true)
+	if p == nil {
+		p = new(engine.Price)
+	}
+	same(costOf(p.Tax, amount), all, "the price of", of)
+	same(p.Tax != nil, o.isTaxed(), "whether there is tax in", of)
+	var onPlaces, onFees int64
+	for _, place := range p.Places {
+		onPlaces += place.TaxAmount
+	}
+	for _, f := range p.Fees {
+		onFees += f.TaxAmount
+		same(f.Waived, slices.Contains(o.terms[o.night()].waived, f.Name), "the waiver of", f.Name, "in", of)
+	}
+	same([2]int64{onPlaces, onFees}, [2]int64{all.minus(fees).allTax(), fees.allTax()}, "the tax on the places and the fees of", of)
+}
+
+func (o *order) isTaxed() bool {
+	return !o.imported && slices.ContainsFunc(o.tickets, func(t *ticket) bool { return o.terms[t.night].prices.isTaxed() })
+}
+
+// netOf returns what an entry adds to the money that the organizer has.
+func netOf(e ledger.Entry) cost {
+	switch c := costOf(e.Tax, e.Amount); {
+	case e.State == ledger.Cancelled, e.Type == ledger.Kept:
+		return cost{}
+	case e.Type == ledger.Refund, e.Type == ledger.Chargeback:
+		return cost{}.minus(c)
+	default:
+		return c
+	}
+}
+
+// flows are sums of a ledger's entries.
+type flows struct {
+	net, paid, kept cost
+	refunded        cost // without resales, which a move may set off
+}
+
+// flowsOf adds up a ledger, which may be nil, and checks what holds for all ledgers.
+func flowsOf(b *engine.Booking) (f flows) {
+	l := b.Ledger
+	if l == nil {
+		return f
+	}
+	for _, e := range l.Entries {
+		need(e.Method != imported || e.Tax == nil, "imported money of %s has tax", b.BookingID)
+		switch f.net = f.net.plus(netOf(e)); {
+		case e.Type == ledger.Payment:
+			f.paid = f.paid.plus(netOf(e))
+		case e.Type == ledger.Refund && e.Reason != ledger.Resale:
+			f.refunded = f.refunded.minus(netOf(e))
+		case e.Type == ledger.Kept && e.State != ledger.Cancelled:
+			f.kept = f.kept.plus(costOf(e.Tax, e.Amount))
+		}
+	}
+	same(costOf(l.Tax, l.Net), f.net, "the sum of the entries of", b.BookingID)
+	need(slices.Min(f.net.tax[:]) >= 0 && slices.Min(f.net.base[:]) >= 0, "%s is left with negative tax: %v", b.BookingID, f.net)
+	if l.Net == 0 && (l.ChargedBack == 0 || !b.Imported) { // an excess chargeback of a surcharge does not offset imported money
+		same(f.net, cost{}, "what is left of", b.BookingID)
+	}
+	return f
+}
+
+func (w *world) flows(o *order) flows { return flowsOf(new(must(w.e.BookingByID(staff, o.bookingID)))) }
+
+// verifyTax compares the tax that a booking was charged, and what is left of it.
+func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
+	f := flowsOf(b)
+	same(costOf(b.Tax, cents(b.Amount)), o.charged, "the amount of", source, o.bookingID)
+	if b.Ledger != nil {
+		for _, e := range b.Ledger.Entries {
+			need(e.Amount%w.step == 0, "%s has an entry of %d %s", o.bookingID, e.Amount, w.code)
+		}
+	}
+	switch {
+	case o.imported && !o.cancelled: // the tax of its surcharges belongs to no ticket
+	case o.total().chargedBack == 0:
+		same(f.net.minus(f.kept), o.cost(), "what is neither refunded nor kept of", source, o.bookingID)
+	case !slices.ContainsFunc(o.payments, func(c *charge) bool { return c.kept > 0 }):
+		near(f.net, o.cost().share(f.net.gross), "what a chargeback leaves of", source, o.bookingID)
+	}
+}
+
+// verifyPreview compares a preview with what its change has added to the ledger.
+func verifyPreview(o *order, p ledger.Preview, before, after flows) {
+	got, made := costOf(p.Tax, p.Due+p.Refund), after.paid.minus(before.paid).plus(after.refunded.minus(before.refunded))
+	if o.total().chargedBack > 0 {
+		near(got, made, "the preview for", o.bookingID)
+	} else {
+		same(got, made, "the preview for", o.bookingID)
+	}
+}
+
+// sendCancel cancels tickets, or the whole booking with them, and checks its preview and the tax of what it keeps.
+func (w *world) sendCancel(o *order, r engine.CancelRequest, tickets []*ticket, kept int64, why reasons) (engine.Booking, bool) {
+	before := w.flows(o)
+	preview, err := w.e.PreviewCancel(staff, r)
+	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
+	if !ok {
+		return b, false
+	}
+	after := flowsOf(&b)
+	verifyPreview(o, must(preview, err), before, after)
+	if all, fees := o.worth(tickets, len(tickets) == len(o.with(valid, listed))); !o.imported && o.total().chargedBack == 0 {
+		if same(preview.Fees, fees.gross, "the fees in the preview for", o.bookingID); len(o.terms) == 1 {
+			near(after.kept.minus(before.kept), all.keeping(kept, fees), "what is kept of", o.bookingID)
+			o.keptFees = o.keptFees.plus(fees.share(min(kept, fees.gross)))
+		}
+	}
+	return b, true
+}
+
+// verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the dearer tickets.
+func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
+	today := terms{prices: o.night().prices}
+	var dearer cost
+	for i, t := range next {
+		if t.amount <= o.tickets[i].amount {
+			continue
+		}
+		price := t.amount // the lowest at which a ticket would cost that much
+		for jump := price; jump > 0; jump /= 2 {
+			for price >= jump && today.withFees(price-jump, t.kind).gross >= t.amount {
+				price -= jump
+			}
+		}
+		if price%w.step != 0 {
+			return
+		}
+		dearer = dearer.plus(today.withFees(price, t.kind))
+	}
+	near(got, dearer.share(got.gross), "the surcharge for", o.bookingID)
+	w.sawIf(got.allTax() > 0, "taxed surcharge of an import")
+}
