@@ -30,7 +30,7 @@ var suites = []suite{
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
-	{"features", "engine/features", "FeaturesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
+	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 
