@@ -163,6 +163,20 @@ func TestOfferDropsTypesThatAreGone(t *testing.T) {
 	})
 }
 
+func TestOfferKeepsTicketRules(t *testing.T) {
+	limitedVouchers(t, engine.Voucher{Percent: 50_00}, func(t *testing.T, e *engine.Engine, _ *enginetest.Clock, event string) {
+		h := sellOutWithTypes(t, e, event)
+		noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) {
+			s.TicketRules["child"], s.TicketTypeInfo = engine.TicketRule{Needs: []string{"crew"}}, map[string]engine.TicketTypeInfo{"crew": {Until: "2020-01-01"}}
+		}))
+		r := h.request("ann", 1, "")
+		r.Tickets.Types["crew"] = 1
+		entry := must(e.JoinWaitlist(t.Context(), r))(t).EntryID
+		h.free(2)
+		h.offer(entry, 8000, "")
+	})
+}
+
 // TestTaxedClaimsAreBatched tells the paths apart by their allocations, which it counts for the whole process, so it is not parallel.
 func TestTaxedClaimsAreBatched(t *testing.T) {
 	const calls, each = 8, 256

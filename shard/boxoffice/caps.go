@@ -49,11 +49,15 @@ func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
 }
 
-// availableTypes returns as many of the wanted tickets as can have their types now.
+// availableTypes returns as many of the wanted tickets as can have their types now. It returns none if it would lack one that
+// others need, because the state machine cannot check ticket rules.
 func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
 	for _, t := range wanted {
 		var out inventory.Outcome
 		if o.refuseTypes(now, event, append(types, t), nil, true, &out) != nil {
+			if o.seats.Event(event).TypeLimits()[out.Number].Needed {
+				return nil
+			}
 			t.Count = out.Count - countOf(types, t.Name)
 		}
 		if t.Count > 0 {

@@ -16,6 +16,7 @@ type TypeLimit struct {
 	Name        string
 	From, Until int64  // the type is on sale from From until before Until, unix ms
 	Tickets     uint32 // how many tickets may have the type at a time
+	Needed      bool   // a ticket rule sells another type only together with this one
 }
 
 // OnSale reports whether now, in unix ms, is within the type's dates.
@@ -31,6 +32,7 @@ func (l *TypeLimits) Fields(f *fields.Fields) {
 		f.I64(&t.From)
 		f.I64(&t.Until)
 		f.U32(&t.Tickets)
+		f.Bool(&t.Needed)
 	})
 }
 

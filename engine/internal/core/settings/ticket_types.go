@@ -3,6 +3,7 @@ package settings
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -47,10 +48,22 @@ func (s *Settings) fillTypeLimits() error {
 func (s *Settings) TypeLimits() (limits inventory.TypeLimits) {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		if t := s.TicketTypeInfo[name]; isLimited(&t) {
-			limits = append(limits, inventory.TypeLimit{Name: name, From: storedTime(t.From), Until: storedTime(t.Until), Tickets: uint32(t.Tickets)})
+			limits = append(limits, inventory.TypeLimit{
+				Name: name, From: storedTime(t.From), Until: storedTime(t.Until), Tickets: uint32(t.Tickets), Needed: s.isNeeded(name),
+			})
 		}
 	}
 	return limits
+}
+
+// isNeeded reports whether a ticket rule names a type as the company of another.
+func (s *Settings) isNeeded(name string) bool {
+	for _, rule := range s.TicketRules {
+		if slices.Contains(rule.Needs, name) {
+			return true
+		}
+	}
+	return false
 }
 
 // LimitsToStore returns HoldLimits with TypeLimits, which are too costly to compute for each claim.
