@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Best } from '../static/checkout/best.js';
+import { HELD } from '../static/client/packed.js';
 import { Prices } from '../static/event/prices.js';
-import { refundedTaxes } from '../static/tickets/refund.js';
+import { receipt, refundedTaxes } from '../static/tickets/refund.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
@@ -30,7 +31,7 @@ function buyer(left, o) {
     }
     return hold({ seat_ids: places.flatMap((p) => p.seat_id ?? []) }, { areas, amount: eur(places.reduce((n, p) => n + p.price.amount, 0)), price: { places } });
   };
-  const s = newBuyer({ quote, reserve: quote, changeHold: (_, change) => quote(change) }, { event, areas: PIT, ...o });
+  const s = newBuyer({ quote, reserve: quote, release: () => null, changeHold: (_, change) => quote(change) }, { event, areas: PIT, ...o });
   const learn = (settings) => {
     const before = { ...event };
     Object.assign(event, settings);
@@ -112,7 +113,8 @@ test('a claim for the best seats asks for early birds, and then for those that a
   await best.hold();
   assert.match(c.notice.text, /Only 2 .* may cost more/);
   await best.hold();
-  assert.deepEqual(typesOf(c), ['early', 'early', '', '']);
+  assert.deepEqual(typesOf(c), ['early', 'early', 'second', 'second']);
+  assert.match(c.rise.text, /€70.00 in total, not €60.00/);
 });
 
 test('a new tax is a rise, which one more seat does not accept', () => {
@@ -128,4 +130,90 @@ test('a refund names no tax if kept money has a part of it', () => {
   const rates = [{ name: 'VAT', amount: 7 }];
   const taxes = (kept) => refundedTaxes('cancel', { amount: eur(107), tickets: [{}], ledger: { net: 107, kept, tax: { gross: 107, rates } } }, [{}]);
   assert.deepEqual([taxes(0), taxes(50)], [rates, undefined]);
+});
+
+test('a selection gains the early birds that are left when their sale starts, also after a reload', async () => {
+  const { c, learn, session } = buyer({ early: 1 }, { settings: early('upcoming') });
+  c.choosing.toggle(0);
+  c.choosing.toggle(1);
+  c.choosing.setType(1, '');
+  c.choosing.addPlaces(0, 1);
+  const reloaded = buyer({}, { session }).c;
+  learn(early('on_sale'));
+  for (const each of [c, reloaded]) assert.deepEqual(typesOf(each), ['early', '', 'early']);
+  await c.quoting.ask();
+  learn({ settings_version: 2 });
+  assert.deepEqual([typesOf(c), c.rise.text], [['early', '', 'second'], '']);
+});
+
+test('a hold gains an early bird only when its seats are chosen again', async () => {
+  const { c, learn } = buyer({}, { settings: early('sold_out') });
+  c.choosing.toggle(0);
+  await c.holdSeats();
+  learn(early('on_sale'));
+  assert.deepEqual(typesOf(c), ['second']);
+  await c.release();
+  c.choosing.chooseAgain();
+  assert.deepEqual(typesOf(c), ['early']);
+});
+
+for (const told of [true, false]) {
+  test(`the next best seats have the next tier, which the buyer confirms, after ${told ? 'a live update' : 'a rejection'}`, async () => {
+    for (const taken of [[0], [0, 1]]) {
+      const { c, learn, seats } = buyer({ early: 0 });
+      const best = new Best(c);
+      await best.find();
+      c.choosing.seatsChanged(seats.apply(taken.map((i) => [i, HELD]), 2));
+      if (told) learn(early('sold_out'));
+      else await best.hold();
+      assert.equal(best.overtaken, true);
+      await best.hold();
+      assert.deepEqual([c.phase, typesOf(c)], ['held', ['second', 'second']]);
+      assert.match(c.rise.text, /€20.00 each, not €15.00/);
+    }
+  });
+}
+
+test('a party asks for an early bird of the standing areas, or for one that all categories have', () => {
+  const { c } = buyer({});
+  const best = new Best(c);
+  best.categories = [];
+  best.set({ seated: false });
+  assert.deepEqual(best.party().ticket_types, { early: 2 });
+  best.categories = [{ name: 'Gold' }, { name: 'Silver' }];
+  best.set({ seated: true });
+  c.event.ticket_types.second.Silver = eur(900);
+  assert.deepEqual(best.party().ticket_types, { second: 2 });
+});
+
+const ORDER_FEE = { fees: { order: { per: 'booking', amount: eur(200) } } };
+
+test('removing or swapping a seat does not accept a new fee or tax', () => {
+  for (const [settings, one, two] of [[ORDER_FEE, /€17.00 in total, not €15.00/, /€32.00 in total, not €30.00/], [{ taxes: ADDED }, /€16.50 in total, not €15.00/, /€33.00 in total, not €30.00/]]) {
+    const { c, learn } = buyer({});
+    c.choosing.choose([0, 1]);
+    learn(settings);
+    c.choosing.choose([0, 2]);
+    assert.match(c.rise.text, two);
+    c.choosing.toggle(2);
+    assert.match(c.rise.text, one);
+  }
+});
+
+test('the tax on a higher price goes with its seat', () => {
+  const { c, learn } = buyer({}, { settings: { taxes: ADDED } });
+  c.choosing.toggle(0);
+  learn(early('ended'));
+  for (const i of [1, 0]) c.choosing.toggle(i);
+  assert.equal(c.rise.text, '');
+});
+
+test('an offer of standing places has a total if a fee is per order', () => {
+  const offer = (settings) => new Best(buyer({}, { settings }).c).priceIn(0);
+  assert.deepEqual([offer(), offer(ORDER_FEE)], [['€15.00 each', 'early'], ['Total €32.00', 'including €2.00 per order', 'early']]);
+});
+
+test('a refund does not lower what was paid', () => {
+  const text = (refunded) => receipt(newBuyer().c.words, { ledger: { currency: 'EUR', paid: 214, refunded, tax: { gross: 214 - refunded, rates: [] } } });
+  assert.deepEqual([text(0), text(107)], ['Paid €2.14', 'Paid €2.14 · Refunded €1.07 · Total €1.07']);
 });

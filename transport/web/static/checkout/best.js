@@ -1,5 +1,6 @@
 import { AVAILABLE } from '../client/packed.js';
 import { ACCESSIBLE, COMPANION } from '../event/chart.js';
+import { estimate } from './bill.js';
 import { countTypes } from './standing.js';
 
 /**
@@ -24,6 +25,8 @@ export class Best {
   failed = false;
   /** @type {number[]} the seats that it found */
   #found = [];
+  /** @type {string[]} their ticket types at that time */
+  #foundTypes = [];
 
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
@@ -79,10 +82,17 @@ export class Best {
     return [...Array(this.quantity - named.length).fill(''), ...named];
   }
 
-  /** Returns #seatTypes() with the preselected type, for seats that are not known yet. */
-  #partyTypes() {
+  /** Returns the preselected types for places that are not known yet. Those with a price wherever the party may end up come first. */
+  #tiers() {
+    const { chart, prices } = this.checkout;
     const names = this.category ? [this.category] : this.categories.map(({ name }) => name);
-    const [preselected = ''] = names.flatMap((category) => this.checkout.prices.preselected({ category }));
+    const each = this.seated ? names.map((category) => prices.preselected({ category })) : chart.areas.map((_, area) => prices.preselected({ area }));
+    return [...each.flat().filter((type) => each.every((types) => types.includes(type))), ...each.flat()];
+  }
+
+  /** Returns #seatTypes() with the preselected type. */
+  #partyTypes() {
+    const [preselected = ''] = this.#tiers();
     return this.#seatTypes().map((type) => type || preselected);
   }
 
@@ -122,6 +132,7 @@ export class Best {
     c.choice.forget();
     this.#seatTypes().forEach((type, k) => c.choice.types.set(this.#found[k], type || c.types.initial({ seat: this.#found[k] })));
     c.choosing.choose(this.#found);
+    this.#foundTypes = this.#found.map((i) => c.choice.types.get(i));
     if (c.choice.selection.size === ids.length) c.announce(c.words.text('best.found', { seats: c.words.together(c.chart, this.#found) }));
     else for (const i of this.#found) if (!c.choice.selection.has(i)) c.choice.lost.set(i, c.seats.state[i]);
     c.onChange();
@@ -138,7 +149,10 @@ export class Best {
   async hold() {
     const { checkout: c } = this;
     const types = this.overtaken ? this.#found.map((i) => c.choice.types.get(i)) : this.#partyTypes();
-    await c.holdBest({ ...this.#criteria(), ...countTypes(c.types.within(types)) });
+    const asked = c.types.within(types, this.#tiers());
+    c.rise.shown = types.map((type, k) => [asked[k], (this.overtaken && c.types.isDefault(type) && this.#foundTypes[k]) || type]);
+    await c.holdBest({ ...this.#criteria(), ...countTypes(asked) });
+    c.rise.shown = [];
     return c.held.seats;
   }
 
@@ -168,6 +182,15 @@ export class Best {
   areas() {
     const { chart, choice } = this.checkout;
     return this.seatsLeft && !this.failed ? [] : [...chart.areas.keys()].filter((k) => choice.standing.left(k) >= this.quantity);
+  }
+
+  /** Returns the texts of the party's price in an area. With a fee per order that is the total, since no price "each" adds up to it. @param {number} k */
+  priceIn(k) {
+    const { chart, prices, words } = this.checkout;
+    const each = prices.first({ area: k });
+    if (!each?.perOrder) return [each && words.text('best.each', { price: words.money(each) }), ...words.priceNotes(each)];
+    const { amount } = estimate(this.#seatTypes().map((type) => ({ area_id: chart.areas[k].id, ticket_type: prices.typesOfArea(k).includes(type) ? type : each.type })), prices);
+    return [`${words.text('basket.total')} ${words.money(amount)}`, ...words.priceNotes({ ...each, plusTax: false })];
   }
 
   /** Selects places for the party in an area. @param {number} k */

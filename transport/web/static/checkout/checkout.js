@@ -50,6 +50,8 @@ const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'claim_
 export class Checkout {
   /** Whether the hold may have changed during the current request, so that the server must be asked afterwards. */
   #holdInDoubt = false;
+  /** The lost seats that the current claim for the best seats is to replace. @type {[number, number][]} */
+  #lost = [];
 
   /**
    * @param {object} o
@@ -169,6 +171,7 @@ export class Checkout {
     const earlier = new Prices(before, this.chart);
     const switched = this.prices.types.filter((type) => earlier.isOnSale(type) !== this.prices.isOnSale(type));
     for (const type of switched) if (this.prices.isOnSale(type)) this.types.left.delete(type);
+    if (choosing) this.types.upgrade();
     // The end of the buyer's hold can bring a type back, and the notice of that end matters more.
     const repriced = choosing && !this.notice && switched.some((type) => this.prices.isPreselected(type));
     this.rise.sync();
@@ -259,6 +262,7 @@ export class Checkout {
   }
 
   async #claim(wanted) {
+    this.#lost = wanted.best ? [...this.choice.lost] : [];
     this.choice.forget();
     if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
     if (this.confirming?.needed) return void this.confirming.open({ claim: this.choice.withVoucher(wanted) });
@@ -505,8 +509,10 @@ export class Checkout {
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (this.phase === 'holding' && this.voucher.rejected(error)) return this.onChange();
+    const byType = this.phase === 'holding' && error.code.startsWith('ticket_type_');
+    if (byType) this.choice.lost = new Map(this.#lost); // so that the next best seats are offered again
     if (this.details.rejected(error) || this.types.rejected(error)) return undefined;
-    if (this.phase === 'holding' && error.code.startsWith('ticket_type_')) return this.say(this.words.sentences(text, this.words.text('choice.type_rest')), 'warn', true);
+    if (byType) return this.say(this.words.sentences(text, this.words.text('choice.type_rest')), 'warn', true);
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);

@@ -98,12 +98,14 @@ export class Choosing {
 
   /** Gives a chosen seat a ticket type. @param {number} i @param {string} type  '' for none */
   setType(i, type) {
+    this.checkout.types.pick({ seat: i }, type);
     this.#editableChoice()?.types.set(i, type);
     this.checkout.onChange();
   }
 
   /** Gives a chosen place in area `k` a ticket type. @param {number} k @param {number} place  from 0 @param {string} type */
   setPlaceType(k, place, type) {
+    this.checkout.types.pick({ area: k }, type);
     const standing = this.#editableChoice()?.standing;
     standing?.types.set(k, standing.typesIn(k).with(place, type));
     this.checkout.onChange();
@@ -133,6 +135,7 @@ export class Choosing {
     const fewer = choice.standing.shrink().length > 0;
     c.notice = choice.replace(seats) && !fewer ? null : { kind: 'warn', text: words.text('choice.not_all_free') };
     c.types.prune(); // a type that this very hold had sold out may be back, which the quote will show
+    c.types.upgrade();
     c.changed(words.sentences(c.notice?.text, choice.total > 0 && words.text('basket.title.choice', { what: this.word() })));
   }
 

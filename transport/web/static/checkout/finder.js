@@ -81,9 +81,8 @@ export class Finder {
     const { checkout: c, best, words } = this;
     const areas = best.areas();
     const offer = (k) => {
-      const each = c.prices.first({ area: k });
       const text = words.text('area.places', { area: c.chart.areas[k].label, what: words.count(0, best.quantity) });
-      return button(best.seatsLeft || areas.length > 1 ? 'quiet' : 'primary', `best-area-${k}`, words.facts([text, each && words.text('best.each', { price: words.money(each) }), ...words.priceNotes(each)]), () => best.stand(k), { disabled: c.busy });
+      return button(best.seatsLeft || areas.length > 1 ? 'quiet' : 'primary', `best-area-${k}`, words.facts([text, ...best.priceIn(k)]), () => best.stand(k), { disabled: c.busy });
     };
     if (areas.length === 0) return !best.seatsLeft && h('p.hint', {}, words.text('best.no_room'));
     return h('div.offers', {}, best.seatsLeft && h('p', {}, words.text('best.also_standing')), ...areas.map(offer));

@@ -17,11 +17,13 @@ export class KeptChoice {
   restore() {
     const { choice, types, rise, sale } = this.checkout;
     try {
-      const { at, request, agreed } = JSON.parse(this.session.getItem(this.name));
+      const { at, request, agreed, picked } = JSON.parse(this.session.getItem(this.name));
       if (!(Date.now() - at < MAX_AGE_MS) || sale.over) return;
       if (agreed?.places) rise.restore(agreed);
       choice.restore(request ?? {});
       types.prune(true);
+      types.picked = new Set(picked);
+      types.upgrade();
       choice.loseTaken();
       this.#written = '?'; // matches no real text, so the next sync rewrites or removes the entry
     } catch {
@@ -34,14 +36,14 @@ export class KeptChoice {
    * flight, Memory stores its request instead.
    */
   sync() {
-    const { choice, held, phase, rise } = this.checkout;
+    const { choice, held, phase, rise, types } = this.checkout;
     const request = phase === 'choosing' && (choice.total > 0 || choice.voucher) ? choice.withVoucher(choice.request()) : null;
     const agreed = held.hold ? null : rise.agreed;
     const text = request || agreed ? JSON.stringify([request, agreed]) : '';
     if (text === this.#written) return;
     this.#written = text;
     try {
-      if (text) this.session.setItem(this.name, JSON.stringify({ at: Date.now(), request, agreed }));
+      if (text) this.session.setItem(this.name, JSON.stringify({ at: Date.now(), request, agreed, picked: [...types.picked] }));
       else this.session.removeItem(this.name);
     } catch {
       // Storage is full or forbidden: the selection lasts as long as the page.

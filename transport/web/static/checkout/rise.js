@@ -1,13 +1,14 @@
+import { Prices } from '../event/prices.js';
 import { estimate } from './bill.js';
 
-/** @typedef {import('./bill.js').Bill} Bill */
+/** @typedef {import('./bill.js').Bill & {terms?: Partial<import('../usher.js').EventInfo>}} Bill  an agreed one has `terms`: the event's fees and taxes at that time */
 
 const nameOf = (/** @type {import('./bill.js').Place} */ p) => `${p.seat_id ?? p.area_id} ${p.ticket_type ?? ''}`;
 const vouchersOf = (/** @type {Bill} */ bill) => bill.discounts.map((d) => d.voucher).join();
 /** Returns a text that is the same for bills of the same tickets and voucher. @param {Bill} bill */
 const keyOf = (bill) => JSON.stringify([bill.places.map(nameOf).sort(), vouchersOf(bill)]);
-/** Returns the part of a bill that is not in its places: fees per booking, and added tax. @param {Bill} bill */
-const extrasOf = (bill) => bill.places.reduce((rest, p) => rest - (p.price?.amount ?? 0), bill.amount.amount);
+/** Returns the part of a bill that is not in its places: fees per booking, and added tax. @param {Bill|null} bill */
+const extrasOf = (bill) => bill?.places.reduce((rest, p) => rest - (p.price?.amount ?? 0), bill.amount.amount) ?? 0;
 
 /**
  * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. The
@@ -25,6 +26,8 @@ export class Rise {
   #restored = false;
   /** Why tickets have lost their type, for the warning. */
   #reason = '';
+  /** For each ticket of a claim for the best seats: its type, and the type whose price the buyer was shown. @type {[string, string][]} */
+  shown = [];
 
   /** @param {import('./checkout.js').Checkout} checkout @param {() => boolean} asks  whether the page has a checkout, which can ask the buyer */
   constructor(checkout, asks) {
@@ -82,6 +85,8 @@ export class Rise {
     const before = this.text;
     const warning = this.#warning();
     if (!warning) this.#reason = '';
+    const { fees = {}, taxes = {}, ticket_type_info = {} } = c.event;
+    this.#agreed &&= { ...this.#agreed, terms: (warning && this.#agreed.terms) || { fees, taxes, ticket_type_info } };
     this.text = c.words.sentences(this.#reason, warning);
     if (this.text && this.text !== before) c.announce(this.text, true);
     if (this.text && c.notice?.ifWarned !== undefined) c.notice = c.notice.ifWarned;
@@ -97,16 +102,28 @@ export class Rise {
    * @param {boolean} claimed  whether the server has just chosen them
    */
   #baselineFor(bill, claimed) {
-    const { prices, held, memory } = this.checkout;
+    const { event, chart, held, memory } = this.checkout;
     const stored = held.hold && memory.agreed;
     if (stored && keyOf(stored) === keyOf(bill)) return stored; // another tab has warned, or this one before a reload
-    if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
-    // Adding a seat does not accept the higher price of the others, so those keep their agreed prices.
-    const places = bill.places.map((p) => ({ ...p, price: this.#agreedPriceOf(p) ?? p.price }));
+    const base = (claimed && this.#asShown(bill)) || bill;
+    if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return base;
+    // Adding or removing a seat accepts neither the higher price of the others, nor a higher fee or tax.
+    const { terms } = this.#agreed;
+    const places = base.places.map((p) => ({ ...p, price: this.#agreedPriceOf(p) ?? p.price }));
     const keepsAll = this.#currentBill && this.#agreed.places.every((p) => bill.places.map(nameOf).includes(nameOf(p)));
-    const extras = keepsAll ? extrasOf(this.#currentBill) - extrasOf(this.#agreed) : 0;
-    const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), extras);
-    return { ...bill, places, amount: { ...bill.amount, amount: bill.amount.amount - Math.max(more, 0) } };
+    const extras = keepsAll ? extrasOf(this.#currentBill) - extrasOf(this.#agreed) : extrasOf(bill) - extrasOf(estimate(bill.places, new Prices({ ...event, ...terms }, chart), bill.discounts));
+    const more = base.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), extras);
+    return { ...base, terms, places, amount: { ...base.amount, amount: base.amount.amount - Math.max(more, 0) } };
+  }
+
+  /** Returns the bill of seats that the server has chosen, at the prices that the page showed. @param {Bill} bill */
+  #asShown({ places, discounts }) {
+    const shown = places.map((p) => {
+      const k = this.shown.findIndex(([type]) => type === (p.ticket_type ?? ''));
+      return k < 0 ? p : { ...p, ticket_type: this.shown.splice(k, 1)[0][1] };
+    });
+    const bill = estimate(shown, this.checkout.prices, discounts);
+    return bill && { ...bill, places: places.map((p, k) => ({ ...p, price: bill.places[k].price })) };
   }
 
   /** @param {import('./bill.js').Place} place */

@@ -6,6 +6,7 @@ import { KeptGuests } from '../guests/keptguests.js';
 import { sendsMail } from '../guests/mail.js';
 import { askToForget } from '../guests/signout.js';
 import { cancelledNotice } from '../tickets/panel.js';
+import { receipt } from '../tickets/refund.js';
 import { TicketsView } from '../tickets/view.js';
 import { addressOf, openSurface, showTitle, showVenue } from './frame.js';
 import { Night } from './night.js';
@@ -105,14 +106,10 @@ export class OrderPage {
     return undefined;
   }
 
-  /** Returns what an order has cost after its refunds, and the taxes in that, once for all of its nights. @param {Order} order */
+  /** Returns an order's receipt, once for all of its nights. @param {Order} order */
   #taxes({ nights }) {
-    const { words } = this.o;
-    const booking = nights[0]?.mine.bookings[0];
-    const tax = (booking?.ledger ?? booking)?.tax;
-    if (!tax?.rates) return null;
-    const paid = { amount: tax.gross, currency: (booking.ledger ?? booking.amount).currency };
-    return h('p.hint.paid', {}, words.facts([words.text('booking.paid'), words.money(paid), ...words.taxes(tax.rates, paid)]));
+    const text = receipt(this.o.words, nights[0]?.mine.bookings[0]);
+    return text && h('p.hint.paid', {}, text);
   }
 
   /** @returns {[state: string, content: HTMLElement]} */

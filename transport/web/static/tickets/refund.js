@@ -39,3 +39,13 @@ export function refundWords(words, { ledger }, amount) {
   const say = (key, part) => part > 0 && words.text(key, { amount: words.money({ ...amount, amount: part }) });
   return words.sentences(say(done ? 'cancel.refunded' : 'cancel.refunding', amount.amount - owed), say('cancel.owed', owed));
 }
+
+/** Returns what was paid and refunded, and the taxes in the rest; null without taxes. @param {import('../texts/words.js').Words} words @param {import('../usher.js').Booking} [booking] */
+export function receipt(words, booking) {
+  const tax = (booking?.ledger ?? booking)?.tax;
+  if (!tax?.rates) return null;
+  const { currency } = booking.ledger ?? booking.amount;
+  const { paid = tax.gross, refunded = 0, owed = 0 } = booking.ledger ?? {};
+  const sum = (key, amount) => amount > 0 && `${words.text(key)} ${words.money({ amount, currency })}`;
+  return words.facts([sum('booking.paid', paid), sum('booking.refunded', refunded - owed), paid !== tax.gross && sum('basket.total', tax.gross), ...words.taxes(tax.rates, { currency })]);
+}
