@@ -98,7 +98,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
             <Card title={t('Particular seats')} actions={<Button icon={MapIcon} aria-pressed={showMap} aria-keyshortcuts="M" onClick={keys.M}>{t('Map')}<Key name="M" /></Button>}>
               <NamedSeats {...{ event, chart, house, basket }} onChange={change} />
               {blocks.length > 0 && <div class="row"><CheckField label={t('Sell these seats although they are not on general sale')} value={deliberate} onChange={setDeliberate} /><Key name="H" /></div>}
-              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withTypedSeats(prices, basket, ids))} onArea={addPlace} />}
+              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withTypedSeats(prices, house, basket, ids))} onArea={addPlace} />}
             </Card>
           )}
         </div>

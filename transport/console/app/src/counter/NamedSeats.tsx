@@ -46,7 +46,7 @@ export function NamedSeats({ event, chart, house, basket, onChange }: Props) {
     const read = readSeats(house.chart, typed);
     if ('unknown' in read) return setFault(t('There is no seat “{name}”.', { name: read.unknown }));
     if ('ambiguous' in read) return setFault(t('“{name}” fits several seats, in {sections}. Type the section, the row and the number with spaces between them.', { name: read.ambiguous, sections: read.sections.slice(0, 5).join(', ') }));
-    onChange(withTypedSeats(prices, basket, [...ids, ...read.seatIds]));
+    onChange(withTypedSeats(prices, house, basket, [...ids, ...read.seatIds]));
     edit('');
   }
   function edit(value: string) {

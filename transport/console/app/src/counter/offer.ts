@@ -2,6 +2,7 @@
 import { entry, Prices, type Spot } from '../../../../web/static/event/prices.js';
 import type { Api } from '../api/types';
 import { stateOf } from '../events/typeStates';
+import type { House } from '../map/house';
 import { ticketsOfType, withSeats, type Basket } from './basket';
 
 export const counterFees = ({ fees = {} }: Api['Event']) => Object.keys(fees).filter((name) => fees[name].only !== 'online');
@@ -23,5 +24,10 @@ export function startingType(prices: Prices, spot: Spot, basket: Basket): string
   return prices.preselected(spot).find((type) => !entry(event.reserved_types, type) && ticketsOfType(basket, type) < (stateOf(event, type).left ?? Infinity)) ?? '';
 }
 
-/** Like `withSeats`, with the starting type for each new seat. */
-export const withTypedSeats = (prices: Prices, basket: Basket, seatIds: string[]) => withSeats(basket, seatIds, (id, soFar) => startingType(prices, { seat: prices.chart.indexOf(id) }, soFar));
+/** Like `withSeats`, with the starting type for each new seat on general sale. On others, a type would replace their channel's price. */
+export function withTypedSeats(prices: Prices, house: Pick<House, 'kindOf'>, basket: Basket, seatIds: string[]): Basket {
+  return withSeats(basket, seatIds, (id, soFar) => {
+    const seat = prices.chart.indexOf(id);
+    return ['blocked', 'channel'].includes(house.kindOf(seat)) ? '' : startingType(prices, { seat }, soFar);
+  });
+}

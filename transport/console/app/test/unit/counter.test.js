@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readChart } from '../../../../web/static/event/chart.js';
 import { EMPTY, placesOf, withCount, withSeats } from '../../src/counter/basket';
+import { counterPrices, withTypedSeats } from '../../src/counter/offer';
 import { readSeats } from '../../src/counter/typed';
 
 const section = (name, rows) => ({ name, rows: rows.map((row) => ({ name: row, seats: Array.from({ length: 12 }, (_, i) => ({ seat_id: `${name[0]}/${row}/${i + 1}`, number: `${i + 1}`, category: 'c' })) })) });
@@ -27,4 +28,11 @@ test('one category is searched by the claim itself, and more are searched first'
 
   const { seats } = await placesOf(withSeats(stalls, ['2']), async ({ quantity }) => ['1', '2', '3', '4'].slice(0, quantity));
   assert.deepEqual(seats, [{ seat_id: '2' }, { seat_id: '1', ticket_type: undefined }, { seat_id: '3', ticket_type: 'child' }]);
+});
+
+test('the seat of a channel keeps its channel’s price, and gets no early bird', () => {
+  const event = /** @type {any} */ ({ ticket_types: { early: { c: { amount: 2000, currency: 'EUR' } } }, ticket_type_info: { early: { preselect: true } } });
+  const house = /** @type {any} */ ({ kindOf: (seat) => (seat === 0 ? 'channel' : 'free') });
+  const { seats } = withTypedSeats(counterPrices(event, chart, EMPTY), house, EMPTY, ['S/A/1', 'S/A/2']);
+  assert.deepEqual(seats.map((seat) => Object.values(seat).includes('early')), [false, true]);
 });
