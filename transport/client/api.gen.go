@@ -810,9 +810,10 @@ const (
 
 // Defines values for TillEntryType.
 const (
-	TillEntryTypeMove   TillEntryType = "move"
-	TillEntryTypePayout TillEntryType = "payout"
-	TillEntryTypeSale   TillEntryType = "sale"
+	TillEntryTypeMove          TillEntryType = "move"
+	TillEntryTypePayout        TillEntryType = "payout"
+	TillEntryTypeSale          TillEntryType = "sale"
+	TillEntryTypeTaxAdjustment TillEntryType = "tax_adjustment"
 )
 
 // Defines values for VerifiedAdmissionValid.
@@ -907,6 +908,7 @@ const (
 	EventReportParamsByPaymentMethod EventReportParamsBy = "payment_method"
 	EventReportParamsBySection       EventReportParamsBy = "section"
 	EventReportParamsBySeller        EventReportParamsBy = "seller"
+	EventReportParamsByTax           EventReportParamsBy = "tax"
 	EventReportParamsByTicketType    EventReportParamsBy = "ticket_type"
 	EventReportParamsByVoucher       EventReportParamsBy = "voucher"
 )
@@ -931,6 +933,7 @@ const (
 	VenueReportParamsByPaymentMethod VenueReportParamsBy = "payment_method"
 	VenueReportParamsBySection       VenueReportParamsBy = "section"
 	VenueReportParamsBySeller        VenueReportParamsBy = "seller"
+	VenueReportParamsByTax           VenueReportParamsBy = "tax"
 	VenueReportParamsByTicketType    VenueReportParamsBy = "ticket_type"
 	VenueReportParamsByVoucher       VenueReportParamsBy = "voucher"
 )
@@ -1059,7 +1062,7 @@ type AuditPage struct {
 
 // AuditPageItems defines model for AuditPage.Items.
 type AuditPageItems struct {
-	// Action The request's method and path.
+	// Action The request's method and path. Waived fees are added to the path as `waive_fees` parameters.
 	Action string `json:"action"`
 
 	// Address The address that the request came from.
@@ -3107,7 +3110,7 @@ type Fee struct {
 	// SkipFree Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free.
 	SkipFree bool `json:"skip_free,omitzero"`
 
-	// Taxes Taxes that apply instead of the event's. With `{}`, the fee has no tax.
+	// Taxes Taxes that apply instead of the event's. With `{}`, the fee has no tax. In a change, `null` restores the event's, and `{}` removes none of the fee's own: set each of them to `null`.
 	Taxes *map[string]TaxRate `json:"taxes,omitzero"`
 }
 
@@ -3431,6 +3434,9 @@ type HistoryItem struct {
 
 	// Type `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
 	Type HistoryItemType `json:"type"`
+
+	// WaivedFees For `booked`: the names of the fees that staff have waived. The audit log says who did.
+	WaivedFees []string `json:"waived_fees,omitzero"`
 }
 
 // HistoryItemType `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
@@ -4151,7 +4157,7 @@ type MoveRequest struct {
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
 
-	// Override Allows splitting a table that is sold whole.
+	// Override Allows splitting a table that is sold whole, and a ticket type outside its dates.
 	Override bool `json:"override,omitzero"`
 
 	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
@@ -5209,13 +5215,13 @@ type ReportItem struct {
 	// Kept The part of `net` that was paid for cancelled tickets.
 	Kept Money `json:"kept"`
 
-	// Key The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher.
+	// Key The category, seller, date and so on. A standing area is a section whose key is its `area_id`. With `by=tax`, a rate such as `VAT 7% included`, or `overlap`. Empty for what has none, such as the sales without a voucher.
 	Key string `json:"key"`
 
 	// Name For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`.
 	Name string `json:"name"`
 
-	// Net `paid` − `refunded` − `charged_back`.
+	// Net `paid` − `refunded` − `charged_back`. It includes tax.
 	Net Money `json:"net"`
 
 	// Owed The part of `refunded` that has yet to be paid out without a provider.
@@ -5226,6 +5232,9 @@ type ReportItem struct {
 
 	// Refunded Refunds, including those that are pending or owed.
 	Refunded Money `json:"refunded"`
+
+	// Tax The tax in `net`. Present if the total has it, except by `category`, `section`, `ticket_type` and `channel`.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 
 	// Tickets Tickets that are valid now. A cancelled event has none.
 	Tickets int64 `json:"tickets"`
@@ -5254,7 +5263,7 @@ type ReportTotal struct {
 	// Kept The part of `net` that was paid for cancelled tickets.
 	Kept Money `json:"kept"`
 
-	// Net `paid` − `refunded` − `charged_back`.
+	// Net `paid` − `refunded` − `charged_back`. It includes tax.
 	Net Money `json:"net"`
 
 	// Owed The part of `refunded` that has yet to be paid out without a provider.
@@ -5265,6 +5274,9 @@ type ReportTotal struct {
 
 	// Refunded Refunds, including those that are pending or owed.
 	Refunded Money `json:"refunded"`
+
+	// Tax The tax in `net`, so `tax.gross` is `net`. Absent if no booking in this currency has tax, and in `rest` if the items have none.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 
 	// Tickets Tickets that are valid now. A cancelled event has none.
 	Tickets int64 `json:"tickets"`
@@ -5768,6 +5780,9 @@ type SignedTicket struct {
 	SeatID  string `json:"seat_id,omitzero"`
 	Section string `json:"section,omitzero"`
 
+	// Tax The tax in `price`.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
+
 	// Ticket The signed text to encode in the QR code.
 	Ticket   string `json:"ticket"`
 	TicketID string `json:"ticket_id"`
@@ -5990,7 +6005,7 @@ type TicketTypeInfo struct {
 	// Preselect While the type is on sale, pages show and choose it instead of the base type, as for an early-bird price. Of several, they choose the cheapest. A claim must still name the type.
 	Preselect bool `json:"preselect,omitzero"`
 
-	// Taxes Taxes that apply instead of the event's. With `{}`, the type has no tax.
+	// Taxes Taxes that apply instead of the event's, as for a fee. With `{}`, the type has no tax.
 	Taxes *map[string]TaxRate `json:"taxes,omitzero"`
 
 	// Tickets The cap: how many tickets of the type can be held, booked or listed for resale at once. Earlier sales and imports count. Unlimited by default.
@@ -6031,6 +6046,9 @@ type TillBalance struct {
 	Method   TillBalanceMethod `json:"method"`
 	Paid     int64             `json:"paid"`
 	PaidOut  int64             `json:"paid_out"`
+
+	// Tax The tax in `paid` minus `paid_out`.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 }
 
 // TillBalanceMethod defines model for TillBalance.Method.
@@ -6046,7 +6064,10 @@ type TillClosing struct {
 	Items    []TillBalance `json:"items"`
 	Reason   string        `json:"reason,omitzero"`
 	Seller   string        `json:"seller"`
-	To       time.Time     `json:"to"`
+
+	// TaxOmitted The items lack `tax`, because a closing has room for only about 15 rates. The report for `from` and `to` has it.
+	TaxOmitted bool      `json:"tax_omitted,omitzero"`
+	To         time.Time `json:"to"`
 }
 
 // TillClosingList defines model for TillClosingList.
@@ -6056,7 +6077,7 @@ type TillClosingList struct {
 
 // TillClosingRequest defines model for TillClosingRequest.
 type TillClosingRequest struct {
-	// Counts Each `cash` and `card` item of the report that has moved money needs one.
+	// Counts Each `cash` and `card` item of the report that has moved money or tax needs one.
 	Counts []TillCount `json:"counts"`
 
 	// From Must be the end of the last closing, which is the default. A first closing may begin at any time.
@@ -6095,6 +6116,9 @@ type TillEntry struct {
 	EventID EventID `json:"event_id"`
 	Method  string  `json:"method"`
 
+	// Tax The tax in `amount`, so it is negative for a payout.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
+
 	// Tickets 0 unless it is a sale.
 	Tickets int           `json:"tickets"`
 	Type    TillEntryType `json:"type"`
@@ -6108,12 +6132,15 @@ type TillItem struct {
 	Currency string `json:"currency"`
 	Method   string `json:"method"`
 
-	// Net `paid` minus `paid_out`. It can be negative.
+	// Net `paid` minus `paid_out`. It includes tax, and can be negative.
 	Net int64 `json:"net"`
 
 	// Paid Sales, and surcharges for moves.
 	Paid    int64 `json:"paid"`
 	PaidOut int64 `json:"paid_out"`
+
+	// Tax The tax in `net`. Absent if no entry has any.
+	Tax *TaxBreakdown `json:"tax,omitempty"`
 
 	// Tickets Tickets sold, including those that were cancelled later. Events without prices have no ledgers, and are not counted.
 	Tickets int `json:"tickets"`
@@ -6519,7 +6546,7 @@ type AuditParams struct {
 	// KeyID Only changes made with this key and its sessions, or in the session with this id.
 	KeyID string `form:"key_id" json:"key_id,omitzero"`
 
-	// About Only changes whose path contains this text, such as an `event_id`.
+	// About Only changes whose path contains this text, such as an `event_id` or `waive_fees`.
 	About string `form:"about" json:"about,omitzero"`
 
 	// Since Only changes after this time.

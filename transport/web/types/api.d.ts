@@ -3102,7 +3102,7 @@ export interface components {
             only?: "online" | "counter";
             /** Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free. */
             skip_free?: boolean;
-            /** Taxes that apply instead of the event's. With `{}`, the fee has no tax. */
+            /** Taxes that apply instead of the event's. With `{}`, the fee has no tax. In a change, `null` restores the event's, and `{}` removes none of the fee's own: set each of them to `null`. */
             taxes?: {
                 [key: string]: components["schemas"]["TaxRate"];
             };
@@ -3160,7 +3160,7 @@ export interface components {
         TicketTypeInfo: {
             /** What buyers see instead of the type's name. Requests and tickets keep using the name. */
             display_name?: string;
-            /** Taxes that apply instead of the event's. With `{}`, the type has no tax. */
+            /** Taxes that apply instead of the event's, as for a fee. With `{}`, the type has no tax. */
             taxes?: {
                 [key: string]: components["schemas"]["TaxRate"];
             };
@@ -4257,6 +4257,8 @@ export interface components {
             door?: string;
             /** For a reissue, a resale or a scan: the places that its tickets have now. */
             places?: components["schemas"]["HistoryPlace"][];
+            /** For `booked`: the names of the fees that staff have waived. The audit log says who did. */
+            waived_fees?: string[];
             /** The payment method that the amounts are about, if it is only one. */
             method?: string;
             paid?: components["schemas"]["Money"];
@@ -4315,7 +4317,7 @@ export interface components {
                 [key: string]: string;
             };
             /**
-             * Allows splitting a table that is sold whole.
+             * Allows splitting a table that is sold whole, and a ticket type outside its dates.
              * @default false
              */
             override?: boolean;
@@ -4435,13 +4437,15 @@ export interface components {
             /** Sales, and surcharges for moves. */
             paid: number;
             paid_out: number;
-            /** `paid` minus `paid_out`. It can be negative. */
+            /** `paid` minus `paid_out`. It includes tax, and can be negative. */
             net: number;
+            /** The tax in `net`. Absent if no entry has any. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         /** A multi-event booking has an entry for each event's share. */
         TillEntry: {
             at: string;
-            type: "sale" | "move" | "payout";
+            type: "sale" | "move" | "payout" | "tax_adjustment";
             booking_id: string;
             event_id: components["schemas"]["EventID"];
             /** 0 unless it is a sale. */
@@ -4450,6 +4454,8 @@ export interface components {
             currency: string;
             /** In minor units. Negative for a payout. */
             amount: number;
+            /** The tax in `amount`, so it is negative for a payout. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         TillClosingRequest: {
             /** The till. Defaults to your name. */
@@ -4458,7 +4464,7 @@ export interface components {
             from?: string;
             /** A time that has passed. */
             to: string;
-            /** Each `cash` and `card` item of the report that has moved money needs one. */
+            /** Each `cash` and `card` item of the report that has moved money or tax needs one. */
             counts: components["schemas"]["TillCount"][];
         };
         /** Amounts are in minor units of `currency`. */
@@ -4482,6 +4488,8 @@ export interface components {
             /** The name of the person or key. Absent on a server without keys. */
             closed_by?: string;
             reason?: string;
+            /** The items lack `tax`, because a closing has room for only about 15 rates. The report for `from` and `to` has it. */
+            tax_omitted?: boolean;
         };
         /** A count, with the sums that the ledgers had at the closing. */
         TillBalance: {
@@ -4495,6 +4503,8 @@ export interface components {
             expected: number;
             /** `counted` minus `expected`. */
             difference: number;
+            /** The tax in `paid` minus `paid_out`. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         TillClosingList: {
             items: components["schemas"]["TillClosing"][];
@@ -4516,6 +4526,8 @@ export interface components {
             /** The attendee's name, from the booking's `names`. */
             name?: string;
             price?: components["schemas"]["Money"];
+            /** The tax in `price`. */
+            tax?: components["schemas"]["TaxBreakdown"];
             /** Absent if the ticket is not checked in. */
             checked_in_at?: string;
             /** The signed text to encode in the QR code. */
@@ -4730,7 +4742,7 @@ export interface components {
             refunded: components["schemas"]["Money"];
             /** Chargebacks that are open or lost. */
             charged_back: components["schemas"]["Money"];
-            /** `paid` − `refunded` − `charged_back`. */
+            /** `paid` − `refunded` − `charged_back`. It includes tax. */
             net: components["schemas"]["Money"];
             /** The part of `refunded` that has yet to be paid out without a provider. */
             owed: components["schemas"]["Money"];
@@ -4740,9 +4752,11 @@ export interface components {
             fees: components["schemas"]["Money"];
             /** How much more the valid tickets would have cost without vouchers. */
             discounts: components["schemas"]["Money"];
+            /** The tax in `net`, so `tax.gross` is `net`. Absent if no booking in this currency has tax, and in `rest` if the items have none. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         ReportItem: {
-            /** The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher. */
+            /** The category, seller, date and so on. A standing area is a section whose key is its `area_id`. With `by=tax`, a rate such as `VAT 7% included`, or `overlap`. Empty for what has none, such as the sales without a voucher. */
             key: string;
             /** For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`. */
             name: string;
@@ -4760,7 +4774,7 @@ export interface components {
             refunded: components["schemas"]["Money"];
             /** Chargebacks that are open or lost. */
             charged_back: components["schemas"]["Money"];
-            /** `paid` − `refunded` − `charged_back`. */
+            /** `paid` − `refunded` − `charged_back`. It includes tax. */
             net: components["schemas"]["Money"];
             /** The part of `refunded` that has yet to be paid out without a provider. */
             owed: components["schemas"]["Money"];
@@ -4770,6 +4784,8 @@ export interface components {
             fees: components["schemas"]["Money"];
             /** How much more the valid tickets would have cost without vouchers. */
             discounts: components["schemas"]["Money"];
+            /** The tax in `net`. Present if the total has it, except by `category`, `section`, `ticket_type` and `channel`. */
+            tax?: components["schemas"]["TaxBreakdown"];
         };
         Attendance: {
             /** As in the request. */
@@ -5620,7 +5636,7 @@ export interface components {
                 name?: string;
                 /** The address that the request came from. */
                 address?: string;
-                /** The request's method and path. */
+                /** The request's method and path. Waived fees are added to the path as `waive_fees` parameters. */
                 action: string;
                 reason?: string;
                 /** The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding. */
@@ -7677,7 +7693,7 @@ export interface operations {
         parameters: {
             query?: {
                 /** What the items are. Without it there are none. */
-                by?: "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+                by?: "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day" | "tax";
                 /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
                 top?: components["parameters"]["ReportTop"];
                 /** An alternative to the `Accept` header. */
@@ -7706,7 +7722,7 @@ export interface operations {
                 /** Only events on this date or earlier. */
                 to?: string;
                 /** What the items are. Without it there are none. */
-                by?: "event" | "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+                by?: "event" | "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day" | "tax";
                 /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
                 top?: components["parameters"]["ReportTop"];
                 /** An alternative to the `Accept` header. */
@@ -8577,7 +8593,7 @@ export interface operations {
             query?: {
                 /** Only changes made with this key and its sessions, or in the session with this id. */
                 key_id?: string;
-                /** Only changes whose path contains this text, such as an `event_id`. */
+                /** Only changes whose path contains this text, such as an `event_id` or `waive_fees`. */
                 about?: string;
                 /** Only changes after this time. */
                 since?: string;

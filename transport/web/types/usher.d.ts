@@ -954,7 +954,7 @@ export interface components {
 			only?: "online" | "counter";
 			/** Leaves out tickets that are free after the discount. A per-`booking` fee is left out if all tickets are free. */
 			skip_free?: boolean;
-			/** Taxes that apply instead of the event's. With `{}`, the fee has no tax. */
+			/** Taxes that apply instead of the event's. With `{}`, the fee has no tax. In a change, `null` restores the event's, and `{}` removes none of the fee's own: set each of them to `null`. */
 			taxes?: {
 				[key: string]: components["schemas"]["TaxRate"];
 			};
@@ -1012,7 +1012,7 @@ export interface components {
 		TicketTypeInfo: {
 			/** What buyers see instead of the type's name. Requests and tickets keep using the name. */
 			display_name?: string;
-			/** Taxes that apply instead of the event's. With `{}`, the type has no tax. */
+			/** Taxes that apply instead of the event's, as for a fee. With `{}`, the type has no tax. */
 			taxes?: {
 				[key: string]: components["schemas"]["TaxRate"];
 			};
@@ -2109,6 +2109,8 @@ export interface components {
 			door?: string;
 			/** For a reissue, a resale or a scan: the places that its tickets have now. */
 			places?: components["schemas"]["HistoryPlace"][];
+			/** For `booked`: the names of the fees that staff have waived. The audit log says who did. */
+			waived_fees?: string[];
 			/** The payment method that the amounts are about, if it is only one. */
 			method?: string;
 			paid?: components["schemas"]["Money"];
@@ -2167,7 +2169,7 @@ export interface components {
 				[key: string]: string;
 			};
 			/**
-			 * Allows splitting a table that is sold whole.
+			 * Allows splitting a table that is sold whole, and a ticket type outside its dates.
 			 * @default false
 			 */
 			override?: boolean;
@@ -2287,13 +2289,15 @@ export interface components {
 			/** Sales, and surcharges for moves. */
 			paid: number;
 			paid_out: number;
-			/** `paid` minus `paid_out`. It can be negative. */
+			/** `paid` minus `paid_out`. It includes tax, and can be negative. */
 			net: number;
+			/** The tax in `net`. Absent if no entry has any. */
+			tax?: components["schemas"]["TaxBreakdown"];
 		};
 		/** A multi-event booking has an entry for each event's share. */
 		TillEntry: {
 			at: string;
-			type: "sale" | "move" | "payout";
+			type: "sale" | "move" | "payout" | "tax_adjustment";
 			booking_id: string;
 			event_id: components["schemas"]["EventID"];
 			/** 0 unless it is a sale. */
@@ -2302,6 +2306,8 @@ export interface components {
 			currency: string;
 			/** In minor units. Negative for a payout. */
 			amount: number;
+			/** The tax in `amount`, so it is negative for a payout. */
+			tax?: components["schemas"]["TaxBreakdown"];
 		};
 		TillClosingRequest: {
 			/** The till. Defaults to your name. */
@@ -2310,7 +2316,7 @@ export interface components {
 			from?: string;
 			/** A time that has passed. */
 			to: string;
-			/** Each `cash` and `card` item of the report that has moved money needs one. */
+			/** Each `cash` and `card` item of the report that has moved money or tax needs one. */
 			counts: components["schemas"]["TillCount"][];
 		};
 		/** Amounts are in minor units of `currency`. */
@@ -2334,6 +2340,8 @@ export interface components {
 			/** The name of the person or key. Absent on a server without keys. */
 			closed_by?: string;
 			reason?: string;
+			/** The items lack `tax`, because a closing has room for only about 15 rates. The report for `from` and `to` has it. */
+			tax_omitted?: boolean;
 		};
 		/** A count, with the sums that the ledgers had at the closing. */
 		TillBalance: {
@@ -2347,6 +2355,8 @@ export interface components {
 			expected: number;
 			/** `counted` minus `expected`. */
 			difference: number;
+			/** The tax in `paid` minus `paid_out`. */
+			tax?: components["schemas"]["TaxBreakdown"];
 		};
 		TillClosingList: {
 			items: components["schemas"]["TillClosing"][];
@@ -2368,6 +2378,8 @@ export interface components {
 			/** The attendee's name, from the booking's `names`. */
 			name?: string;
 			price?: components["schemas"]["Money"];
+			/** The tax in `price`. */
+			tax?: components["schemas"]["TaxBreakdown"];
 			/** Absent if the ticket is not checked in. */
 			checked_in_at?: string;
 			/** The signed text to encode in the QR code. */
@@ -2582,7 +2594,7 @@ export interface components {
 			refunded: components["schemas"]["Money"];
 			/** Chargebacks that are open or lost. */
 			charged_back: components["schemas"]["Money"];
-			/** `paid` − `refunded` − `charged_back`. */
+			/** `paid` − `refunded` − `charged_back`. It includes tax. */
 			net: components["schemas"]["Money"];
 			/** The part of `refunded` that has yet to be paid out without a provider. */
 			owed: components["schemas"]["Money"];
@@ -2592,9 +2604,11 @@ export interface components {
 			fees: components["schemas"]["Money"];
 			/** How much more the valid tickets would have cost without vouchers. */
 			discounts: components["schemas"]["Money"];
+			/** The tax in `net`, so `tax.gross` is `net`. Absent if no booking in this currency has tax, and in `rest` if the items have none. */
+			tax?: components["schemas"]["TaxBreakdown"];
 		};
 		ReportItem: {
-			/** The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher. */
+			/** The category, seller, date and so on. A standing area is a section whose key is its `area_id`. With `by=tax`, a rate such as `VAT 7% included`, or `overlap`. Empty for what has none, such as the sales without a voucher. */
 			key: string;
 			/** For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`. */
 			name: string;
@@ -2612,7 +2626,7 @@ export interface components {
 			refunded: components["schemas"]["Money"];
 			/** Chargebacks that are open or lost. */
 			charged_back: components["schemas"]["Money"];
-			/** `paid` − `refunded` − `charged_back`. */
+			/** `paid` − `refunded` − `charged_back`. It includes tax. */
 			net: components["schemas"]["Money"];
 			/** The part of `refunded` that has yet to be paid out without a provider. */
 			owed: components["schemas"]["Money"];
@@ -2622,6 +2636,8 @@ export interface components {
 			fees: components["schemas"]["Money"];
 			/** How much more the valid tickets would have cost without vouchers. */
 			discounts: components["schemas"]["Money"];
+			/** The tax in `net`. Present if the total has it, except by `category`, `section`, `ticket_type` and `channel`. */
+			tax?: components["schemas"]["TaxBreakdown"];
 		};
 		Attendance: {
 			/** As in the request. */
@@ -3472,7 +3488,7 @@ export interface components {
 				name?: string;
 				/** The address that the request came from. */
 				address?: string;
-				/** The request's method and path. */
+				/** The request's method and path. Waived fees are added to the path as `waive_fees` parameters. */
 				action: string;
 				reason?: string;
 				/** The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding. */
@@ -5528,7 +5544,7 @@ export interface operations {
 		parameters: {
 			query?: {
 				/** What the items are. Without it there are none. */
-				by?: "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+				by?: "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day" | "tax";
 				/** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
 				top?: components["parameters"]["ReportTop"];
 				/** An alternative to the `Accept` header. */
@@ -5557,7 +5573,7 @@ export interface operations {
 				/** Only events on this date or earlier. */
 				to?: string;
 				/** What the items are. Without it there are none. */
-				by?: "event" | "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+				by?: "event" | "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day" | "tax";
 				/** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
 				top?: components["parameters"]["ReportTop"];
 				/** An alternative to the `Accept` header. */
@@ -6428,7 +6444,7 @@ export interface operations {
 			query?: {
 				/** Only changes made with this key and its sessions, or in the session with this id. */
 				key_id?: string;
-				/** Only changes whose path contains this text, such as an `event_id`. */
+				/** Only changes whose path contains this text, such as an `event_id` or `waive_fees`. */
 				about?: string;
 				/** Only changes after this time. */
 				since?: string;
@@ -7566,6 +7582,10 @@ export type SettingsNews = {
 	settings_version: number;
 	cancelled?: boolean;
 	/**
+	 * the status of each ticket type that has dates or a cap, and is not reserved
+	 */
+	limited_types?: Record<string, "upcoming" | "on_sale" | "sold_out" | "ended">;
+	/**
 	 * absent in the first message, and if the event is long or differs between callers
 	 */
 	event?: EventInfo;
@@ -7707,7 +7727,7 @@ export declare class Live {
 	 */
 	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Subscribes to an event's settings: its prices, date and rules, and its cancellation.
+	 * Subscribes to an event's settings: its prices, date and rules, which ticket types are sold out, and its cancellation.
 	 *
 	 * @param {string} eventId
 	 * @param {(settings: SettingsNews) => void} onSettings  called immediately, after each reconnect, and at each change
