@@ -17,9 +17,9 @@ func includedVAT(percent tax.Percent) *tax.Rates {
 	return &tax.Rates{"vat": {Percent: percent * 1_0000, Included: true}}
 }
 
-// withTwoRates sells seats at 25.00 with 7 %. Fees of 1.50 per ticket and 2.00 per booking have 19 %, and so have the types dinner
+// withTaxedFeesAndTypes sells seats at 25.00 with 7 %. Fees of 1.50 per ticket and 2.00 per booking have 19 %, and so have the types dinner
 // (25.00) and vip (59.50).
-func withTwoRates(s *engine.EventSpec) {
+func withTaxedFeesAndTypes(s *engine.EventSpec) {
 	s.Prices, s.Taxes = map[string]engine.Money{"seated": euros(2500), "standing": euros(1070)}, *includedVAT(7)
 	s.TicketTypes = map[string]map[string]engine.Money{"dinner": {}, "vip": {"seated": euros(5950)}}
 	s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"dinner": {Taxes: includedVAT(19)}, "vip": {Taxes: includedVAT(19)}}
@@ -32,7 +32,7 @@ func withTwoRates(s *engine.EventSpec) {
 func officeWithTwoRates(t *testing.T) *ledgerOffice {
 	t.Parallel()
 	o := newLedgerOffice(t)
-	noError(t, changeSpec(t, o.Engine, o.event, withTwoRates))
+	noError(t, changeSpec(t, o.Engine, o.event, withTaxedFeesAndTypes))
 	return o
 }
 
