@@ -69,6 +69,7 @@ func init() {
 	txn.RegisterRejections(
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
 		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
+		new(TicketTypeError),
 	)
 }
 

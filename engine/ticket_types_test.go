@@ -120,6 +120,20 @@ func TestTypeIsSoldWithinItsDates(t *testing.T) {
 	}
 }
 
+func TestPrepaidExchangeIsToldWhichTypeIsGone(t *testing.T) {
+	t.Parallel()
+	e := enginetest.Open(t, enginetest.WithConfig(withExternal(t, engine.Config{})))
+	event := enginetest.Hall(t, e, withEarlyBird(engine.TicketTypeInfo{Until: "2020-01-01"}))
+	move := engine.MoveRequest{
+		BookingID: book(t, e, hold(t, e, event, "A-1")).BookingID, TicketTypes: pairs{"A-1": "early"},
+		PaymentMethod: "external", PaymentOptions: paidAtTheShop, IdempotencyKey: "move",
+	}
+	err := errOf(e.MoveBooking(t.Context(), move))
+	if told, ok := errors.AsType[*engine.TicketTypeError](err); !ok || told.TicketType != "early" || !errors.Is(err, engine.ErrRemembered) {
+		t.Errorf("the stored rejection is %v, with %+v", err, told)
+	}
+}
+
 func TestAnyOfSkipsASoldOutType(t *testing.T) {
 	t.Parallel()
 	for _, series := range []string{"run", ""} { // in one group, and in two
