@@ -158,7 +158,7 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	}
 	types := paid.Tickets.List.types()
 	move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}])
-	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be damaged
+	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be corrupt
 		for _, t := range paid.Tickets.List.Exchange(move.Changes, 1).types() {
 			types = withTickets(types, t.Name, t.Count-min(countOf(types, t.Name), t.Count))
 		}

@@ -343,7 +343,7 @@ func (e *Event) readLimits(f *frame.Reader) {
 	if e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}); f.More() {
 		e.limits.Types = new(TypeLimits)
 		if err := fields.Read(f.Str(MaxMetaLen), e.limits.Types); err != nil || len(*e.limits.Types) == 0 {
-			f.Fail("the limits of ticket types are empty or damaged: %v", err)
+			f.Fail("the limits of ticket types are empty or corrupt: %v", err)
 		}
 	}
 	if e.limits == (HoldLimits{}) {

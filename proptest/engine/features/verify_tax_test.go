@@ -122,7 +122,7 @@ func (w *world) sendCancel(o *order, r engine.CancelRequest, tickets []*ticket, 
 	return b, true
 }
 
-// verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the dearer tickets.
+// verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the more expensive tickets.
 func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
 	today := terms{prices: o.night().prices}
 	var dearer cost
