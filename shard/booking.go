@@ -150,7 +150,7 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 	}
 	e.Vacate(n, e.BookingSeats(n))
 	s.noteChange(now, e, n, kind, func(r *inventory.Booking) { r.State, r.CancelledAt = inventory.BookingCancelled, now })
-	s.office.BookingChanged(e.No(), n)
+	s.caps.BookingChanged(e.No(), n)
 	s.cancelExtraPayments(now, e.No(), n)
 }
 

@@ -24,19 +24,24 @@ type Office interface {
 	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
-	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
-	TypesAreGone(event, hold uint32) bool
-	// HoldEnded is called when a hold of an event with inventory.TypeLimits is booked, released or has expired.
-	HoldEnded(event, hold uint32)
-	// BookingChanged is called when a booking is made or cancelled.
-	BookingChanged(event, booking uint32)
 	// Record adds an entry to an event's journal.
 	Record(event uint32, e JournalEntry)
 	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
 	Journal(event, payment uint32) iter.Seq[*JournalEntry]
 }
 
-// noOffice is the Office of a state that has none.
+// Caps is the part of the box office that counts the tickets of limited types. Office can get no more methods, because the
+// released Go API exposes it through package quota.
+type Caps interface {
+	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
+	TypesAreGone(event, hold uint32) bool
+	// HoldEnded is called when a hold of an event with inventory.TypeLimits is booked, released or has expired.
+	HoldEnded(event, hold uint32)
+	// BookingChanged is called when a booking is made or cancelled.
+	BookingChanged(event, booking uint32)
+}
+
+// noOffice is the Office and the Caps of a state that has none.
 type noOffice struct{}
 
 func (noOffice) IsUnspent(_, _, _ uint32) bool      { return false }
@@ -57,7 +62,10 @@ func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
 // SetOffice connects the box office. From then on the state lists its sales for TakeSales, which must be called after each command.
 func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
 
-func (s *State) holdEnded(event, hold uint32) { s.office.HoldEnded(event, hold) }
+// SetCaps connects the counts of limited ticket types.
+func (s *State) SetCaps(c Caps) { s.caps = c }
+
+func (s *State) holdEnded(event, hold uint32) { s.caps.HoldEnded(event, hold) }
 
 // Once runs a command about an event, unless the event already has a result for its idempotency key. do gets the event
 // for writing, and writes the result to out. A result without an error is remembered.
@@ -135,7 +143,7 @@ func (s *State) SellerOf(sale Sale) string {
 // sell books a hold, and returns the booking's number.
 func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sale) uint32 {
 	n := e.Sell(now, hold, c)
-	s.office.BookingChanged(e.No(), n)
+	s.caps.BookingChanged(e.No(), n)
 	if s.watchSales {
 		s.sales = append(s.sales, Sale{e.No(), hold, n})
 	}

@@ -25,6 +25,7 @@ type State struct {
 
 	allowances Allowances // nil: there are none
 	office     Office
+	caps       Caps
 	watchSales bool     // the box office wants to know of sales
 	sales      []Sale   // since TakeSales
 	freed      []uint32 // watched events with seats that have come back on sale since TakeFreed
@@ -49,7 +50,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
+	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}, caps: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with

@@ -44,7 +44,7 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, 
 	return nil
 }
 
-// TypesAreGone implements shard.Office. The dates do not count: the hold was made within them.
+// TypesAreGone implements shard.Caps. The dates do not count: the hold was made within them.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
 }
@@ -194,14 +194,14 @@ func (o *Office) addTerms(f *file, r termsRecord) {
 	}
 }
 
-// HoldEnded implements shard.Office.
+// HoldEnded implements shard.Caps.
 func (o *Office) HoldEnded(event, hold uint32) {
 	if f := o.counting(event); f != nil {
 		f.issued.add(f.terms.typesOf(hold), -1)
 	}
 }
 
-// BookingChanged implements shard.Office.
+// BookingChanged implements shard.Caps.
 func (o *Office) BookingChanged(event, booking uint32) {
 	if f := o.counting(event); f != nil {
 		f.recount(booking)

@@ -40,6 +40,7 @@ func New(seats *shard.State) *Office {
 	o.unpaid.init()
 	o.moves.init(seats)
 	seats.SetOffice(o)
+	seats.SetCaps(o)
 	return o
 }
 
