@@ -122,6 +122,7 @@ test('a guest who returns as another guest is told of the mail, which opens the 
   await other.fits('pay-other-guest');
   await other.page.goto(await mail.link('ada@example.org'));
   await other.counts('svg.qr', 1);
+  await Promise.all([ada, other].map(({ page }) => page.close())); // before their server stops: the page is still saving itself for offline use
 });
 
 test('the bank opens another tab, which shows the booking', async (t) => {
