@@ -125,7 +125,7 @@ func (w *world) sendCancel(o *order, r engine.CancelRequest, tickets []*ticket, 
 // verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the more expensive tickets.
 func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
 	today := terms{prices: o.night().prices}
-	var dearer cost
+	var upgraded cost
 	for i, t := range next {
 		if t.amount <= o.tickets[i].amount {
 			continue
@@ -139,8 +139,8 @@ func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
 		if price%w.step != 0 {
 			return
 		}
-		dearer = dearer.plus(today.withFees(price, t.kind))
+		upgraded = upgraded.plus(today.withFees(price, t.kind))
 	}
-	near(got, dearer.share(got.gross), "the surcharge for", o.bookingID)
+	near(got, upgraded.share(got.gross), "the surcharge for", o.bookingID)
 	w.sawIf(got.allTax() > 0, "taxed surcharge of an import")
 }
