@@ -229,19 +229,25 @@ func TestAResponseIsCountedBeforeItIsBuilt(t *testing.T) {
 	})
 }
 
-// TestLargeReadsDoNotWaitForEachOther: each of these pages takes a good part of the memory, in steps, and a batch keeps some too.
+// newServerWithLargePage returns the path of a page of 400 bookings. Building it takes a good part of the memory, in steps.
+func newServerWithLargePage(t *testing.T) (h *testServer, page string) {
+	h = newServer(t, seats(400), config(func(c *Config) { c.Limits.RequestBytes = 8 << 20 })).unchecked()
+	var sold engine.ImportRequest
+	for i := range 400 {
+		seat := fmt.Sprint("s", i)
+		sold.Items = append(sold.Items, engine.ImportItem{EventID: testEventID, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}})
+	}
+	must(h.engine.ImportBookings(t.Context(), sold))
+	return h, "/v1/bookings?limit=1000&consistency=linearizable&event_id=" + testEventID
+}
+
+// TestLargeReadsDoNotWaitForEachOther: these pages cannot all be built at once, but the finished ones fit into half of the share.
 func TestLargeReadsDoNotWaitForEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newServer(t, seats(400), config(func(c *Config) { c.Limits.RequestBytes = 4 << 20 })).unchecked()
-		var sold engine.ImportRequest
-		for i := range 400 {
-			seat := fmt.Sprint("s", i)
-			sold.Items = append(sold.Items, engine.ImportItem{EventID: testEventID, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}})
-		}
-		must(h.engine.ImportBookings(t.Context(), sold))
-		key, page := h.keyOf(access.Shop, "hall"), "/v1/bookings?limit=1000&consistency=linearizable&event_id="+testEventID
+		h, page := newServerWithLargePage(t)
+		key := h.keyOf(access.Shop, "hall")
 		var frames []string
-		for i := range 6 {
+		for i := range 8 {
 			frames = append(frames, frameOf(i, "GET", page, ""))
 		}
 		begun := time.Now()
@@ -252,5 +258,32 @@ func TestLargeReadsDoNotWaitForEachOther(t *testing.T) {
 			t.Errorf("the batch has waited for %v", waited)
 		}
 		h.awaitIdleBudget()
+	})
+}
+
+// TestHalfBuiltReadsLeaveRoom: while reads wait for their slot, a batch must still be able to keep its finished responses.
+func TestHalfBuiltReadsLeaveRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, page := newServerWithLargePage(t)
+		key, release := h.keyOf(access.Shop, "hall"), takeAll(h.budget().Oversized, hallParty, 1)
+		others := must(h.budget().Requests.Take(limits.Party{}, 5<<20)) // so that no page fits
+		defer others.Release()
+		var reads []<-chan reply
+		for range 12 {
+			reads = append(reads, later(func() reply { return h.get(page, key) }))
+		}
+		time.Sleep(time.Second) // simulated: a gateway's link collects records, so the calls take time to arrive
+
+		var frames []string
+		for i := range 20 {
+			frames = append(frames, frameOf(i, "GET", "/v1/bookings?limit=25&event_id="+testEventID, ""))
+		}
+		for _, r := range h.batch(frames, key) {
+			r.is(200).count("items", 25)
+		}
+		release()
+		for _, read := range reads {
+			(<-read).is(200).count("items", 400)
+		}
 	})
 }

@@ -18,7 +18,8 @@ type result struct {
 }
 
 // grow counts n more bytes. It never waits for memory, since half-built results would wait for each other. Those that do not fit
-// are finished one at a time instead, so none is too large to be read.
+// are finished one at a time instead, so none is too large to be read. They keep their memory until then, so results may take only
+// half of a share: the rest is for what cannot wait, such as the finished responses of a batch.
 func (t *turn) grow(ctx context.Context, n int) (err error) {
 	m := &t.result
 	if m.bytes += n; m.budget == nil || m.slot != nil || m.bytes <= max(freeCost, m.counted) {
@@ -28,7 +29,7 @@ func (t *turn) grow(ctx context.Context, n int) (err error) {
 		m.memory = m.budget.Requests.Open(t.party)
 	}
 	more := m.bytes + freeCost - m.counted // with room for the next items of a list
-	if m.budget.Requests.HasRoom(t.party, more) && m.memory.Grow(more) == nil {
+	if m.memory.GrowWithinHalf(more) {
 		m.counted += more
 	} else if m.slot = m.budget.Oversized.TryTake(t.party, 1); m.slot == nil {
 		t.release() // the slot's holder needs a turn to finish

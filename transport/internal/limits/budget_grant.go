@@ -52,6 +52,24 @@ func (g *Grant) grow(n int, body []byte) error {
 	return nil
 }
 
+// GrowWithinHalf adds n units if the party and its groups then hold at most half of their shares, and reports whether it did. It
+// is for a caller who has an alternative, and counts no rejection.
+func (g *Grant) GrowWithinHalf(n int) bool {
+	if g == nil {
+		return true
+	}
+	p := g.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for a := g.account; a != &p.root; a = a.parent {
+		if a == nil || !p.fits(a, a.used+2*n) { // it would hold twice as much
+			return false
+		}
+	}
+	g.add(n)
+	return true
+}
+
 // Release gives everything back. Further calls do nothing.
 func (g *Grant) Release() {
 	if g == nil {
