@@ -57,8 +57,10 @@ func (d *delivery) changed() <-chan struct{} {
 
 // run delivers until ctx ends or the receiver is gone.
 func (d *delivery) run(ctx context.Context) {
-	d.to.delivering[d.group].Lock()
-	defer d.to.delivering[d.group].Unlock()
+	if d.to.delivering[d.group].Acquire(ctx, 1) != nil { // its successor may have started first
+		return
+	}
+	defer d.to.delivering[d.group].Release(1)
 	if !d.findPosition(ctx) {
 		return
 	}

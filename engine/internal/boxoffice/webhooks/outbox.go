@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -104,9 +104,10 @@ type receiver struct {
 	accepted       atomic.Uint64   // how many messages the receiver has accepted from this process
 	lastSeq        []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
 	delivers       []atomic.Bool   // by group: this process delivers it
-	delivering     []sync.Mutex    // by group: held by its delivery, so that a new term or revision waits for the previous one
 	reportedFull   []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
 	lastDeadLetter atomic.Pointer[deadLetterRecord]
+
+	delivering []*semaphore.Weighted // by group: held by its delivery, so that a new term or revision waits for the previous one
 }
 
 // NewOutbox returns an outbox and registers its metrics with add. The engine's nodes must exist. The
@@ -126,10 +127,14 @@ func NewOutbox(cfg Config, add func(...prometheus.Collector) error) (*Outbox, er
 // newReceiver returns the receiver of a hook. name has the attributes that name it in the log.
 func (o *Outbox) newReceiver(id [16]byte, h *Hook, sender *Sender, name ...any) *receiver {
 	groups, scope := o.Replicas.Groups(), &access.Identity{Venues: h.Venues}
+	delivering := make([]*semaphore.Weighted, groups)
+	for i := range delivering {
+		delivering[i] = semaphore.NewWeighted(1)
+	}
 	return &receiver{
 		id: id, host: h.Host(), log: o.Logger.With(name...).With("host", h.Host()), sender: sender, gate: NewGate(retryBackoff, o.Jobs.Scheduler),
 		subscription: subscription{h.News, h.Imported}, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, DefaultSetAsideAfter),
-		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: make([]sync.Mutex, groups),
+		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: delivering,
 	}
 }
 
