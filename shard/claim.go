@@ -17,6 +17,7 @@ type Claim struct {
 	Lease    bool             // as in Hold
 	Admitted bool             // as in Hold
 	Buyer    bool             // as in Hold
+	ByLine   bool             // as in inventory.Terms
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
 	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
@@ -34,7 +35,7 @@ func (c *Claim) Reset()       { *c = Claim{Items: c.Items[:0]} }
 
 func (c *Claim) Fields(f *fields.Fields) {
 	inTxn := c.Txn != Txn{}
-	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn, &c.Buyer)
+	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn, &c.Buyer, &c.ByLine)
 	fields.Fixed32(f, &c.TTL)
 	fields.Blob(f, fields.Len8Or16, &c.Holder, inventory.MaxHolderLen)
 	if inTxn {
@@ -51,7 +52,12 @@ func (c *Claim) Fields(f *fields.Fields) {
 	f.Limit(listed <= seating.MaxSeatsPerHold)
 }
 
-func (c *Claim) MinVersion() uint32 { return holdVersion(c.Holder, c.TTL, c.Buyer) }
+func (c *Claim) MinVersion() uint32 {
+	if c.ByLine {
+		return RequestsVersion
+	}
+	return holdVersion(c.Holder, c.TTL, c.Buyer)
+}
 
 // RequestKey returns no key for a claim without items, which has no home event.
 func (c *Claim) RequestKey() (uint32, *inventory.Key) {
@@ -175,7 +181,7 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 }
 
 func (c *Claim) terms(it *inventory.Item) inventory.Terms {
-	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Orphans: it.Orphans}
+	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, ByLine: c.ByLine, Orphans: it.Orphans}
 }
 
 // checkClaim returns an error if the claim is malformed.
@@ -322,9 +328,9 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		}
 		policy = max(policy, e.Rules().Orphans, it.Orphans)
 		if i == 0 {
-			s.freeOnAll = e.FreeFor(s.freeOnAll, t.Channel)
+			s.freeOnAll = e.FreeIn(s.freeOnAll, t.Reach())
 		} else {
-			s.freeOnOne = e.FreeFor(s.freeOnOne, t.Channel)
+			s.freeOnOne = e.FreeIn(s.freeOnOne, t.Reach())
 			s.freeOnAll.And(s.freeOnOne)
 		}
 	}

@@ -49,7 +49,7 @@ func (c *CreateEvent) Fields(f *fields.Fields) {
 
 // MinVersion implements [opcode.Versioned].
 func (c *CreateEvent) MinVersion() uint32 {
-	if c.Limits.Types != nil {
+	if c.Limits.NeedVersion17() {
 		return TaxVersion
 	}
 	return 0

@@ -101,6 +101,12 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 	}
 }
 
+// Accept gives a hold with inventory.HoldPending to its holder, if the holder's limits allow that. The caller has ended expired holds.
+func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *inventory.Outcome) error {
+	e := s.own(event)
+	return e.Accept(now, hold, &inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, out)
+}
+
 // OfferAgain replaces an offer by a new hold with the same seats and expiry, and returns its number. The offer must be held at
 // now and not being paid, and the event must have a hold number left.
 func (s *State) OfferAgain(now int64, event, offer uint32) uint32 {

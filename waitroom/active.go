@@ -3,6 +3,7 @@ package waitroom
 import (
 	"container/heap"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/table"
 )
@@ -25,12 +26,16 @@ type active struct {
 	ticket   uint32
 	deadline int64     // unix ms when the session must have begun or, once it has, when it ends
 	holds    []holdRef // replaced, never written in place; incomplete if more than maxHolds
+	offer    Offer
 }
 
 func (a *active) sum() uint64 {
 	h := frame.Mix(uint64(a.ticket)^frame.K2, uint64(a.deadline))
 	for _, x := range a.holds {
 		h = frame.Mix(h, x.key())
+	}
+	if o := &a.offer; *o != (Offer{}) {
+		h = frame.Mix(h+uint64(o.Miss)<<8+uint64(fields.Pack(o.Pending, o.TypesLost)), holdRef{o.Event, o.Hold}.key()^frame.K3)
 	}
 	return h
 }

@@ -23,20 +23,28 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		return 0
 	}
 	n := min(r.allowed(now), uint32(limit))
-	if n == 0 {
+	rs := r.rooms
+	if n == 0 || r.demand.requests > 0 && !rs.seller.BeforeOffers(now, r.events) {
 		return 0
 	}
 	left := r.eventsWithSeats(now)
 	if n = min(n, r.countPossible(left)); n == 0 { // only tickets that want an event with seats left
 		return 0
 	}
-	p, done := r.pick(left), uint32(0)
+	p, done, budget := r.pick(left), uint32(0), min(offerWork, rs.worked+1+offerWork/max(rs.sharing, 1))
 	for ; done < n; done++ {
 		lane, slot, ok := p.next()
 		if !ok {
 			break // the next place is not drawn yet
 		}
-		r.admitTicket(now, lane, slot)
+		asks := r.lanes[lane].quantity(slot) > 0
+		if asks && rs.worked >= budget {
+			break // nobody overtakes it, and the room stays due
+		}
+		if r.admitTicket(now, lane, slot, left); asks && r.eventsWithSeats(now) != left {
+			left = r.eventsWithSeats(now)
+			p, n = r.pick(left), min(n, done+1+r.countPossible(left))
+		}
 	}
 	if done > 0 {
 		r.credit = r.creditNow(now) - int64(done)*creditPerAdmission
@@ -47,7 +55,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	return done
 }
 
-func (r *Room) admitTicket(now int64, lane uint8, slot uint32) {
+func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint16) {
 	l := &r.lanes[lane]
 	n := l.ticket(slot)
 	r.advanceClock(lane)
@@ -56,6 +64,10 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32) {
 	t := r.ticket(n)
 	r.countSet(t.nights.Set(), -1)
 	r.sum += r.active.put(r.rooms.gen, n, now+r.cfg.FirstUse)
+	if t.quantity() > 0 {
+		r.offer(now, n, left)
+	}
+	r.announce(now, n, left)
 }
 
 // due reports whether Step would change anything at now.
@@ -67,7 +79,7 @@ func (r *Room) due(now int64) bool {
 }
 
 // nextDue returns a time before which due stays false if no command comes. It returns now while only the pace holds tickets back,
-// because that changes with time alone. Seats, and room under MaxActive, become free only by commands.
+// because that changes with time alone. Seats, and room under MaxActive, become free only by commands, or when a sale begins.
 func (r *Room) nextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
 	if r.phase == Before {
@@ -75,6 +87,9 @@ func (r *Room) nextDue(now int64) int64 {
 	}
 	if len(r.active.deadlines) > 0 {
 		next = min(next, r.active.deadlines[0].at)
+	}
+	for i := 0; r.channel != "" && i < len(r.events); i++ {
+		next = min(next, r.supply(r.events[i], now).ChangesAt)
 	}
 	admits := r.phase != Before && r.state != Paused && r.state != Closed && r.countInside() < r.cfg.MaxActive
 	if r.due(now) || admits && r.states[Waiting] > 0 && r.countPossible(r.eventsWithSeats(now)) > 0 {

@@ -55,9 +55,9 @@ func (rs *Rooms) own(no uint32) *Room {
 	return rs.list[no]
 }
 
-// Reload loads an event's room from the archive. It must be called when the event's sale may resume.
+// Reload loads an event's rooms from the archive. It must be called when the event's sale may resume.
 func (rs *Rooms) Reload(event uint32) {
-	if no, ok := rs.byEvent[event]; ok {
+	for _, no := range rs.Family(event) {
 		rs.own(no)
 	}
 }

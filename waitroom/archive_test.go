@@ -30,7 +30,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	for n := range uint64(20) {
 		crowd = append(crowd, Entrant{ID: ident(1000 + n)})
 	}
-	if _, err := kept.Join(later/2, &Join{0, crowd}); err != nil {
+	if _, err := kept.Join(later/2, &Join{Room: 0, Entrants: crowd}); err != nil {
 		t.Fatal(err)
 	}
 	if kept.Step(later/2, 1000); kept.Room(0).countInside() == 0 || len(kept.EvictableRooms(all, 1)) != 0 {

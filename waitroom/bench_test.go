@@ -38,7 +38,7 @@ func BenchmarkJoin(b *testing.B) {
 		for k := range batch {
 			batch[k].ID = ident(uint64(i + k))
 		}
-		if _, err := rs.Join(1, &Join{no, batch}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: no, Entrants: batch}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -112,7 +112,7 @@ func BenchmarkJoinInvited(b *testing.B) {
 		unused = heap() - before
 		b.StartTimer()
 		for at := 0; at < codes; at += 1000 {
-			if _, err := rs.JoinInvited(1, &JoinInvited{no, guests[at : at+1000]}); err != nil {
+			if _, err := rs.JoinInvited(1, &JoinInvited{Room: no, Guests: guests[at : at+1000]}); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -12,7 +12,7 @@ func TestChangesAreCompleteOrUnknown(t *testing.T) {
 	for i := range crowd {
 		crowd[i].ID = ident(uint64(i))
 	}
-	if _, err := rs.Join(1, &Join{0, crowd}); err != nil {
+	if _, err := rs.Join(1, &Join{Room: 0, Entrants: crowd}); err != nil {
 		t.Fatal(err)
 	}
 	for n := range uint32(all) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 )
 
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
@@ -21,9 +22,11 @@ func (rs *Rooms) Check() error {
 	events := 0
 	for no := range uint32(len(rs.list)) {
 		r := rs.Room(no)
-		events += len(r.events)
+		if r.channel == "" {
+			events += len(r.events)
+		}
 		for _, e := range r.events {
-			if at, ok := rs.byEvent[e]; !ok || at != no {
+			if !slices.Contains(rs.Family(e), no) {
 				return fmt.Errorf("event %d is not found in room %s", e, r.id)
 			}
 		}
@@ -41,7 +44,8 @@ func (rs *Rooms) Check() error {
 type recount struct {
 	states  [ticketStates]uint32
 	sets    map[uint16]uint32 // waiting tickets, by the set of events ("nights") that they want
-	lanes   [1 + MaxTiers]struct{ waiting, leftUndrawn, lobby uint32 }
+	lanes   [1 + MaxTiers]struct{ waiting, leftUndrawn, lobby, requested uint32 }
+	demand  demand
 	entered uint32 // tickets in the draw
 	sum     uint64
 }
@@ -50,6 +54,9 @@ func (r *Room) check() error {
 	if !r.head.valid() {
 		return fmt.Errorf("its fields contradict each other: state %d, phase %d, pace %d of %d, credit %d, key %d; of %d tickets %d looked at, %d entrants, %d listed, %d drawn",
 			r.state, r.phase, r.pace, r.cfg.NewPerMinute, r.credit, r.keyNo, r.tickets, r.scanned, r.entrants, r.listed, r.drawn)
+	}
+	if err := r.checkFamily(); err != nil {
+		return err
 	}
 	c := recount{sets: map[uint16]uint32{}}
 	for n := uint32(1); n <= r.tickets; n++ {
@@ -72,6 +79,8 @@ func (r *Room) check() error {
 	switch {
 	case c.states != r.states:
 		return fmt.Errorf("tickets by state are %v, counted %v", c.states, r.states)
+	case !c.demand.equal(&r.demand):
+		return fmt.Errorf("the demand of %d requests differs from the %d that were counted", r.demand.requests, c.demand.requests)
 	case c.sum != r.sum:
 		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
 	}
@@ -92,7 +101,12 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	l, lane := &r.lanes[t.lane], &c.lanes[t.lane]
 	state, slot := t.current(), t.slot
 	c.states[state]++
-	c.sum += t.sum(n)
+	c.sum += r.pages[(n-1)>>ticketShift].sum(n)
+	if q := r.request(n); !r.allows(&q) || !state.live() && r.Contact(n) != nil {
+		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
+	} else if state.waits() {
+		c.demand.add(t.nights, &q, 1)
+	}
 	if t.state&inDraw != 0 {
 		c.entered++
 	}
@@ -107,6 +121,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 		}
 	case Waiting:
 		lane.waiting++
+		lane.requested += t.quantity()
 		c.sets[t.nights.Set()]++
 	case GaveUp:
 		if slot == noSlot && t.state&inDraw != 0 && r.phase == Drawing {
@@ -139,6 +154,9 @@ func (r *Room) checkActive(c *recount) error {
 			return fmt.Errorf("the admission of ticket %d names ticket %d", ticket, a.ticket)
 		}
 		c.sum += a.sum()
+		if o := a.offer; (o.Hold != 0 || o.Miss != 0) != (r.ticket(ticket).quantity() > 0) || o.Hold != 0 && !slices.Contains(a.holds, holdRef{o.Event, o.Hold}) || o.Pending && o.Hold == 0 {
+			return fmt.Errorf("the admission of ticket %d has the offer %+v", ticket, o)
+		}
 		holds += len(a.holds)
 		for _, h := range a.holds {
 			if r.active.byHold.Get(h.key()) != ticket {
@@ -164,6 +182,9 @@ func (r *Room) checkLanes(c *recount) error {
 		}
 		if l.waiting != waiting || l.leftUndrawn != n.leftUndrawn {
 			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, n.leftUndrawn)
+		}
+		if got := l.requested.below(uint32(len(l.sets))); got != n.requested {
+			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, n.requested, got)
 		}
 		if l.slots > 0 {
 			last := l.slots - 1
@@ -217,7 +238,7 @@ func (m *minute) check() error {
 
 // checkGuests recounts the invitations. In a room for invited people everybody who has a place must have one.
 func (r *Room) checkGuests(c *recount) error {
-	if !r.cfg.Invited {
+	if !r.cfg.Invited || r.channel != "" {
 		if r.invitations != 0 || len(r.guests.byCode)+len(r.guests.byHolder) > 0 {
 			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.guests.byCode))
 		}

@@ -1,10 +1,7 @@
 package waitroom
 
 import (
-	"cmp"
 	"math"
-	"math/bits"
-	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
@@ -79,25 +76,46 @@ func (c *OpenRoom) apply(rs *Rooms, now int64) (r Result) {
 type Join struct {
 	Room     uint32
 	Entrants []Entrant
+	Requests bool // the entrants may have requests; there are then at most MaxJoinRequests
 }
 
 const (
 	// MaxJoin is the largest number of entrants in one Join.
 	MaxJoin = 4096
+	// MaxJoinRequests is MaxJoin with Requests, which must fit into opcode.MaxBytes.
+	MaxJoinRequests = 3300
 	// entrantBytes is the size of an encoded entrant: id (16), lane (1), nights (4).
 	entrantBytes = 16 + 1 + 4
 	// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one place in the queue.
 	entrantsInWork = 4
 )
 
-var opJoin = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
+var (
+	opJoin         = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
+	opJoinRequests = opcode.Define[Join](opcode.Op{Number: 224, Since: requestsSince})
+)
 
-func (*Join) Op() *opcode.Op { return opJoin }
-func (c *Join) Reset()       { *c = Join{Entrants: c.Entrants[:0]} }
+func (c *Join) Op() *opcode.Op {
+	if c.Requests {
+		return opJoinRequests
+	}
+	return opJoin
+}
+
+func (c *Join) Reset() { *c = Join{Entrants: c.Entrants[:0]} }
 
 func (c *Join) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
-	fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoin, entrantFields)
+	if fields.Fixed32(f, &c.Room); f.Reading() {
+		c.Requests = f.Variant() == opJoinRequests.Number
+	}
+	if !c.Requests {
+		fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoin, entrantFields)
+		return
+	}
+	fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoinRequests, func(f *fields.Fields, e *Entrant) {
+		entrantFields(f, e)
+		f.Array(e.Request[:])
+	})
 }
 
 func entrantFields(f *fields.Fields, e *Entrant) {
@@ -115,15 +133,11 @@ func (c *Join) apply(rs *Rooms, now int64) (r Result) {
 
 // Entrant is a holder who wants to join.
 type Entrant struct {
-	ID     [16]byte // a keyed hash of the holder; the index needs it to be uniform
-	Lane   uint8
-	Nights Nights
+	ID      [16]byte // a keyed hash of the holder; the index needs it to be uniform
+	Lane    uint8
+	Request PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
+	Nights  Nights
 }
-
-// Nights are the events of a room that an entrant wants. The low 16 bits are a set, with bit i for
-// the room's event i. The high 16 bits are the first four events in order of preference, four bits
-// each, from the lowest on. An empty set means all events, without an order.
-type Nights uint32
 
 // Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted
 // nights have ended, or the room has no such lane or night.
@@ -271,83 +285,4 @@ type Inventory interface {
 	Over(event uint32, now int64) bool
 	// Held reports whether the hold is neither booked nor ended.
 	Held(event, hold uint32) bool
-}
-
-// maxPreferred is how many of the wanted nights have an order.
-const maxPreferred = 4
-
-// Prefer returns the Nights of an entrant who wants these events, best first. Each is an index in
-// RoomInfo.Events; none means all. It returns false if an index is out of range, which ends at
-// MaxNights, or is repeated.
-func Prefer(events ...int) (Nights, bool) {
-	var n Nights
-	for i, e := range events {
-		if e < 0 || e >= MaxNights || n>>e&1 != 0 {
-			return 0, false
-		}
-		n |= 1 << e
-		if i < maxPreferred {
-			n |= Nights(e) << (16 + 4*i)
-		}
-	}
-	return n, true
-}
-
-// Preferred returns the wanted nights that have an order, as indexes in RoomInfo.Events, best first.
-func (n Nights) Preferred() []int {
-	var list []int
-	for i := range min(maxPreferred, bits.OnesCount16(n.Set())) {
-		list = append(list, int(n>>(16+4*i)&15))
-	}
-	return list
-}
-
-// Set returns the set of nights; 0 means all.
-func (n Nights) Set() uint16 { return uint16(n) }
-
-// within reports whether one of the nights is in a set of the room's events.
-func (n Nights) within(set uint16) bool {
-	return n.Set() == 0 && set != 0 || n.Set()&set != 0
-}
-
-// valid reports whether n is possible in a room with this set of events.
-func (n Nights) valid(all uint16) bool {
-	if n.Set()&^all != 0 {
-		return false
-	}
-	ordered := min(maxPreferred, bits.OnesCount16(n.Set()))
-	seen := uint16(0)
-	for i := range ordered {
-		e := uint16(1) << (n >> (16 + 4*i) & 15)
-		if n.Set()&e == 0 || seen&e != 0 {
-			return false
-		}
-		seen |= e
-	}
-	return n>>(16+4*ordered) == 0
-}
-
-// setCount is how many waiting tickets want the same set of nights.
-type setCount struct {
-	set   uint16
-	count uint32
-}
-
-// countSet adds by to the number of waiting tickets that want a set of nights.
-func (r *Room) countSet(set uint16, by int32) {
-	at, known := slices.BinarySearchFunc(r.sets, set, func(s setCount, set uint16) int { return cmp.Compare(s.set, set) })
-	if !known {
-		r.sets = slices.Insert(r.sets, at, setCount{set: set})
-	}
-	r.sets[at].count += uint32(by)
-}
-
-// countPossible returns how many waiting tickets want one of the nights in left.
-func (r *Room) countPossible(left uint16) (n uint32) {
-	for _, s := range r.sets {
-		if Nights(s.set).within(left) {
-			n += s.count
-		}
-	}
-	return n
 }

@@ -85,9 +85,9 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 				if rng.IntN(2) == 0 {
 					n, _ = Prefer(rng.Perm(3)[:1+rng.IntN(3)]...)
 				}
-				e = append(e, Entrant{ident(rng.Uint64N(400)), uint8(rng.IntN(4)), n})
+				e = append(e, Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4)), Nights: n})
 			}
-			if _, err := rs.Join(now, &Join{0, e}); err != nil {
+			if _, err := rs.Join(now, &Join{Room: 0, Entrants: e}); err != nil {
 				t.Fatal(err)
 			}
 		case k < 11 && r.tickets > 0:

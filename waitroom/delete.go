@@ -19,10 +19,17 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 	if slices.ContainsFunc(old.events, func(e uint32) bool { return !deleted(e) }) {
 		return
 	}
-	cfg := old.cfg
+	for _, r := range append(rs.channelRooms(event), old) {
+		rs.empty(now, r)
+	}
+}
+
+// empty replaces a room by a closed one without tickets.
+func (rs *Rooms) empty(now int64, old *Room) {
+	no, cfg := old.no, old.cfg
 	cfg.OpensAt, cfg.Lobby = 0, false
 	r := newRoom(rs, no, &OpenRoom{ID: "deleted/" + strconv.Itoa(int(no)), Config: cfg, Secret: old.secret, Epoch: old.epoch}, now)
-	r.events, r.version = old.events, old.version+1
+	r.events, r.channel, r.generalNo, r.version = old.events, old.channel, old.generalNo, old.version+1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
 	delete(rs.byID, old.id)
@@ -32,7 +39,7 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 // ReuseNight gives the event of c the place of a deleted one, if its room has MaxNights events. Call it before c is applied.
 func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) bool) {
 	no, exists := rs.byID[c.ID]
-	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists {
+	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists || rs.Room(no).channel != "" {
 		return
 	}
 	events := rs.Room(no).events
@@ -40,12 +47,13 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	if len(events) < MaxNights || at < 0 {
 		return
 	}
-	r := rs.own(no)
-	r.openIfDue(now)
-	r.forgetNight(now, at)
-	r.events = slices.Clone(events)
-	r.events[at] = c.Event
-	r.version++
+	for _, r := range append(rs.channelRooms(events[0]), rs.own(no)) {
+		r.openIfDue(now)
+		r.forgetNight(now, at)
+		r.events = slices.Clone(events)
+		r.events[at] = c.Event
+		r.version++
+	}
 	delete(rs.byEvent, events[at])
 	rs.byEvent[c.Event] = no
 	rs.onWrite(c.Event)
@@ -62,6 +70,10 @@ func (r *Room) forgetNight(now int64, night int) {
 		case set != 1<<night:
 			t = r.own(n)
 			r.sum -= t.sum(n)
+			if q := r.request(n); state.waits() {
+				r.demand.add(t.nights, &q, -1)
+				r.demand.add(t.nights.without(night), &q, 1)
+			}
 			t.nights = t.nights.without(night)
 			r.sum += t.sum(n)
 			r.noteChange(n)
@@ -77,12 +89,6 @@ func (r *Room) forgetNight(now int64, night int) {
 
 // without returns the other nights of n, in the same order.
 func (n Nights) without(night int) Nights {
-	list := n.Preferred()
-	for other := range MaxNights {
-		if n.Set()&(1<<other) != 0 && !slices.Contains(list, other) {
-			list = append(list, other)
-		}
-	}
-	rest, _ := Prefer(slices.DeleteFunc(list, func(other int) bool { return other == night })...)
+	rest, _ := Prefer(slices.DeleteFunc(n.List(MaxNights), func(other int) bool { return other == night })...)
 	return rest
 }

@@ -170,6 +170,7 @@ func (r *Room) drawPlace(n uint32) {
 		return
 	}
 	l.noteNights(slot, t.nights)
+	l.setQuantity(slot, t.quantity())
 	r.countSet(t.nights.Set(), 1)
 	r.setTicketState(n, Waiting)
 }

@@ -15,6 +15,9 @@ var (
 	ErrLapsed        = errors.New("usher: the admission was not used in time")
 	ErrSessionOver   = errors.New("usher: the session is over")
 	ErrOtherEvent    = errors.New("usher: the admission is for other events")
+	ErrNotWaiting    = errors.New("usher: the queue ticket no longer waits")
+	// ErrTooManyChannels means that a family would have more than MaxChannelRooms.
+	ErrTooManyChannels = errors.New("usher: the waiting room has reached its limit of lines for channels")
 	// ErrTooManyInvitations means that the room would have more than MaxInvitations.
 	ErrTooManyInvitations = errors.New("usher: the waiting room has reached its limit of invitations")
 	ErrUnknownInvitation  = errors.New("usher: unknown invitation")

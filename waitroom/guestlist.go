@@ -46,14 +46,15 @@ type guestList struct {
 	pages []*invitationPage
 
 	// Derived.
-	byCode   map[string]uint32 // CodeKey → number
-	byHolder map[string]allowance
-	used     uint32
-	restored uint32 // the last one that Restore has read
+	byCode    map[string]uint32 // CodeKey → number
+	byHolder  map[string]allowance
+	byEntrant map[[16]byte]allowance // the same, for offers
+	used      uint32
+	restored  uint32 // the last one that Restore has read
 }
 
 func (g *guestList) init() {
-	g.byCode, g.byHolder = make(map[string]uint32), make(map[string]allowance)
+	g.byCode, g.byHolder, g.byEntrant = make(map[string]uint32), make(map[string]allowance), make(map[[16]byte]allowance)
 }
 
 // at returns invitation n, which is not withdrawn, for reading.
@@ -117,26 +118,30 @@ func (v *invitation) sum(n uint32) uint64 {
 }
 
 // allow adds an invitation to its holder's allowance (by = 1), or removes it (by = -1).
-func (g *guestList) allow(v *invitation, by int32) {
-	if v.holder == "" {
-		return
+func (r *Room) allow(v *invitation, by int32) {
+	if v.holder != "" {
+		r.guests.used += uint32(by)
+		allowIn(r.guests.byHolder, v.holder, v, by)
+		allowIn(r.guests.byEntrant, r.ticket(v.ticket).id, v, by)
 	}
-	g.used += uint32(by)
-	a := g.byHolder[v.holder]
+}
+
+func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by int32) {
+	a := index[key]
 	if a.add(v, by); a == (allowance{}) {
-		delete(g.byHolder, v.holder)
-		return
+		delete(index, key)
+	} else {
+		index[key] = a
 	}
-	g.byHolder[v.holder] = a
 }
 
 // change lets write change invitation n, and updates the digest and the holder's allowance.
 func (r *Room) change(n uint32, write func(*invitation)) {
 	v := r.guests.own(r.rooms.gen, n)
 	r.sum -= v.sum(n)
-	r.guests.allow(v, -1)
+	r.allow(v, -1)
 	write(v)
-	r.guests.allow(v, 1)
+	r.allow(v, 1)
 	r.sum += v.sum(n)
 }
 
@@ -152,5 +157,5 @@ func (g *guestList) bytes() (n int) {
 			n += len(p.recs[i].code) + len(p.recs[i].holder)
 		}
 	}
-	return n + (len(g.byCode)*(16+4+1)+len(g.byHolder)*(16+8+1))*12/7
+	return n + (len(g.byCode)*(16+4+1)+(len(g.byHolder)+len(g.byEntrant))*(16+8+1))*12/7
 }

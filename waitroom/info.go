@@ -19,6 +19,13 @@ type RoomInfo struct {
 	Secret  [32]byte
 	Eras    []Era // at least one
 
+	Channel       string // empty: it is a general room
+	General       uint32 // the number of its general room, which may be No
+	Left          uint16 // bit set of the Events with seats left
+	TakesRequests bool
+	Names         Names  // callers must not change them
+	Requests      uint32 // of the tickets in the lobby and in line
+
 	Joined   uint32 // tickets ever given
 	InLobby  uint32
 	Waiting  uint32
@@ -46,12 +53,14 @@ type Era struct {
 
 // Info returns the room's state at now.
 func (r *Room) Info(now int64) RoomInfo {
+	left, general := r.eventsWithSeats(now), r.general()
 	i := RoomInfo{
+		Channel: r.channel, General: general.no, Left: left, TakesRequests: r.takesRequests, Names: r.names, Requests: r.demand.requests,
 		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,
 		Pace: r.pace, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
-		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(r.eventsWithSeats(now)),
+		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(left),
 		Admitted: r.states[Admitted], InShop: r.states[InShop],
-		Invitations: uint32(len(r.guests.byCode)), Invited: r.guests.used,
+		Invitations: uint32(len(general.guests.byCode)), Invited: general.guests.used,
 		AdmittedMinute: r.admissions.count(now), GaveUpMinute: r.gaveUp.count(now),
 		Near: r.countNear(), GaveUpNear: r.gaveUpNear.count(now),
 	}
@@ -72,9 +81,14 @@ func (r *Room) AutoPace() (pace, limit uint32, ok bool) {
 // Version returns the number of changes of the room and its tickets.
 func (r *Room) Version() uint64 { return r.version }
 
-// Bytes returns about how much memory the room's tickets, invitations and indexes take.
+// Bytes returns about how much memory the room's tickets, requests, invitations and indexes take.
 func (r *Room) Bytes() int {
-	n := len(r.pages)*(ticketsInPage*28+16) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes()
+	n := len(r.pages)*(ticketsInPage*28+32) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes()
+	for i := range r.pages {
+		if r.pages[i].requests != nil {
+			n += ticketsInPage * 8
+		}
+	}
 	for i := range r.lanes {
 		n += r.lanes[i].bytes()
 	}

@@ -95,8 +95,9 @@ func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Wi
 
 // JoinInvited is Join for a room with Config.Invited.
 type JoinInvited struct {
-	Room   uint32
-	Guests []Guest
+	Room     uint32
+	Guests   []Guest
+	Requests bool // as in Join
 }
 
 // Limits of one JoinInvited.
@@ -105,21 +106,34 @@ const (
 	MaxJoinBytes = opcode.MaxBytes - 9 // of the sum of the guests' JoinBytes; op, room and count take 9 bytes
 )
 
-// JoinBytes returns the largest size that the encoded guest may have.
+// JoinBytes returns the largest size that the encoded guest may have, without a request.
 func JoinBytes(g *Guest) int { return entrantBytes + 1 + len(g.Code) + 3 + len(g.Holder) }
 
-var opJoinInvited = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
+var (
+	opJoinInvited         = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
+	opJoinInvitedRequests = opcode.Define[JoinInvited](opcode.Op{Number: 225, Since: requestsSince})
+)
 
-func (*JoinInvited) Op() *opcode.Op { return opJoinInvited }
+func (c *JoinInvited) Op() *opcode.Op {
+	if c.Requests {
+		return opJoinInvitedRequests
+	}
+	return opJoinInvited
+}
 
 func (c *JoinInvited) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
+	if fields.Fixed32(f, &c.Room); f.Reading() {
+		c.Requests = f.Variant() == opJoinInvitedRequests.Number
+	}
 	size := 0
 	fields.FixedList(f, fields.Len32, &c.Guests, MaxGuests, func(f *fields.Fields, g *Guest) {
 		entrantFields(f, &g.Entrant)
 		fields.Blob(f, fields.Len8, &g.Code, MaxCode)
 		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxGuest)
-		size += JoinBytes(g)
+		if size += JoinBytes(g); c.Requests {
+			f.Array(g.Request[:])
+			size += len(g.Request)
+		}
 	})
 	f.Limit(size <= MaxJoinBytes)
 }
@@ -152,7 +166,7 @@ func (rs *Rooms) Invite(c *Invite) (added uint32, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if !r.cfg.Invited {
+	if !r.cfg.Invited || r.channel != "" {
 		return 0, ErrBadRequest
 	}
 	fresh := make(map[string]bool)
@@ -207,10 +221,17 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	r.change(n, func(to *invitation) { *to = invitation{} })
 	r.guests.dropPage(n, r.invitations)
 	defer func() { r.version++ }() // last, see noteChange
-	if was.holder == "" {
+	if _, other := r.guests.byHolder[was.holder]; was.holder == "" || other {
 		return nil
 	}
-	if _, other := r.guests.byHolder[was.holder]; !other && r.leave(now, r.index.find(r, &r.ticket(was.ticket).id)) {
+	id := r.ticket(was.ticket).id
+	for _, other := range rs.channelRooms(r.events[0]) {
+		other.openIfDue(now)
+		if n, ok := other.Find(id); ok && other.leave(now, n) {
+			other.version++
+		}
+	}
+	if r.leave(now, r.index.find(r, &id)) {
 		r.admit(now, admitOnTheWay)
 	}
 	return nil
@@ -234,7 +255,7 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 	list := make([]Joined, len(c.Guests))
 	tickets, used, all, onSale := r.tickets, r.guests.used, r.nights(), r.onSale(now)
 	for i := range c.Guests {
-		list[i] = r.joinInvited(&c.Guests[i], all, onSale)
+		list[i] = r.joinInvited(now, &c.Guests[i], all, onSale)
 	}
 	if r.tickets != tickets || r.guests.used != used {
 		r.version++
@@ -243,9 +264,15 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 	return list, nil
 }
 
-func (r *Room) joinInvited(g *Guest, all, onSale uint16) Joined {
-	n, err := r.usable(g.Code, g.Holder)
+func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint16) Joined {
+	n, err := r.general().usable(g.Code, g.Holder)
 	if err != nil || g.Holder == "" || len(g.Holder) > MaxGuest {
+		return Joined{}
+	}
+	if r.channel != "" {
+		if !r.takesEntrants() || r.rooms.own(r.generalNo).useInvitation(now, g.ID, g.Holder, g.Code) {
+			return r.join(&g.Entrant, nil, all, onSale)
+		}
 		return Joined{}
 	}
 	v := r.guests.at(n)
@@ -254,6 +281,21 @@ func (r *Room) joinInvited(g *Guest, all, onSale uint16) Joined {
 		r.change(n, func(to *invitation) { to.holder, to.ticket = strings.Clone(g.Holder), got.Ticket })
 	}
 	return got
+}
+
+// useInvitation gives a usable code to a holder who waits elsewhere, and reports whether it is now used. An invitation names the ticket
+// for which it was used, so the holder gets one, and gives it up.
+func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) bool {
+	if v, known := r.Invitation(code); !known || v.Holder != "" || r.tickets >= maxTickets {
+		return v.Holder != ""
+	}
+	r.openIfDue(now)
+	got := r.joinInvited(now, &Guest{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}, r.nights(), r.onSale(now))
+	if got.New {
+		r.leave(now, got.Ticket)
+	}
+	r.version++
+	return got.Ticket != 0
 }
 
 // usable returns the number of the invitation with a code, if the holder may use it.
@@ -270,7 +312,7 @@ func (r *Room) usable(code, holder string) (uint32, error) {
 
 // CheckInvitation returns why a holder cannot use a code: ErrUnknownInvitation or ErrInvitationUsed.
 func (r *Room) CheckInvitation(code, holder string) error {
-	_, err := r.usable(code, holder)
+	_, err := r.general().usable(code, holder)
 	return err
 }
 

@@ -21,7 +21,7 @@ func addInvited(t testing.TB, rs *Rooms) *Room {
 	if err := rs.Withdraw(1, &Withdraw{no, "TWO2"}); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := rs.JoinInvited(1, &JoinInvited{no, []Guest{{Entrant{ID: ident(1)}, "One 1", "ann"}}}); err != nil || got[0] != (Joined{1, true}) {
+	if got, err := rs.JoinInvited(1, &JoinInvited{Room: no, Guests: []Guest{{Entrant{ID: ident(1)}, "One 1", "ann"}}}); err != nil || got[0] != (Joined{1, true}) {
 		t.Fatal(got, err)
 	}
 	return rs.Room(no)
@@ -34,7 +34,7 @@ func TestRoomsWithoutInvitationsStayTheSame(t *testing.T) {
 	if _, err := rs.Open(1, &OpenRoom{ID: "event/a", Config: wide()}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := rs.Join(1, &Join{0, []Entrant{{ID: ident(1)}}}); err != nil {
+	if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{{ID: ident(1)}}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range framesOf(freeze(t, rs)) {

@@ -35,11 +35,14 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
 // all is the bit set of the room's events, and onSale that of those whose sale has not ended.
 func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint16) Joined {
-	if int(e.Lane) >= len(r.lanes) || !e.Nights.valid(all) {
+	if int(e.Lane) >= len(r.lanes) || !e.Nights.valid(all) || !r.allows(&e.Request) {
 		return Joined{}
 	}
 	newest := r.index.entry(r, &e.ID, line)
 	if n := newest.ticket(); n != 0 && r.ticket(n).current().live() {
+		if e.Request.Quantity() > 0 {
+			r.changeRequest(n, &e.Request)
+		}
 		return Joined{Ticket: n}
 	}
 	if !r.takesEntrants() || !e.Nights.within(onSale) {
@@ -54,6 +57,7 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint16) Joined {
 	} else {
 		t.state = uint8(Waiting)
 		t.slot = r.addToLane(e.Lane, n, e.Nights)
+		r.lanes[e.Lane].setQuantity(t.slot, t.quantity())
 		r.countSet(e.Nights.Set(), 1)
 		r.states[Waiting]++
 	}
@@ -89,7 +93,7 @@ func (r *Room) leave(now int64, n uint32) bool {
 	case Waiting:
 		r.leaveLine(now, n)
 	case Admitted, InShop:
-		r.endAdmission(n, GaveUp)
+		r.endAdmission(now, n, GaveUp)
 	default:
 		return false
 	}

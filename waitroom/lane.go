@@ -71,6 +71,7 @@ func (r *Room) beginWaiting(l *lane) {
 // leaveSlot notes that the ticket at a slot no longer waits.
 func (r *Room) leaveSlot(l *lane, slot uint32) {
 	l.clear(slot)
+	l.setQuantity(slot, 0)
 	l.waiting--
 }
 

@@ -1,6 +1,9 @@
 package waitroom
 
-import "math/bits"
+import (
+	"math/bits"
+	"sort"
+)
 
 const (
 	blockShift = 9
@@ -9,19 +12,22 @@ const (
 
 	lineShift = 12
 	linePage  = 1 << lineShift
+
+	quantityShift = 28 // above the largest ticket
 )
 
 // line is the places of a lane, in order, from slot 0 on. A place is never given twice, so places
 // keep their numbers when others leave. A bit says whether the ticket at a slot waits, and a
-// Fenwick tree over blocks of 512 slots counts the bits.
+// Fenwick tree over blocks of 512 slots counts the bits. Another adds up the quantities that are requested.
 //
 // Source of the tree: P. M. Fenwick, A new data structure for cumulative frequency tables, 1994.
 type line struct {
-	slots   uint32     // places given
-	tickets [][]uint32 // the ticket at each slot, 4096 a page; 0: not drawn yet
-	words   []uint64   // bit s%64 of word s/64: the ticket at slot s waits
-	tree    []uint32   // Fenwick tree, from 1: tree[b+1] ends with block b
-	sets    []uint16   // by block: a superset of the events ("nights") that its waiting tickets want
+	slots     uint32     // places given
+	tickets   [][]uint32 // the ticket at each slot, 4096 a page; 0: not drawn yet. The high bits have its quantity while it waits
+	words     []uint64   // bit s%64 of word s/64: the ticket at slot s waits
+	tree      fenwick
+	requested fenwick
+	sets      []uint16 // by block: a superset of the events ("nights") that its waiting tickets want
 }
 
 // extend adds n places without a ticket.
@@ -38,27 +44,65 @@ func (l *line) extend(n uint32) {
 func (l *line) addBlock() {
 	l.sets = append(l.sets, 0)
 	l.words = append(l.words, make([]uint64, blockWords)...)
-	if len(l.tree) == 0 {
-		l.tree = append(l.tree, 0)
-	}
-	i := len(l.tree)
-	sum := uint32(0)
-	for k, stop := i-1, i-i&-i; k > stop; k -= k & -k {
-		sum += l.tree[k]
-	}
-	l.tree = append(l.tree, sum)
+	l.tree.grow()
+	l.requested.grow()
 }
 
-func (l *line) add(block, by uint32) {
-	for i := int(block) + 1; i < len(l.tree); i += i & -i {
-		l.tree[i] += by
+// fenwick has a number for each block. Element b+1 is a sum that ends with block b.
+type fenwick []uint32
+
+func (t *fenwick) grow() {
+	if len(*t) == 0 {
+		*t = append(*t, 0)
 	}
+	i := len(*t)
+	sum := uint32(0)
+	for k, stop := i-1, i-i&-i; k > stop; k -= k & -k {
+		sum += (*t)[k]
+	}
+	*t = append(*t, sum)
+}
+
+func (t fenwick) add(block, by uint32) {
+	for i := int(block) + 1; i < len(t); i += i & -i {
+		t[i] += by
+	}
+}
+
+// below returns the sum of the blocks before this one.
+func (t fenwick) below(block uint32) (sum uint32) {
+	for i := int(block); i > 0; i -= i & -i {
+		sum += t[i]
+	}
+	return sum
 }
 
 // put sets the ticket at a slot.
-func (l *line) put(slot, ticket uint32) { l.tickets[slot>>lineShift][slot&(linePage-1)] = ticket }
+func (l *line) put(slot, ticket uint32) { *l.at(slot) = ticket }
 
-func (l *line) ticket(slot uint32) uint32 { return l.tickets[slot>>lineShift][slot&(linePage-1)] }
+func (l *line) at(slot uint32) *uint32      { return &l.tickets[slot>>lineShift][slot&(linePage-1)] }
+func (l *line) ticket(slot uint32) uint32   { return *l.at(slot) & (1<<quantityShift - 1) }
+func (l *line) quantity(slot uint32) uint32 { return *l.at(slot) >> quantityShift }
+
+// setQuantity sets how many seats and places the ticket at a slot waits for.
+func (l *line) setQuantity(slot, quantity uint32) {
+	if by := quantity - l.quantity(slot); by != 0 {
+		*l.at(slot) += by << quantityShift
+		l.requested.add(slot>>blockShift, by)
+	}
+}
+
+// requestedByFirst adds up the quantities of the first n waiting tickets. There must be so many.
+func (l *line) requestedByFirst(n uint32) uint32 {
+	block := uint32(sort.Search(len(l.sets), func(b int) bool { return l.tree.below(uint32(b)+1) >= n }))
+	sum, counted := l.requested.below(block), l.tree.below(block)
+	for slot := block << blockShift; counted < n; slot++ {
+		if l.waits(slot) {
+			sum, counted = sum+l.quantity(slot), counted+1
+		}
+	}
+	return sum
+}
 
 // noteNights notes which nights the ticket at a slot wants.
 func (l *line) noteNights(slot uint32, n Nights) {
@@ -73,12 +117,12 @@ func (l *line) waits(slot uint32) bool { return l.words[slot/64]>>(slot%64)&1 !=
 
 func (l *line) set(slot uint32) {
 	l.words[slot/64] |= 1 << (slot % 64)
-	l.add(slot>>blockShift, 1)
+	l.tree.add(slot>>blockShift, 1)
 }
 
 func (l *line) clear(slot uint32) {
 	l.words[slot/64] &^= 1 << (slot % 64)
-	l.add(slot>>blockShift, ^uint32(0)) // adds -1
+	l.tree.add(slot>>blockShift, ^uint32(0)) // adds -1
 }
 
 // setAll sets the bits of slots from…to-1, which are all clear.
@@ -90,7 +134,7 @@ func (l *line) setAll(from, to uint32) {
 			l.words[k/64] |= (^uint64(0) >> (64 - (stop - k))) << (k % 64)
 			k = stop
 		}
-		l.add(s>>blockShift, end-s)
+		l.tree.add(s>>blockShift, end-s)
 		s = end
 	}
 }
@@ -98,9 +142,7 @@ func (l *line) setAll(from, to uint32) {
 // rank returns how many tickets wait at slots below slot.
 func (l *line) rank(slot uint32) (n uint32) {
 	block := slot >> blockShift
-	for i := int(block); i > 0; i -= i & -i {
-		n += l.tree[i]
-	}
+	n = l.tree.below(block)
 	for w := block * blockWords; w < slot/64; w++ {
 		n += uint32(bits.OnesCount64(l.words[w]))
 	}
@@ -154,5 +196,5 @@ func (r *Room) firstWaiting(l *line, from, stop uint32, left uint16) (slot uint3
 }
 
 func (l *line) bytes() int {
-	return 4*linePage*len(l.tickets) + 8*cap(l.words) + 4*cap(l.tree) + 2*cap(l.sets)
+	return 4*linePage*len(l.tickets) + 8*cap(l.words) + 4*cap(l.tree) + 4*cap(l.requested) + 2*cap(l.sets)
 }

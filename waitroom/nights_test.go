@@ -50,7 +50,7 @@ func TestPassedOverKeepsThePlace(t *testing.T) {
 	inv.gone[0] = true
 	for i, nights := range [][]int{{0}, {0, 1}, {1}, {0}} {
 		n, _ := Prefer(nights...)
-		if _, err := rs.Join(1, &Join{0, []Entrant{{ID: ident(uint64(i)), Nights: n}}}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{{ID: ident(uint64(i)), Nights: n}}}); err != nil {
 			t.Fatal(err)
 		}
 	}

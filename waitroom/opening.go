@@ -3,11 +3,12 @@ package waitroom
 // MoveOpening changes when the room of an event opens, in unix ms; 0: immediately. It changes nothing if the event has
 // no room, or one that has opened: nobody could go back to its lobby.
 func (rs *Rooms) MoveOpening(now int64, event uint32, opensAt int64) {
-	no, ok := rs.ForEvent(event)
-	if !ok {
-		return
+	if r := rs.roomOfEvent(event); r != nil {
+		r.moveOpening(now, opensAt)
 	}
-	r := rs.own(no)
+}
+
+func (r *Room) moveOpening(now, opensAt int64) {
 	if r.openIfDue(now); r.phase == Before && r.cfg.OpensAt != opensAt {
 		r.cfg.OpensAt = opensAt
 		r.version++

@@ -51,15 +51,7 @@ func (rs *Rooms) AddParty(now int64, event uint32, entrant [16]byte, holder []by
 	if r == nil {
 		return 0, 0
 	}
-	if v, known := r.Invitation(code); known && v.Holder == "" {
-		// An invitation names the ticket for which it was used, so the party gets one, and gives it up.
-		r.openIfDue(now)
-		guest := Guest{Entrant: Entrant{ID: entrant}, Code: code, Holder: string(holder)}
-		if got := r.joinInvited(&guest, r.nights(), r.onSale(now)); got.New {
-			r.leave(now, got.Ticket)
-		}
-		r.version++
-	}
+	r.useInvitation(now, entrant, string(holder), code)
 	return r.tickets, r.index.find(r, &entrant)
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -66,6 +67,11 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	for i := range r.lanes {
 		r.lanes[i].schedule = schedule{f.U64(), f.U64()}
 	}
+	if f.More() {
+		if err := fields.Read(f.Str(maxFrame), &r.extras); err != nil || r.channel == "" && !r.takesRequests {
+			f.Fail("the channel and the names of room %s are empty or corrupt: %v", r.id, err)
+		}
+	}
 	f.Done()
 	f.Restart(frameRoom)
 	kind := f.Read()
@@ -114,7 +120,7 @@ func (rs *Rooms) wantNew(f *frame.Reader, r *Room) {
 		f.Fail("room %s twice", r.id)
 	}
 	for i, e := range r.events {
-		if _, twice := rs.byEvent[e]; twice {
+		if _, twice := rs.byEvent[e]; twice && r.channel == "" {
 			f.Fail("event %d has two rooms", e)
 		}
 		for _, other := range r.events[:i] {
@@ -221,6 +227,24 @@ func (r *Room) readTickets(f *frame.Reader) {
 		}
 	}
 	r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: page})
+	r.readRequests(f, &r.pages[no], used)
+}
+
+// readRequests reads what may follow the tickets of a page: their requests, and then their contacts.
+func (r *Room) readRequests(f *frame.Reader, p *ticketPage, used uint32) {
+	for i, more := uint32(0), f.More(); more && i < used; i++ {
+		var q PackedRequest
+		copy(q[:], f.Take(len(q)))
+		p.setRequest(i, &q)
+	}
+	for i, more := uint32(0), f.More(); more && i < used; i++ {
+		var c Contact
+		if err := fields.Read(f.Str(maxContact), &c); err != nil {
+			f.Fail("a contact in room %s: %v", r.id, err)
+		} else if c != (Contact{}) {
+			p.setContact(i, &c)
+		}
+	}
 }
 
 func (r *Room) readActive(f *frame.Reader) {
@@ -229,13 +253,14 @@ func (r *Room) readActive(f *frame.Reader) {
 	if n == 0 || n > activeInFrame || uint64(no)*activeInFrame != uint64(r.active.byTicket.Len()) {
 		f.Fail("%d admissions in frame %d, %d before", n, no, r.active.byTicket.Len())
 	}
+	var tickets []uint32
 	for last := uint32(0); n > 0 && f.Err == nil; n-- {
 		ticket, deadline, holds := f.U32(), f.I64(), f.U8()
 		if r.active.get(ticket) != nil || !r.hasTicket(ticket) || ticket <= last {
 			f.Fail("an admission of ticket %d in room %s", ticket, r.id)
 			return
 		}
-		last = ticket
+		last, tickets = ticket, append(tickets, ticket)
 		r.active.put(r.rooms.gen, ticket, deadline)
 		for ; holds > 0 && f.Err == nil; holds-- {
 			at := holdRef{f.U32(), f.U32()}
@@ -247,6 +272,9 @@ func (r *Room) readActive(f *frame.Reader) {
 			r.active.byHold.Set(at.key(), ticket)
 		}
 	}
+	for i := 0; r.takesRequests && i < len(tickets); i++ {
+		r.active.change(r.rooms.gen, tickets[i], func(a *active) { a.offer.read(f) })
+	}
 }
 
 // readGuests reads invitations. The first frame makes the room one for invited people.
@@ -254,7 +282,7 @@ func (r *Room) readGuests(f *frame.Reader) {
 	no, given, n := f.U32(), f.U32(), f.U32()
 	f.InOrder(no)
 	g := &r.guests
-	if given > maxTickets || n > guestsInFrame || r.cfg.Invited != (no > 0) || no > 0 && (given != r.invitations || n == 0) ||
+	if len(r.pages)*ticketsInPage < int(r.tickets) || given > maxTickets || n > guestsInFrame || r.cfg.Invited != (no > 0) || no > 0 && (given != r.invitations || n == 0) ||
 		uint64(no)*guestsInFrame != uint64(len(g.byCode)) {
 		f.Fail("%d invitations in frame %d of room %s, %d before, %d numbers given", n, no, r.id, len(g.byCode), given)
 		return

@@ -58,7 +58,10 @@ func (r *Room) countPlaces() []places {
 func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	t := r.ticket(n)
 	l := &r.lanes[t.lane]
-	r.sum += t.sum(n)
+	r.sum += r.pages[(n-1)>>ticketShift].sum(n)
+	if t.current().waits() {
+		r.demand.add(t.nights, new(r.request(n)), 1)
+	}
 	r.states[t.current()]++
 	slot := t.slot
 	if slot != noSlot {
@@ -79,6 +82,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 			return
 		}
 		l.noteNights(slot, t.nights)
+		l.setQuantity(slot, t.quantity())
 		l.set(slot)
 		l.waiting++
 		r.countSet(t.nights.Set(), 1)

@@ -65,12 +65,12 @@ func use(t *testing.T, rs *Rooms) {
 		_ = rs.Leave(now, &Leave{no, 1})
 		check("a leave")
 		join := func() (err error) {
-			_, err = rs.Join(now, &Join{no, []Entrant{{ID: ident(99)}}})
+			_, err = rs.Join(now, &Join{Room: no, Entrants: []Entrant{{ID: ident(99)}}})
 			return err
 		}
 		if r.cfg.Invited {
 			join = func() (err error) {
-				_, err = rs.JoinInvited(now, &JoinInvited{no, []Guest{{Entrant{ID: ident(99)}, "three3", "cyd"}}})
+				_, err = rs.JoinInvited(now, &JoinInvited{Room: no, Guests: []Guest{{Entrant{ID: ident(99)}, "three3", "cyd"}}})
 				return err
 			}
 		}

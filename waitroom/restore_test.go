@@ -24,7 +24,7 @@ func small(t testing.TB) []byte {
 		}
 	}
 	for n := range uint64(6) {
-		if _, err := rs.Join(1, &Join{uint32(n % 2), []Entrant{{ID: ident(n), Lane: 0}}}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: uint32(n % 2), Entrants: []Entrant{{ID: ident(n), Lane: 0}}}); err != nil {
 			t.Fatal(err)
 		}
 	}

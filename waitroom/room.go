@@ -1,5 +1,7 @@
 package waitroom
 
+import "github.com/usherhq/usher/shard/fields"
+
 // readAhead is the batch size for prefetching: so many scattered memory reads are issued before their results are needed, so that
 // the CPU overlaps their cache misses.
 const readAhead = 64
@@ -28,6 +30,9 @@ type Room struct {
 	sets   []setCount // waiting tickets, by the set of events ("nights") that they want
 	lobby  []uint32   // tickets InLobby by lane, until the draw begins
 	draw   drawing
+	demand demand
+
+	entrantKey EntrantKey
 
 	// For waiting lists, see party.go. Tickets that have ended stay so, and the search for live ones only moves forward.
 	front    [MaxNights][2]uint32 // by night: no ticket below the first number is live, and at most one below the second
@@ -38,6 +43,7 @@ type Room struct {
 
 // head is what Freeze copies of a room. Its slices are replaced, never written in place.
 type head struct {
+	extras
 	no          uint32
 	id          string
 	events      []uint32
@@ -72,6 +78,22 @@ type head struct {
 	gaveUpNear minute // those of gaveUp that were near, see countNear
 }
 
+// extras are the parts of a head that need cluster version 17. Snapshots and digests leave them out while they are zero.
+type extras struct {
+	channel       string // empty: this is a general room
+	generalNo     uint32 // with a channel: the number of the general room
+	takesRequests bool
+	names         Names
+}
+
+// Fields lists the fields of the extras.
+func (x *extras) Fields(f *fields.Fields) {
+	f.Text(&x.channel, maxChannelName)
+	f.U32(&x.generalNo)
+	f.Bool(&x.takesRequests)
+	x.names.Fields(f)
+}
+
 func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 	r := &Room{rooms: rs, head: head{
 		no: no, id: c.ID, events: []uint32{c.Event}, cfg: c.Config, secret: c.Secret, seed: c.Seed, epoch: c.Epoch,
@@ -86,6 +108,7 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 // init sets what is derived, for an empty room.
 func (r *Room) init() {
 	r.guests.init()
+	r.entrantKey = NewEntrantKey(r.secret)
 	r.changes.floor = r.version
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
 	r.lanes = make([]lane, 1+len(r.cfg.Tiers))
@@ -119,7 +142,7 @@ func (r *Room) nights() uint16 { return uint16(1<<len(r.events) - 1) }
 // onSale returns the set of events whose sale has not ended. It may not have begun.
 func (r *Room) onSale(now int64) (set uint16) {
 	for i, e := range r.events {
-		if !r.rooms.inv.Over(e, now) {
+		if !r.rooms.inv.Over(e, now) && (r.channel == "" || !r.supply(e, now).Over) {
 			set |= 1 << i
 		}
 	}
@@ -132,7 +155,7 @@ func (r *Room) SaleOver(n Nights, now int64) bool { return !n.within(r.onSale(no
 // eventsWithSeats returns the set of events with something left.
 func (r *Room) eventsWithSeats(now int64) (set uint16) {
 	for i, e := range r.events {
-		if r.rooms.inv.Left(e, now) {
+		if r.channel == "" && r.rooms.inv.Left(e, now) || r.channel != "" && r.supply(e, now).Left {
 			set |= 1 << i
 		}
 	}

@@ -1,23 +1,32 @@
 package waitroom
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Rooms are the waiting rooms of one group. Len, Find, ForEvent, Room, Due, Check and Digest are reads.
 // All other methods are commands: they run one at a time, and no read may run meanwhile.
 type Rooms struct {
 	inv      Inventory
+	seller   Seller
 	gen      uint64          // a Frozen may read pages of a lower generation: copy them before writing
 	list     []*Room         // nil: it is in archived
 	archived []*archivedRoom // like list
 	byID     map[string]uint32
-	byEvent  map[uint32]uint32 // event → room
-	moved    []*Room           // see TakeMoved
+	byEvent  map[uint32]uint32   // event → general room
+	families map[uint32][]uint32 // by general room, see Family
+	worked   int                 // on offers since BeginEntry, see offerWork
+	sharing  int                 // how many rooms share offerWork in the current step; 0 outside one
+	moved    []*Room             // see TakeMoved
 	onWrite  func(event uint32)
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
 func New(inv Inventory) *Rooms {
-	return &Rooms{inv: inv, gen: 1, onWrite: func(uint32) {}, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32)}
+	return &Rooms{
+		inv: inv, gen: 1, onWrite: func(uint32) {}, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32), families: make(map[uint32][]uint32),
+	}
 }
 
 // OnWrite sets a function that is called for each event of a room that a command may change.
@@ -63,6 +72,15 @@ func (rs *Rooms) room(no uint32) (*Room, error) {
 	return nil, ErrUnknownRoom
 }
 
+// roomOfPass is room for a command about a ticket: it returns ErrUnknownTicket if there is no such ticket.
+func (rs *Rooms) roomOfPass(pass Pass) (*Room, error) {
+	r, err := rs.room(pass.Room)
+	if err == nil && !r.hasTicket(pass.Ticket) {
+		return nil, ErrUnknownTicket
+	}
+	return r, err
+}
+
 // Open makes a room, or adds an event to one. Errors: ErrBadRequest, ErrTooManyNights.
 func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 	if at, ok := rs.byEvent[c.Event]; ok {
@@ -76,8 +94,13 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 		if len(r.events) >= MaxNights {
 			return 0, ErrTooManyNights
 		}
-		r.events = append(r.events[:len(r.events):len(r.events)], c.Event)
-		r.version++
+		if r.channel != "" {
+			return 0, ErrBadRequest
+		}
+		for _, r := range append(rs.channelRooms(r.events[0]), r) {
+			r.events = append(slices.Clip(r.events), c.Event)
+			r.version++
+		}
 		rs.byEvent[c.Event] = no
 		rs.onWrite(c.Event)
 		return no, nil
@@ -94,6 +117,11 @@ func (rs *Rooms) add(r *Room) {
 	rs.list, rs.archived = append(rs.list, r), append(rs.archived, nil)
 	rs.byID[r.id] = r.no
 	r.noteWrite()
+	if r.channel != "" {
+		rs.families[r.generalNo] = append(rs.families[r.generalNo], r.no)
+		return
+	}
+	rs.families[r.no] = []uint32{r.no}
 	for _, e := range r.events {
 		rs.byEvent[e] = r.no
 	}
@@ -119,17 +147,20 @@ func (rs *Rooms) NextDue(now int64) int64 {
 	return next
 }
 
-// EventDue is Due and NextDue for the room of one event. It returns now if the room is due, and now+1 while it waits for its pace.
+// EventDue is Due and NextDue for the rooms of one event. It returns now if one is due, and now+1 while it waits for its pace.
 // Read-only.
 func (rs *Rooms) EventDue(event uint32, now int64) int64 {
-	switch no, ok := rs.byEvent[event]; {
-	case !ok || rs.list[no] == nil:
-		return math.MaxInt64
-	case rs.list[no].due(now):
-		return now
-	default:
-		return max(rs.list[no].nextDue(now), now+1)
+	next := int64(math.MaxInt64)
+	for _, no := range rs.Family(event) {
+		switch r := rs.list[no]; {
+		case r == nil:
+		case r.due(now):
+			return now
+		default:
+			next = min(next, max(r.nextDue(now), now+1))
+		}
 	}
+	return next
 }
 
 // Step does what is due in all rooms: it ends sessions that are over, continues draws by a bounded
@@ -157,6 +188,8 @@ func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 	if due > roomsInStep {
 		limit = (limit*roomsInStep + due - 1) / due
 	}
+	rs.sharing = due
+	defer func() { rs.sharing = 0 }()
 	return rs.step(now, limit, draws)
 }
 
@@ -175,7 +208,8 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 	return admitted, more
 }
 
-// Set changes a room's settings. Errors: ErrUnknownRoom, ErrBadRequest; then no setting has changed.
+// Set changes a room's settings. Those of a general room, except for its pace, also go to the rooms of its channels.
+// Errors: ErrUnknownRoom, ErrBadRequest; then no setting has changed.
 func (rs *Rooms) Set(now int64, c *Set) error {
 	r, err := rs.room(c.Room)
 	if err != nil {
@@ -185,6 +219,18 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	if !c.valid(r) {
 		return ErrBadRequest
 	}
+	r.set(now, c)
+	shared := *c
+	if shared.Mask &^= SetPace; r.channel == "" && shared.valid(r) {
+		for _, other := range rs.channelRooms(r.events[0]) {
+			other.openIfDue(now)
+			other.set(now, &shared)
+		}
+	}
+	return nil
+}
+
+func (r *Room) set(now int64, c *Set) {
 	r.credit, r.creditAt = r.creditNow(now), now
 	if c.Mask&SetMaxActive != 0 {
 		r.cfg.MaxActive = c.MaxActive
@@ -212,7 +258,6 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	r.credit = min(r.credit, creditCap(r.pace))
 	r.version++
 	r.admit(now, admitOnTheWay)
-	return nil
 }
 
 func (c *Set) valid(r *Room) bool {
@@ -220,6 +265,8 @@ func (c *Set) valid(r *Room) bool {
 	case c.Mask == 0 && !c.Announce || c.Mask >= SetNewKey<<1:
 		return false
 	case c.Announce && len(c.Message) > MaxMessage:
+		return false
+	case c.Mask&SetNewKey != 0 && r.channel != "": // a family shares its keys
 		return false
 	case c.Mask&SetMaxActive != 0 && (c.MaxActive < 1 || c.MaxActive > MaxCount):
 		return false

@@ -20,7 +20,7 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	}
 	a := r.active.get(n)
 	if a != nil && a.deadline <= now {
-		r.endOverdue(n)
+		r.endOverdue(now, n)
 	}
 	t := r.ticket(n)
 	switch t.current() {
@@ -50,7 +50,8 @@ func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err 
 	case !a.State.live():
 		return true, ErrSessionOver
 	default:
-		return a.InSession(now), nil
+		_, pending := rs.PendingOffer(pass) // which a claim accepts
+		return a.InSession(now) && !pending, nil
 	}
 }
 
@@ -118,20 +119,33 @@ func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
 	r.active.byHold.Set(at.key(), pass.Ticket)
 }
 
+// sessionOf returns the room and the ticket whose admission has a hold; 0: none has. Nobody is inside an archived room.
+func (rs *Rooms) sessionOf(h holdRef) (*Room, uint32) {
+	for _, no := range rs.Family(h.event) {
+		if r := rs.list[no]; r != nil {
+			if n := r.active.byHold.Get(h.key()); n != 0 {
+				return r, n
+			}
+		}
+	}
+	return nil, 0
+}
+
 // NoteReplacement gives a hold's place in its session, if it has one, to the hold that has replaced it.
 func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
-	no, ok := rs.byEvent[event]
-	if !ok || rs.list[no] == nil {
-		return
-	}
-	r, from, to := rs.list[no], holdRef{event, old}, holdRef{event, hold}
-	n := r.active.byHold.Get(from.key())
+	from, to := holdRef{event, old}, holdRef{event, hold}
+	r, n := rs.sessionOf(from)
 	if n == 0 {
 		return
 	}
 	r.sum += r.active.change(rs.gen, n, func(a *active) {
 		a.holds = slices.Clone(a.holds)
 		a.holds[slices.Index(a.holds, from)] = to
+		if a.offer.Event == event && a.offer.Hold == old {
+			a.offer.Hold, a.offer.TypesLost = hold, false
+			r.noteChange(n)
+			r.version++
+		}
 	})
 	r.active.byHold.Set(from.key(), 0)
 	r.active.byHold.Set(to.key(), n)
@@ -140,36 +154,35 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 // NoteBooking notes that a hold was booked. Its session is finished if no other hold is still held.
 // With more than maxHolds the list of holds is incomplete, so the session continues.
 func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
-	no, ok := rs.byEvent[event]
-	if !ok || rs.list[no] == nil { // nobody is inside an archived room
-		return
-	}
-	r := rs.own(no)
-	n := r.active.byHold.Get(holdRef{event, hold}.key())
+	r, n := rs.sessionOf(holdRef{event, hold})
 	if n == 0 {
 		return
 	}
+	r.noteWrite()
 	holds := r.active.get(n).holds
 	if len(holds) > maxHolds || slices.ContainsFunc(holds, func(h holdRef) bool { return rs.inv.Held(h.event, h.hold) }) {
 		return
 	}
-	r.endAdmission(n, Finished)
+	r.endAdmission(now, n, Finished)
 	r.admit(now, admitOnTheWay)
 }
 
-// endAdmission ends an admission, and sets its ticket's state.
-func (r *Room) endAdmission(n uint32, as TicketState) {
+// endAdmission ends an admission with its pending offer, and sets its ticket's state.
+func (r *Room) endAdmission(now int64, n uint32, as TicketState) {
+	if o := r.active.get(n).offer; o.Pending {
+		r.rooms.seller.EndOffer(now, o)
+	}
 	r.sum -= r.active.remove(r.rooms.gen, n)
 	r.setTicketState(n, as)
 	r.version++
 }
 
 // endOverdue ends an admission whose deadline has passed.
-func (r *Room) endOverdue(n uint32) {
+func (r *Room) endOverdue(now int64, n uint32) {
 	if r.ticket(n).current() == Admitted {
-		r.endAdmission(n, Lapsed)
+		r.endAdmission(now, n, Lapsed)
 	} else {
-		r.endAdmission(n, TimedOut)
+		r.endAdmission(now, n, TimedOut)
 	}
 }
 
@@ -179,7 +192,7 @@ func (r *Room) expire(now int64, limit int) {
 	for limit > 0 && r.active.dueBy(now) {
 		next := r.active.deadlines.popFirst()
 		if a := r.active.get(next.ticket); a != nil && a.deadline == next.at {
-			r.endOverdue(next.ticket)
+			r.endOverdue(now, next.ticket)
 			limit--
 		}
 	}

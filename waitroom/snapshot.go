@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -99,6 +100,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		f.U64(s.base)
 		f.U64(s.served)
 	}
+	z.extras.write(f)
 	f.End()
 	if z.message != "" {
 		f.Begin(frameMessage)
@@ -108,9 +110,9 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	sum := z.head.headSum(z.sched)
 	for i, p := range z.pages {
 		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
-		writeTickets(f, uint32(i), p.tickets[:used])
+		p.write(f, uint32(i), used)
 		for k := range used {
-			sum += p.tickets[k].sum(uint32(i)*ticketsInPage + k + 1)
+			sum += p.sum(uint32(i)*ticketsInPage + k + 1)
 		}
 	}
 	sum += z.writeActive(f)
@@ -154,6 +156,12 @@ func (h *head) write(f *frame.Writer) {
 	h.gaveUpNear.write(f)
 }
 
+func (x *extras) write(f *frame.Writer) {
+	if x.channel != "" || x.takesRequests {
+		f.Str(fields.Append(nil, x))
+	}
+}
+
 func (c *Config) write(f *frame.Writer) {
 	f.U32(c.MaxActive)
 	f.U32(c.NewPerMinute)
@@ -178,8 +186,9 @@ func (m *minute) write(f *frame.Writer) {
 	}
 }
 
-// writeTickets writes a page's tickets field by field, so that equal bytes stand together.
-func writeTickets(f *frame.Writer, no uint32, list []ticket) {
+// write writes a page's tickets field by field, so that equal bytes stand together.
+func (p *ticketPage) write(f *frame.Writer, no, used uint32) {
+	list := p.tickets[:used]
 	f.Begin(frameTickets)
 	f.U32(no)
 	f.U32(uint32(len(list)))
@@ -197,6 +206,16 @@ func writeTickets(f *frame.Writer, no uint32, list []ticket) {
 	}
 	for i := range list {
 		f.U8(list[i].state)
+	}
+	contacts := p.contacts != nil && *p.contacts != [ticketsInPage]*Contact{}
+	if contacts || slices.ContainsFunc(list, func(t ticket) bool { return t.request != 0 }) {
+		for i := range used {
+			q := p.request(i)
+			f.Raw(q[:])
+		}
+	}
+	for i := uint32(0); contacts && i < used; i++ {
+		f.Str(fields.Append(nil, cmp.Or(p.contacts[i], new(Contact))))
 	}
 	f.End()
 }
@@ -227,6 +246,9 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 				f.U32(h.hold)
 			}
 			sum += a.sum()
+		}
+		for i := 0; z.takesRequests && i < len(part); i++ {
+			part[i].offer.write(f)
 		}
 		f.End()
 		no++
@@ -299,6 +321,7 @@ func (h *head) headSum(sched []schedule) uint64 {
 	if h.message != "" {
 		f.Str([]byte(h.message))
 	}
+	h.extras.write(f)
 	return frame.MixBytes(frame.K2, f.Frame())
 }
 

@@ -31,6 +31,9 @@ type TicketInfo struct {
 	Deadline int64  // when the admission or session ends, unix ms; 0: it has none
 	Possible bool   // one of those events has seats left
 	Over     bool   // the sales of all those events have ended
+	Request  PackedRequest
+	Offer    Offer // while it is admitted
+	Mailed   bool  // it has a Contact
 }
 
 const (
@@ -46,18 +49,21 @@ const (
 
 // ticket is a queue ticket. Its 28 bytes stand together, because most readers need all of them.
 type ticket struct {
-	id     [16]byte
-	slot   uint32 // in the lane's line; noSlot: not drawn yet
-	nights Nights
-	lane   uint8
-	state  uint8 // a TicketState, and the bit inDraw
+	id      [16]byte
+	slot    uint32 // in the lane's line; noSlot: not drawn yet
+	nights  Nights
+	lane    uint8
+	state   uint8  // a TicketState, and the bit inDraw
+	request uint16 // the first bytes of its PackedRequest, which fit into the padding
 }
 
 // ticketPage has 1024 tickets; ticket n is number n-1 over all pages. The generation is not beside the
 // tickets, so that checking it does not load their memory.
 type ticketPage struct {
-	gen     uint64
-	tickets *[ticketsInPage]ticket
+	gen      uint64
+	tickets  *[ticketsInPage]ticket
+	requests *[ticketsInPage]uint64   // the rest of each PackedRequest; nil: all are zero
+	contacts *[ticketsInPage]*Contact // nil: there are none
 }
 
 func (t *ticket) current() TicketState { return TicketState(t.state & stateMask) }
@@ -67,14 +73,34 @@ func (r *Room) ticket(n uint32) *ticket {
 	return &r.pages[(n-1)>>ticketShift].tickets[(n-1)&(ticketsInPage-1)]
 }
 
-// own returns ticket n for writing. If a Frozen may read the ticket's page, it copies the page first.
+func (t *ticket) quantity() uint32 { return uint32(t.request & MaxQuantity) }
+
+// own returns ticket n for writing.
 func (r *Room) own(n uint32) *ticket {
+	p, i := r.ownPage(n)
+	return &p.tickets[i]
+}
+
+// ownPage returns the page of ticket n for writing, and the ticket's index in it. If a Frozen may read the page, it copies it first.
+func (r *Room) ownPage(n uint32) (*ticketPage, uint32) {
 	p := &r.pages[(n-1)>>ticketShift]
 	if p.gen != r.rooms.gen {
-		c := *p.tickets
-		p.gen, p.tickets = r.rooms.gen, &c
+		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts)}
 	}
-	return &p.tickets[(n-1)&(ticketsInPage-1)]
+	return p, (n - 1) & (ticketsInPage - 1)
+}
+
+func clone[T any](p *T) *T {
+	if p == nil {
+		return nil
+	}
+	return new(*p)
+}
+
+// sum returns the digest of ticket n, which is in the page, with its request and its contact.
+func (p *ticketPage) sum(n uint32) uint64 {
+	i := (n - 1) & (ticketsInPage - 1)
+	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n)
 }
 
 // hasTicket reports whether there is a ticket n.
@@ -85,10 +111,16 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	r.tickets++
 	n = r.tickets
 	if (n-1)&(ticketsInPage-1) == 0 {
-		r.pages = append(r.pages, ticketPage{r.rooms.gen, new([ticketsInPage]ticket)})
+		r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)})
 	}
-	t = r.own(n)
+	p, i := r.ownPage(n)
+	t = &p.tickets[i]
 	*t = ticket{id: e.ID, slot: noSlot, nights: e.Nights, lane: e.Lane}
+	if e.Request.Quantity() > 0 {
+		p.setRequest(i, &e.Request)
+		r.sum += requestSum(n, &e.Request)
+		r.demand.add(e.Nights, &e.Request, 1)
+	}
 	return n, t
 }
 
@@ -101,6 +133,9 @@ func (t *ticket) sum(n uint32) uint64 {
 // setTicketState changes a ticket's state, and updates the counts and the digest.
 func (r *Room) setTicketState(n uint32, to TicketState) {
 	t := r.own(n)
+	if t.quantity() > 0 && t.current().waits() && !to.waits() {
+		r.demand.add(t.nights, new(r.request(n)), -1)
+	}
 	r.sum -= t.sum(n)
 	r.states[t.current()]--
 	t.state = t.state&inDraw | uint8(to)
@@ -110,11 +145,13 @@ func (r *Room) setTicketState(n uint32, to TicketState) {
 		r.noteChange(n)
 	}
 	if !to.live() {
+		r.setContact(n, nil)
 		r.noteMoved()
 	}
 }
 
-func (s TicketState) live() bool { return s <= InShop }
+func (s TicketState) live() bool  { return s <= InShop }
+func (s TicketState) waits() bool { return s <= Waiting }
 
 // Ticket returns the state of ticket n at now; false if there is no such ticket.
 func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
@@ -123,6 +160,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	}
 	t := r.ticket(n)
 	info := TicketInfo{State: t.current(), Lane: t.lane, Nights: t.nights, Entrant: t.id, Possible: t.nights.within(r.eventsWithSeats(now)), Over: r.SaleOver(t.nights, now)}
+	info.Request, info.Mailed = r.request(n), r.Contact(n) != nil
 	if t.slot != noSlot {
 		info.Place = t.slot + 1
 	}
@@ -131,7 +169,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 		info.Position = r.position(t.lane, t.slot)
 	case Admitted, InShop:
 		if a := r.active.get(n); a != nil {
-			info.Deadline = a.deadline
+			info.Deadline, info.Offer = a.deadline, a.offer
 		}
 	}
 	return info, true

@@ -74,6 +74,7 @@ var Numbered = map[uint16]error{
 	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
 	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
 	520: boxoffice.ErrTypeNotOnSale, 521: boxoffice.ErrTypeSoldOut,
+	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels,
 }
 
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more

@@ -84,6 +84,7 @@ func (o *Office) TicketsIssued(event uint32) []uint32 {
 // setLimits gives an event new limits. It counts the tickets again only if other types are limited.
 func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 	before := e.TypeLimits()
+	l.Offers = l.Offers.After(e.HoldLimits().Offers, nil)
 	e.SetHoldLimits(l)
 	if !slices.EqualFunc(before, e.TypeLimits(), func(a, b inventory.TypeLimit) bool { return a.Name == b.Name }) {
 		f := o.write(e.No())

@@ -35,6 +35,8 @@ type ChangeChart struct {
 	RenamedShift uint8
 	// Merged has the renamed categories that could not keep their numbers. Parties who wait for one then wait for the other.
 	Merged []MergedCategory
+	// Offers replace those of the event's inventory.HoldLimits.
+	Offers *inventory.OfferRules
 }
 
 // MergedCategory has the numbers of a category before and after a chart change, as in Wish.
@@ -104,10 +106,14 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 		f.U32(&m.From)
 		f.U32(&m.Into)
 	})
+	inventory.ListOfferRules(f, &c.Offers)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeChart) MinVersion() uint32 {
+	if c.Offers != nil {
+		return shard.RequestsVersion
+	}
 	if len(c.Merged) > 0 {
 		return shard.MergedCategoriesVersion
 	}
@@ -163,10 +169,24 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, r)
 		c.noteRenamed(o, now, e)
+		limits, into := e.HoldLimits(), c.mergedInto(e.Plan())
+		limits.Offers = c.Offers.After(limits.Offers, into)
+		o.seats.Own(c.Event).SetHoldLimits(limits)
 		if len(c.Merged) > 0 {
-			o.write(c.Event).waitlist.merge(o.gen, c.Merged, e.Plan())
+			o.write(c.Event).waitlist.merge(o.gen, into)
 		}
 	})
+}
+
+// mergedInto returns Merged as a map. It ignores a category that the plan lacks.
+func (c *ChangeChart) mergedInto(plan *seating.Plan) map[uint32]uint32 {
+	into := make(map[uint32]uint32, len(c.Merged))
+	for _, m := range c.Merged {
+		if m.From > 0 && m.Into > 0 && m.Into <= 0xffff && (&Wish{Quantity: 1, Category: m.Into}).best().Fits(plan) {
+			into[m.From] = m.Into
+		}
+	}
+	return into
 }
 
 // RefuseChart returns why the state of an event's sale keeps it from moving to a plan now, and sets out.Conflicts. Read-only.

@@ -46,6 +46,7 @@ type ChangeHold struct {
 	// Event, Settings and Types count.
 	Shrink       bool
 	AllowOrphans bool // with Shrink
+	ByLine       bool // as in inventory.Terms
 }
 
 var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
@@ -72,11 +73,12 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Bool(&c.Shrink)
 	f.Bool(&c.AllowOrphans)
 	listCounter(f, &c.Terms.Counter)
+	f.Bool(&c.ByLine)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeHold) MinVersion() uint32 {
-	if c.Shrink || c.AllowOrphans || c.Terms.Counter != nil {
+	if c.Shrink || c.AllowOrphans || c.Terms.Counter != nil || c.ByLine {
 		return shard.LineageVersion
 	}
 	return 0
@@ -161,7 +163,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Resu
 	if err := o.refuseTerms(now, t, c.Hold, &out.Outcome); err != nil {
 		return err
 	}
-	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer}
+	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer, ByLine: c.ByLine}
 	err = o.seats.RefuseReplacement(now, c.Hold, &inventory.Item{Event: t.Event, Seats: c.Seats, Channel: c.Channel}, &terms, out)
 	if err == inventory.ErrTwoChannels {
 		return ErrChangeOfChannel

@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -64,12 +65,12 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Limits.BuyerSeats)
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
-	c.Limits.ListTypes(f) // last, since released logs have the fields above
+	c.Limits.ListNewer(f) // last, since released logs have the fields above
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
-	if c.Limits.Types != nil {
+	if c.Limits.NeedVersion17() {
 		return shard.TaxVersion
 	}
 	if c.Limits != (inventory.HoldLimits{}) || c.DropOverrides || len(c.Vouchers) > 0 {
@@ -108,7 +109,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// LimitHolds gives an event from before cluster version 10 the limits on holds that follow from its settings, which stay as they are.
+// LimitHolds gives an event from an earlier cluster version the limits on holds that follow from its settings, which stay as they are.
 type LimitHolds struct {
 	Event     uint32
 	IfVersion uint32 // of the settings
@@ -135,7 +136,9 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrSettingsChanged
 			return
 		}
-		o.setLimits(e, c.Limits)
+		limits := c.Limits
+		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers) // both are for these settings
+		o.setLimits(e, limits)
 	})
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
@@ -50,6 +49,7 @@ type JoinWaitlist struct {
 	Invitation string
 	Terms      Terms // for the offer; at most those of Event
 	Contact    Contact
+	MaxPrice   *int64 // from which Wish got its categories, in minor units; it is only shown. nil: none
 }
 
 var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
@@ -66,11 +66,13 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	f.Text(&c.Invitation, MaxInvitation)
 	c.Terms.Fields(f)
 	c.Contact.list(f)
+	c.Wish.listChoices(f)
+	listMaxPrice(f, &c.MaxPrice)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *JoinWaitlist) MinVersion() uint32 {
-	if c.Contact != (Contact{}) {
+	if c.Contact != (Contact{}) || c.Wish.hasChoices() || c.MaxPrice != nil {
 		return shard.GuestVersion
 	}
 	if len(c.Terms.Events) > 0 {
@@ -84,7 +86,7 @@ func (c *JoinWaitlist) MinVersion() uint32 {
 
 // Work is that of the search for seats that suit the party.
 func (c *JoinWaitlist) Work() int {
-	return (&shard.Claim{Items: []inventory.Item{{Best: c.Wish.best()}}}).Work()
+	return len(c.Wish.choices()) * (&shard.Claim{Items: []inventory.Item{{Best: c.Wish.best()}}}).Work()
 }
 
 // apply sets out.Number to the party's number. With ErrAlreadyWaiting that is the party that the holder has, and with
@@ -94,7 +96,7 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
 			return
 		}
-		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact}
+		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact, MaxPrice: c.MaxPrice}
 		if o.isolated() {
 			p.Behind, p.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
@@ -246,6 +248,7 @@ type partyRecord struct {
 	VoucherLost bool  // the voucher could not be used for the offer
 	TypesLost   bool  // as in Party
 	Contact     Contact
+	MaxPrice    *int64 // as in JoinWaitlist
 }
 
 // Fields lists the fields of the record.
@@ -265,6 +268,18 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	r.Terms.Fields(f)
 	r.Contact.list(f)
 	f.Bool(&r.TypesLost)
+	r.Wish.listChoices(f)
+	listMaxPrice(f, &r.MaxPrice)
+}
+
+func listMaxPrice(f *fields.Fields, price **int64) {
+	present := *price != nil
+	if f.Bool(&present); present && f.Reading() {
+		*price = new(int64)
+	}
+	if present {
+		f.I64(*price)
+	}
 }
 
 func (r *partyRecord) keptUntil() int64 {
@@ -314,21 +329,14 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 }
 
 // merge gives the waiting parties of some categories other ones, all at once. They keep their turns, which follow from their numbers.
-// It ignores a category that the plan lacks.
-func (w *waitlist) merge(gen uint64, merged []MergedCategory, plan *seating.Plan) {
-	into := make(map[uint32]uint32, len(merged))
-	for _, m := range merged {
-		if m.From > 0 && m.Into > 0 && m.Into <= 0xffff && (&Wish{Quantity: 1, Category: m.Into}).best().Fits(plan) {
-			into[m.From] = m.Into
-		}
-	}
+func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	clear(w.lines) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
 		p := *w.get(n)
-		if category := into[p.Wish.Category]; category == 0 {
+		if wish := p.Wish.merged(into); wish == p.Wish {
 			addTo(w.lines, p.Wish, n)
 		} else {
-			p.Wish.Category = category
+			p.Wish = wish
 			w.put(gen, n, p)
 		}
 	}
@@ -376,6 +384,7 @@ type Party struct {
 	VoucherLost bool      // its offer has no voucher, although Terms has one
 	TypesLost   bool      // some ticket types were not available for its offer, and are no longer in Terms
 	Contact     Contact
+	MaxPrice    *int64 // as in JoinWaitlist
 }
 
 func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
@@ -425,7 +434,7 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
 		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms,
-		VoucherLost: r.VoucherLost, TypesLost: r.TypesLost, Contact: r.Contact,
+		VoucherLost: r.VoucherLost, TypesLost: r.TypesLost, Contact: r.Contact, MaxPrice: r.MaxPrice,
 	}
 	switch p.Status {
 	case PartyWaiting:

@@ -53,6 +53,9 @@ func (r *round) Fields(f *fields.Fields) {
 	fields.Enum(f, &r.State, roundBehindQueue)
 	f.U32(&r.Next)
 	fields.List(f, &r.Passed, MaxWaiting, func(f *fields.Fields, w *Wish) { w.list(f) })
+	for i := range r.Passed {
+		r.Passed[i].listChoices(f)
+	}
 }
 
 func (r *round) keptUntil() int64 { return never }

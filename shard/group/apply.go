@@ -18,7 +18,7 @@ type Result struct {
 // Applies reports whether a shard group can apply c.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Erase, *Filler:
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *Erase, *Filler:
 		return true
 	}
 	return false
@@ -65,6 +65,9 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	case *apikey.RevokeExpiring:
 		out.Reset(now)
 		g.revoked.AddExpiring(now, c)
+	case *Accept:
+		out.Reset(now)
+		out.Err = g.accept(now, c, &out.Result)
 	case *Erase:
 		g.erase(now, c, &out.Result)
 	case *Filler:

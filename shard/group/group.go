@@ -36,12 +36,14 @@ func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group
 	s.SetAllowances(rooms)
 	rooms.OnWrite(s.Writes().Note)
 	office.SetQueues(rooms)
+	rooms.SetSeller(seller{seatsView{s}, office})
 	return Group{State: s, Rooms: rooms, Office: office}
 }
 
 // Advance begins an entry: it moves the time forward to the entry's, and returns it.
 func (g *Group) Advance(stamp int64) int64 {
 	g.Office.BeginEntry()
+	g.Rooms.BeginEntry()
 	return g.State.Advance(stamp)
 }
 

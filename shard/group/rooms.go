@@ -56,6 +56,7 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 		}
 		out.Event = open.Event
 		g.Rooms.ReuseNight(now, open, g.State.Deleted)
+		defer g.followPresales(now, open.Event)
 	}
 	r := g.Rooms.Apply(now, c)
 	out.Err, out.Number, out.Count, out.More, out.Expires, out.Joined = r.Err, r.Room, r.Count, r.More, r.Expires, r.Joined
@@ -96,6 +97,7 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		if g.Office.Apply(now, c, out); isNew(out) {
 			g.Rooms.EventDeleted(now, out.Event, g.State.Deleted)
 			g.Rooms.MoveOpening(now, out.Event, g.firstSale(g.Rooms.EventsWith(out.Event)))
+			g.Rooms.FollowChannels(now, out.Event)
 		}
 		return
 	}
@@ -109,6 +111,15 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
 		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))
 	}
+	g.followPresales(now, change.Event)
+}
+
+// followPresales gives each presale of an event its room, so that the draw's commitment is public before anybody joins.
+func (g *Group) followPresales(now int64, event uint32) {
+	for _, p := range g.State.Event(event).Presales() {
+		g.Rooms.Apply(now, &waitroom.OpenChannel{Event: event, Channel: p.Channel}) // if it fails, the first join reports why
+	}
+	g.Rooms.FollowChannels(now, event)
 }
 
 // changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
@@ -152,6 +163,9 @@ func (g *Group) enter(now int64, e *Envelope, out *shard.Result) bool {
 			out.Event, out.Err = event, err
 			return false
 		}
+	}
+	if o, pending := g.Rooms.PendingOffer(e.Admission); pending {
+		g.acceptWithClaim(now, e, o)
 	}
 	return true
 }

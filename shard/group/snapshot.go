@@ -74,6 +74,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	if err := next.checkEvents(); err != nil {
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
+	next.prepareOffers()
 	*g = next
 	return nil
 }

@@ -194,7 +194,7 @@ func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
 	case !e.lots.HasRoomFor(len(codes)):
 		return ErrLimitExceeded
 	}
-	return e.conflicts(0, codes, 0, out)
+	return e.conflicts(0, codes, Reach{}, out)
 }
 
 // KeepPlaces takes places off general sale, and returns how many. RefusePlaces has allowed it. The label's channel exists.
@@ -235,12 +235,15 @@ func (e *Event) noteLotChange(no uint32) {
 	e.movePlaces(AreaCode(no, 0), Available, Available)
 }
 
-// placesFor returns the places of an area that a claim with this channel (0: none) may have.
-func (e *Event) placesFor(no uint32, channel uint8) uint32 {
-	if channel == 0 {
-		return e.areas[no].free()
+// PlacesIn returns the free places of an area that are within a reach. Read-only.
+func (e *Event) PlacesIn(no uint32, r Reach) (places uint32) {
+	if !r.Only {
+		places = e.areas[no].free()
 	}
-	return e.areas[no].free() + e.channelPlaces(no, channel)
+	if r.Channel != 0 {
+		places += e.channelPlaces(no, r.Channel)
+	}
+	return places
 }
 
 // channelPlaces returns the free places that an area keeps for a channel.

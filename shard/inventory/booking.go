@@ -56,6 +56,7 @@ const (
 	NewsEventEnded     ChangeKind = 66
 	NewsOffered        ChangeKind = 67 // to a party of the waiting list
 	NewsEventDeleted   ChangeKind = 68
+	NewsAdmitted       ChangeKind = 69 // a queue ticket with a contact
 )
 
 // IsNews reports whether the kind is that of a notification, and not of a booking's change.

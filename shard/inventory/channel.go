@@ -78,6 +78,26 @@ func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	return e.channels[known[0]-1].hash
 }
 
+// KeyAt is KeyFor for a claim at a time. It leaves out the channels whose sale has not begun. Before the event's sale every seat needs
+// a presale's key, so it prefers one that opens all seats. Read-only.
+func (e *Event) KeyAt(now int64, it *Item, names []string) [16]byte {
+	if e.limits.Presales == nil {
+		return e.KeyFor(it, names)
+	}
+	var open []string
+	for _, name := range names {
+		if r, begun := e.reachAt(now, e.channelNamed(name), false); begun && now < e.onsale && !r.Only {
+			open = slices.Insert(open, 0, name)
+		} else if begun {
+			open = append(open, name)
+		}
+	}
+	if key := e.KeyFor(it, open); key != [16]byte{} || now >= e.onsale || len(open) == 0 {
+		return key
+	}
+	return e.KeyOf(open[0])
+}
+
 // hasPlacesFor reports whether a channel has free places in any of the areas among the seats.
 func (e *Event) hasPlacesFor(seats []uint32, channel uint8) bool {
 	return slices.ContainsFunc(placesOnly(seats), func(code uint32) bool {
@@ -185,6 +205,8 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 		p.channel = new(*p.channel)
 	}
 	p.channel[i], p.ownsChannel = no, true
+	e.countAllotted(old, p.status(i), -1)
+	e.countAllotted(no, p.status(i), 1)
 	if no == 0 && p.channel[seatsInPage-1] == 0 && *p.channel == [seatsInPage]uint8{} {
 		p.channel = nil
 	}

@@ -312,8 +312,12 @@ func (c *checker) lots() error {
 
 // rules checks the counts of holders, and adds the channels to the digest.
 func (c *checker) rules() error {
+	allotted := c.e.recountAllotted()
 	for i := range c.e.channels {
 		c.sum += c.e.channels[i].sum(uint8(i + 1))
+		if got := c.e.allottedTo(uint8(i + 1)); got != allotted[i+1] {
+			return fmt.Errorf("channel %d has %+v seats, recounted %+v", i+1, got, allotted[i+1])
+		}
 	}
 	if !maps.Equal(c.e.buyerSeats, c.e.countBuyerSeats()) {
 		return errors.New("the seats of buyers are not counted as they hold them")

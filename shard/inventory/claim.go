@@ -142,8 +142,8 @@ func (e *Event) RefuseItem(now int64, it *Item, t *Terms, s *Scratch, out *Outco
 		err = e.refuseWanted(now, it, t, nil, out)
 	case t.Channel == 0 && e.counts.Available < it.chosen():
 		err = e.refuseSoldOut(now, it, out)
-	case it.Best != nil && e.exhausted(it, t.Channel, s):
-		err = e.refuseUnavailable(now, it.Seats, t.Channel, out)
+	case it.Best != nil && e.exhausted(it, t.Reach(), s):
+		err = e.refuseUnavailable(now, it.Seats, t.Reach(), out)
 	}
 	return err
 }
@@ -175,15 +175,22 @@ func (e *Event) refuseSoldOut(now int64, it *Item, out *Outcome) error {
 	if err := e.refuseChanged(it, out); err != nil {
 		return err
 	}
-	return e.refuseUnavailable(now, it.Seats, 0, out)
+	return e.refuseUnavailable(now, it.Seats, Reach{}, out)
 }
 
-// CheckItem checks everything that does not depend on which seats are free, and sets t.Channel.
+// CheckItem checks everything that does not depend on which seats are free, and sets the reach of t.
 func (e *Event) CheckItem(now int64, it *Item, t *Terms) error {
 	if len(it.Seats) > 0 {
 		if err := e.CheckSeats(it.Seats, seating.MaxSeatsPerHold); err != nil {
 			return err
 		}
+	}
+	if t.channelOnly = t.ByLine; e.limits.Presales != nil && it.Channel != [16]byte{} {
+		reach, begun := e.ReachOf(now, it.Channel, t.ByLine)
+		if reach.Channel != 0 && !begun && !t.early {
+			return ErrNotOnSale
+		}
+		t.channelOnly, t.early = reach.Only, true // a wrong key is rejected as such below
 	}
 	if err := e.checkTerms(now, t); err != nil {
 		return err
@@ -214,7 +221,7 @@ func (e *Event) refuseWanted(now int64, it *Item, t *Terms, s *Scratch, out *Out
 
 // refuseExactly returns why exactly these seats cannot be granted, or nil.
 func (e *Event) refuseExactly(now int64, seats []uint32, t *Terms, s *Scratch, out *Outcome) error {
-	if err := e.conflicts(now, seats, t.Channel, out); err != nil {
+	if err := e.conflicts(now, seats, t.Reach(), out); err != nil {
 		return err
 	}
 	return e.refuseRules(t, seats, s, out)
@@ -246,11 +253,11 @@ func (e *Event) versionOf(code uint32) (uint64, Status) {
 
 // findBest finds the best seats, and appends the wanted places in areas.
 func (e *Event) findBest(now int64, it *Item, t *Terms, s *Scratch, out *Outcome) ([]uint32, error) {
-	f := e.finder(s, t.Channel)
+	f := e.finder(s, t.Reach())
 	found, ok := f.FindBest(it.Best, max(e.rules.Orphans, it.Orphans), &s.search)
 	s.account(f)
 	if !ok {
-		return nil, e.refuseUnavailable(now, it.Seats, t.Channel, out)
+		return nil, e.refuseUnavailable(now, it.Seats, t.Reach(), out)
 	}
 	t.orphansChecked = true
 	seats := append(found, it.Seats...)
@@ -263,11 +270,11 @@ func (e *Event) substitute(now int64, it *Item, t *Terms, s *Scratch, out *Outco
 		return nil, err
 	}
 	wanted := seatsOnly(it.Seats)
-	f := e.finder(s, t.Channel)
+	f := e.finder(s, t.Reach())
 	got, ok := f.Substitute(wanted, max(e.rules.Orphans, it.Orphans), &s.search)
 	s.account(f)
 	if !ok {
-		return nil, e.refuseUnavailable(now, it.Seats, t.Channel, out)
+		return nil, e.refuseUnavailable(now, it.Seats, t.Reach(), out)
 	}
 	if slices.Equal(got, wanted) {
 		return it.Seats, e.refuseExactly(now, it.Seats, t, s, out)
@@ -276,14 +283,14 @@ func (e *Event) substitute(now int64, it *Item, t *Terms, s *Scratch, out *Outco
 	seats := append(got, it.Seats[len(wanted):]...)
 	if it.IfGone == GoneSuggest {
 		out.Granted = append(out.Granted, Granted{Event: e.no, Version: e.version, Seats: seats})
-		return nil, e.refuseUnavailable(now, it.Seats, t.Channel, out)
+		return nil, e.refuseUnavailable(now, it.Seats, t.Reach(), out)
 	}
 	return seats, e.refuseExactly(now, seats, t, s, out)
 }
 
 // refuseUnavailable returns ErrSeatsUnavailable, and adds to out which of the seats and places are taken.
 // That may be none: a search can fail although no seat was named.
-func (e *Event) refuseUnavailable(now int64, seats []uint32, channel uint8, out *Outcome) error {
-	_ = e.conflicts(now, seats, channel, out)
+func (e *Event) refuseUnavailable(now int64, seats []uint32, r Reach, out *Outcome) error {
+	_ = e.conflicts(now, seats, r, out)
 	return ErrSeatsUnavailable
 }

@@ -26,8 +26,8 @@ func (e *Event) Digest() uint64 {
 	if e.limits != (HoldLimits{}) {
 		h = frame.Mix(h^frame.K2, uint64(e.limits.Life)<<32|uint64(e.limits.BuyerSeats))
 	}
-	if e.limits.Types != nil {
-		h = frame.MixBytes(h, fields.Append(nil, e.limits.Types))
+	if e.limits.NeedVersion17() {
+		h = frame.MixBytes(h, fields.Append(nil, (*newerLimits)(&e.limits)))
 	}
 	if e.planSum == [32]byte{} && e.rules == (Rules{}) {
 		return h // as for offsale

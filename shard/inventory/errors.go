@@ -15,6 +15,7 @@ var (
 	ErrUnknownHold         = errors.New("usher: no such hold")
 	ErrHoldExpired         = errors.New("usher: the hold has expired")
 	ErrHoldReleased        = errors.New("usher: the hold was released")
+	ErrNotAccepted         = errors.New("usher: the waiting room has offered the hold, and its holder has not accepted it yet")
 	ErrAlreadyBooked       = errors.New("usher: the hold is booked")
 	ErrStaleFencingToken   = errors.New("usher: stale fencing token")
 	ErrUnknownBooking      = errors.New("usher: no such booking")

@@ -26,12 +26,13 @@ type HoldFlags uint8
 
 // The flags of a hold.
 const (
-	HoldLease  HoldFlags = 1 << iota // booking or releasing the hold requires its fencing token
-	HoldPaying                       // a checkout is paying the hold; only in state HoldHeld
-	HoldBuyer                        // the hold counts towards what a buyer may hold at a time
-	HoldOffer                        // a waiting list has offered the hold, so its buyer cannot extend it
+	HoldLease   HoldFlags = 1 << iota // booking or releasing the hold requires its fencing token
+	HoldPaying                        // a checkout is paying the hold; only in state HoldHeld
+	HoldBuyer                         // the hold counts towards what a buyer may hold at a time
+	HoldOffer                         // a waiting list has offered the hold, so its buyer cannot extend it
+	HoldPending                       // a waiting room has offered the hold, and does not know its holder: see Event.Accept
 
-	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer
+	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending
 )
 
 // HoldInfo is a copy of a hold. The caller owns its slices.
@@ -95,6 +96,9 @@ func (h Hold) Paying() bool { return h.page.flags[h.slot]&HoldPaying != 0 }
 
 // Offer reports whether a waiting list has offered the hold.
 func (h Hold) Offer() bool { return h.page.flags[h.slot]&HoldOffer != 0 }
+
+// Pending reports whether the hold has HoldPending.
+func (h Hold) Pending() bool { return h.page.flags[h.slot]&HoldPending != 0 }
 
 // Bundle returns the number of the hold's bundle; 0: none.
 func (h Hold) Bundle() uint32 { return h.page.bundle(h.slot) }
@@ -167,7 +171,15 @@ type Terms struct {
 	Channel        uint8           // number of the channel whose key the claim has; 0: none
 	MaxSeats       uint32          // most seats and places that this holder may have, if less than Rules.PerHolder; 0: no limit of its own
 	orphansChecked bool            // a search chose the seats, and has applied the policy about orphans
+	// ByLine means that a channel's line has admitted the holder. It must not be a way past the general line, so the claim gets seats of
+	// the general sale only in a presale that opens them.
+	ByLine      bool
+	channelOnly bool // as Reach.Only
+	early       bool // the claim need not wait for the event's sale
 }
+
+// Reach returns which seats the claim may have, once CheckItem has accepted it.
+func (t *Terms) Reach() Reach { return Reach{t.Channel, t.channelOnly} }
 
 // Refuse returns why a claim of exactly these seats cannot be granted at now, or nil. The caller has ended expired
 // holds, see MustSweepFirst. Without a scratch Refuse is read-only, and does not check for orphans: then nil does not
@@ -180,7 +192,7 @@ func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch
 	if err := e.checkTerms(now, t); err != nil {
 		return err
 	}
-	if err := e.conflicts(now, seats, 0, out); err != nil {
+	if err := e.conflicts(now, seats, Reach{}, out); err != nil {
 		return err
 	}
 	if e.rules.needWholeEvent() || e.hasWhole() || t.Buyer {
@@ -199,7 +211,7 @@ func (e *Event) checkTerms(now int64, t *Terms) error {
 	switch {
 	case t.TTL < MinTTL || t.TTL > MaxLongTTL || len(t.Holder) == 0 || len(t.Holder) > MaxHolderLen:
 		return ErrBadRequest
-	case now < e.onsale:
+	case now < e.onsale && !t.early:
 		return ErrNotOnSale
 	case now >= e.offsale:
 		return ErrSaleOver
@@ -216,20 +228,22 @@ func (e *Event) holdsUsedUp() bool {
 	return e.lastHold == ^uint32(0) || e.era.Base+uint64(e.lastHold) >= MaxToken
 }
 
-// conflicts appends to out the seats and places that a claim with this channel cannot have. If
+// conflicts appends to out the seats and places that a claim with this reach cannot have. If
 // there are any, it returns ErrSeatsUnavailable.
-func (e *Event) conflicts(now int64, seats []uint32, channel uint8, out *Outcome) (err error) {
+func (e *Event) conflicts(now int64, seats []uint32, r Reach, out *Outcome) (err error) {
 	for _, seat := range seats {
 		if no, n, ok := SplitCode(seat); ok {
-			if left := e.placesFor(no, channel); left < n {
+			if left := e.PlacesIn(no, r); left < n {
 				out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(no, left), Status: Held})
 				err = ErrSeatsUnavailable
 			}
 			continue
 		}
 		st := e.statusAt(now, seat)
-		if st == Blocked && channel != 0 && e.seatChannel(seat) == channel {
+		if st == Blocked && r.Channel != 0 && e.seatChannel(seat) == r.Channel {
 			st = Available
+		} else if st == Available && r.Only {
+			st = Blocked
 		}
 		if st != Available {
 			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: st})
@@ -335,5 +349,5 @@ func (e *Event) RefuseSold(now int64, seats []uint32, t *Terms, out *Outcome) er
 	if e.holdsUsedUp() {
 		return ErrTooManyHolds
 	}
-	return e.conflicts(now, seats, t.Channel, out)
+	return e.conflicts(now, seats, t.Reach(), out)
 }

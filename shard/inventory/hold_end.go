@@ -14,6 +14,9 @@ func (e *Event) CheckUsable(now int64, n uint32, token uint64) error {
 	case p.state[i] == HoldBooked:
 		return ErrAlreadyBooked
 	case p.state[i] == HoldHeld && p.expires[i] > now:
+		if p.flags[i]&HoldPending != 0 {
+			return ErrNotAccepted
+		}
 		return nil
 	}
 	for _, seat := range seatsOnly(p.seatsOf(i)) {
@@ -36,7 +39,7 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, t *Terms) error {
 		return ErrSaleOver
 	case e.holdsUsedUp():
 		return ErrTooManyHolds
-	case e.conflicts(now, seats, t.Channel, &out) != nil:
+	case e.conflicts(now, seats, t.Reach(), &out) != nil:
 		return ErrSeatsUnavailable
 	}
 	return e.RefuseLimit(t, countPeople(seats), &out)
@@ -134,21 +137,17 @@ func (e *Event) SetExpiry(n uint32, until int64) {
 }
 
 // SetPaying notes whether a checkout is paying the hold.
-func (e *Event) SetPaying(n uint32, on bool) {
-	p, i := e.ownHold(n)
-	e.sum -= p.sum(i, n)
-	p.flags[i] &^= HoldPaying
-	if on {
-		p.flags[i] |= HoldPaying
-	}
-	e.sum += p.sum(i, n)
-}
+func (e *Event) SetPaying(n uint32, on bool) { e.setFlag(n, HoldPaying, on) }
 
 // MarkOffer notes that a waiting list has offered the hold.
-func (e *Event) MarkOffer(n uint32) {
+func (e *Event) MarkOffer(n uint32) { e.setFlag(n, HoldOffer, true) }
+
+func (e *Event) setFlag(n uint32, flag HoldFlags, on bool) {
 	p, i := e.ownHold(n)
 	e.sum -= p.sum(i, n)
-	p.flags[i] |= HoldOffer
+	if p.flags[i] &^= flag; on {
+		p.flags[i] |= flag
+	}
 	e.sum += p.sum(i, n)
 }
 

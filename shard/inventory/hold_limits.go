@@ -21,23 +21,39 @@ const (
 type HoldLimits struct {
 	Life       uint32      // seconds from a hold's grant to its latest expiry, for buyers and everybody else
 	BuyerSeats uint32      // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
-	Types      *TypeLimits // nil or not empty; from cluster version 17 on
+	Types      *TypeLimits // nil or not empty; from cluster version 17 on, like the next two
+	Presales   *[]Presale  // nil or not empty
+	Offers     *OfferRules // nil: requests of a waiting room get nothing
 }
 
 // Fields lists the fields of the limits in the log.
 func (l *HoldLimits) Fields(f *fields.Fields) {
 	f.U32(&l.Life)
 	f.U32(&l.BuyerSeats)
-	l.ListTypes(f)
+	l.ListNewer(f)
 }
 
-// ListTypes lists only the field Types.
-func (l *HoldLimits) ListTypes(f *fields.Fields) {
-	types := l.types()
+// NeedVersion17 reports whether one of the fields of ListNewer is set.
+func (l *HoldLimits) NeedVersion17() bool {
+	return l.Types != nil || l.Presales != nil || l.Offers != nil
+}
+
+// ListNewer lists only the fields that need cluster version 17.
+func (l *HoldLimits) ListNewer(f *fields.Fields) {
+	types, presales := l.types(), cmp.Or(l.Presales, new([]Presale))
 	if types.Fields(f); f.Reading() && len(types) > 0 {
 		l.Types = &types
 	}
+	if fields.List(f, presales, MaxPresales, presaleFields); f.Reading() && len(*presales) > 0 {
+		l.Presales = presales
+	}
+	ListOfferRules(f, &l.Offers)
 }
+
+// newerLimits has ListNewer as its encoding.
+type newerLimits HoldLimits
+
+func (l *newerLimits) Fields(f *fields.Fields) { (*HoldLimits)(l).ListNewer(f) }
 
 func (l *HoldLimits) types() TypeLimits {
 	if l.Types == nil {

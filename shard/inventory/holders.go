@@ -14,6 +14,10 @@ type holderCounts struct {
 	index hashIndex     // of list
 	text  []byte        // their ids. A string for each would cost an allocation, and work in every garbage collection
 	gaps  int           // bytes of text that belong to nobody
+
+	// The same counts by a hash of the holder; nil until CountByHash is called.
+	byHash map[[16]byte]uint32
+	hash   func(holder []byte) [16]byte
 }
 
 type holderCount struct {
@@ -43,6 +47,12 @@ func (h *holderCounts) of(holder []byte) uint32 {
 func (h *holderCounts) add(holder []byte, n int) {
 	if n == 0 {
 		return
+	}
+	if h.byHash != nil {
+		id := h.hash(holder)
+		if h.byHash[id] += uint32(n); h.byHash[id] == 0 {
+			delete(h.byHash, id)
+		}
 	}
 	hash := hashHolder(holder)
 	s := h.find(holder, hash)
@@ -95,6 +105,22 @@ func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 
 // HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
 func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
+
+// CountByHash returns HolderSeats for all holders, by their hashes. The first call takes about 0.3 µs for each holder, and from then on
+// the event keeps the counts up to date. So it counts as a write, and hash must always be the same. Callers must not change the result.
+func (e *Event) CountByHash(hash func(holder []byte) [16]byte) map[[16]byte]uint32 {
+	h := e.holders
+	if h == nil {
+		return nil
+	}
+	if h.byHash == nil {
+		h.byHash, h.hash = make(map[[16]byte]uint32, len(h.list)), hash
+		for _, c := range h.list {
+			h.byHash[hash(h.holder(c))] += c.seats
+		}
+	}
+	return h.byHash
+}
 
 // countHolders recounts the seats and places of each holder from the holds and bookings; nil if there is no limit.
 func (e *Event) countHolders() *holderCounts {

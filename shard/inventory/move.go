@@ -45,12 +45,12 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 // Unavailable appends to out the seats and places that cannot be granted at now. If there are any, it returns
 // ErrSeatsUnavailable. Read-only.
 func (e *Event) Unavailable(now int64, seats []uint32, out *Outcome) error {
-	return e.conflicts(now, seats, 0, out)
+	return e.conflicts(now, seats, Reach{}, out)
 }
 
 // UnavailableIn is Unavailable for a caller who may also have the seats and places of the channel with this name.
 func (e *Event) UnavailableIn(channel string, now int64, seats []uint32, out *Outcome) error {
-	return e.conflicts(now, seats, e.channelNamed(channel), out)
+	return e.conflicts(now, seats, Reach{Channel: e.channelNamed(channel)}, out)
 }
 
 // FromChannel returns those of some free seats and places that would come from the channel with this name. Read-only.
@@ -152,6 +152,9 @@ func beyond(a, b []uint32) (more []uint32) {
 func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *Outcome) error {
 	h, _ := e.Hold(n)
 	held := h.Seats()
+	if e.limits.Presales != nil && e.CheckSeats(it.Seats, seating.MaxSeatsPerHold) == nil {
+		t.early = len(beyond(it.Seats, held)) == 0 // a hold from a presale can change its terms without the key
+	}
 	if err := e.CheckItem(now, it, t); err != nil {
 		return err
 	}
@@ -159,7 +162,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 	if len(dropped)+len(added) == 0 {
 		return nil
 	}
-	if err := e.conflicts(now, added, t.Channel, out); err != nil {
+	if err := e.conflicts(now, added, t.Reach(), out); err != nil {
 		countOwnPlaces(out.Conflicts, held)
 		return err
 	}
@@ -257,7 +260,7 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 	held = seatsOnly(held)
 	free := func(seat uint32) bool {
 		_, own := slices.BinarySearch(held, seat)
-		return own || e.isFreeFor(seat, t.Channel)
+		return own || e.isFreeFor(seat, t.Reach())
 	}
 	before := e.plan.NewOrphans(free, held, seating.OrphansForbid, nil)
 	for _, seat := range e.plan.NewOrphans(free, seatsOnly(wanted), e.rules.Orphans, nil) {

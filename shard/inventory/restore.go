@@ -341,9 +341,8 @@ func (e *Event) readKeys(f *frame.Reader) {
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0)
 	if e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}); f.More() {
-		e.limits.Types = new(TypeLimits)
-		if err := fields.Read(f.Str(MaxMetaLen), e.limits.Types); err != nil || len(*e.limits.Types) == 0 {
-			f.Fail("the limits of ticket types are empty or corrupt: %v", err)
+		if err := fields.Read(f.Str(MaxMetaLen), (*newerLimits)(&e.limits)); err != nil || !e.limits.NeedVersion17() {
+			f.Fail("the limits of ticket types, presales and offers are empty or corrupt: %v", err)
 		}
 	}
 	if e.limits == (HoldLimits{}) {
@@ -406,7 +405,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 			}
 		}
 	}
-	e.holders, e.buyerSeats = e.countHolders(), e.countBuyerSeats()
+	e.holders, e.buyerSeats, e.allotted = e.countHolders(), e.countBuyerSeats(), e.recountAllotted()
 	e.due = min(e.due, t.due())
 }
 

@@ -55,7 +55,7 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 	if e.plan == nil {
 		return ErrNoPlan
 	}
-	s.orphans = e.plan.NewOrphans(func(seat uint32) bool { return e.isFreeFor(seat, t.Channel) }, seats, policy, s.orphans)
+	s.orphans = e.plan.NewOrphans(func(seat uint32) bool { return e.isFreeFor(seat, t.Reach()) }, seats, policy, s.orphans)
 	for _, seat := range s.orphans {
 		out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
 	}
@@ -90,25 +90,40 @@ func (e *Event) limitOf(t *Terms) uint32 {
 	return e.rules.PerHolder
 }
 
-// isFreeFor reports whether a claim with this channel (0: none) may have a seat.
-func (e *Event) isFreeFor(seat uint32, channel uint8) bool {
+// isFreeFor reports whether a claim with this reach may have a seat.
+func (e *Event) isFreeFor(seat uint32, r Reach) bool {
 	st := e.Status(seat)
-	return st == Available || st == Blocked && channel != 0 && e.seatChannel(seat) == channel
+	return st == Available && !r.Only || st == Blocked && r.Channel != 0 && e.seatChannel(seat) == r.Channel
 }
 
 // FreeFor returns the set of seats that a claim with this channel (0: none) may have, in buf if buf is large enough.
 // Read-only.
 func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
-	buf = e.available(buf)
-	if channel == 0 {
+	return e.FreeIn(buf, Reach{Channel: channel})
+}
+
+// FreeIn is FreeFor for any reach.
+func (e *Event) FreeIn(buf seating.SeatSet, r Reach) seating.SeatSet {
+	if buf = e.available(buf); r.Only {
+		clear(buf)
+	}
+	if r.Channel == 0 {
 		return buf
 	}
-	for seat := range e.seatsOfChannel(channel) {
+	for seat := range e.seatsOfChannel(r.Channel) {
 		if e.Status(seat) == Blocked {
 			buf.Add(seat)
 		}
 	}
 	return buf
+}
+
+// SeatsIn returns the size of FreeIn. Read-only.
+func (e *Event) SeatsIn(r Reach) uint32 {
+	if r.Only {
+		return e.allottedTo(r.Channel).free
+	}
+	return e.allottedTo(r.Channel).free + e.counts.Available
 }
 
 // FreeForKey returns the set of seats that a claim with this channel's key (hash; zero: none) may have: seat s is bit

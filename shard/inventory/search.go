@@ -23,8 +23,8 @@ type Scratch struct {
 }
 
 type finderKey struct {
-	event   uint32
-	channel uint8
+	event uint32
+	reach Reach
 }
 
 // finder has the seats that were free for a channel at one version of an event. It catches up from the event's ring of changes
@@ -47,10 +47,10 @@ func (e *Event) canCatchUp(f *finder) bool {
 	return f.Plan() == e.plan && f.history == e.history && (f.version == e.version || e.ringHas(f.version))
 }
 
-// finder returns an up-to-date finder for the seats that a claim with this channel (0: none) may have. The event must have a plan.
+// finder returns an up-to-date finder for the seats that a claim with this reach may have. The event must have a plan.
 // The caller passes the finder to s.account after the search.
-func (e *Event) finder(s *Scratch, channel uint8) *finder {
-	key := finderKey{e.no, channel}
+func (e *Event) finder(s *Scratch, reach Reach) *finder {
+	key := finderKey{e.no, reach}
 	f := s.finders[key]
 	if f == nil {
 		if s.finders == nil {
@@ -62,14 +62,14 @@ func (e *Event) finder(s *Scratch, channel uint8) *finder {
 	if e.canCatchUp(f) {
 		for v := f.version + 1; v <= e.version; v++ {
 			if seat := e.ring[v%ringSize]; seat < areaBit {
-				f.Set(seat, e.isFreeFor(seat, channel))
+				f.Set(seat, e.isFreeFor(seat, reach))
 			}
 		}
 	} else {
 		if f.Plan() != e.plan {
 			f.Finder = e.plan.NewFinder()
 		}
-		s.free = e.FreeFor(s.free, channel)
+		s.free = e.FreeIn(s.free, reach)
 		f.SetAll(s.free)
 	}
 	f.history, f.version, e.history.followed = e.history, e.version, true
@@ -96,13 +96,13 @@ const maxReadAhead = 64
 
 // exhausted reports whether earlier searches show that there are no seats for an item with Best. False promises nothing.
 // Read-only.
-func (e *Event) exhausted(it *Item, channel uint8, s *Scratch) bool {
-	f := s.finders[finderKey{e.no, channel}]
+func (e *Event) exhausted(it *Item, reach Reach, s *Scratch) bool {
+	f := s.finders[finderKey{e.no, reach}]
 	if f == nil || !e.canCatchUp(f) || e.version-f.version > maxReadAhead || !f.Exhausted(it.Best, max(e.rules.Orphans, it.Orphans)) {
 		return false
 	}
 	for v := f.version + 1; v <= e.version; v++ {
-		if seat := e.ring[v%ringSize]; seat < areaBit && e.isFreeFor(seat, channel) {
+		if seat := e.ring[v%ringSize]; seat < areaBit && e.isFreeFor(seat, reach) {
 			return false
 		}
 	}
@@ -121,8 +121,8 @@ func (s *Scratch) Check(events []*Event) error {
 		for _, c := range e.ChangedSince(f.version, nil) {
 			pending.Add(c.Seat)
 		}
-		if err := f.Check(e.FreeFor(nil, key.channel), pending); err != nil {
-			return fmt.Errorf("event %d, finder for channel %d: %w", key.event, key.channel, err)
+		if err := f.Check(e.FreeIn(nil, key.reach), pending); err != nil {
+			return fmt.Errorf("event %d, finder for channel %d: %w", key.event, key.reach.Channel, err)
 		}
 	}
 	return nil

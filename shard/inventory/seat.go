@@ -93,6 +93,10 @@ func (e *Event) setSeat(seat uint32, st Status, owner uint32) {
 	e.sum += seatSum(seat, st, owner, e.version)
 	*e.counts.of(old)--
 	*e.counts.of(st)++
+	if p.channel != nil {
+		e.countAllotted(p.channel[i], old, -1)
+		e.countAllotted(p.channel[i], st, 1)
+	}
 	e.recordChange(seat)
 }
 

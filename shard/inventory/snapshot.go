@@ -84,8 +84,8 @@ func (e *Event) Write(f *frame.Writer) {
 		f.Begin(frameLimits)
 		f.U32(e.limits.Life)
 		f.U32(e.limits.BuyerSeats)
-		if e.limits.Types != nil {
-			f.Str(fields.Append(nil, e.limits.Types))
+		if e.limits.NeedVersion17() {
+			f.Str(fields.Append(nil, (*newerLimits)(&e.limits)))
 		}
 		f.End()
 	}

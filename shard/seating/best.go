@@ -28,6 +28,8 @@ type Best struct {
 	AcrossAisle       bool
 	Accessible        uint16
 	Companion         uint16
+	// Among, without a Category, has bit c-1 for each acceptable category c; 0: any. It is not in the log: only offers have it.
+	Among uint64
 }
 
 // Buffers is memory for searches, besides their result. A caller keeps it from one search to the next; two

@@ -13,6 +13,8 @@ func (f *search) qualify(accessible, companion uint16) {
 	}
 	if f.request.Category > 0 {
 		p.inCategory.keepClass(f.fit, from, f.request.Category-1)
+	} else if f.request.Among != 0 {
+		p.inCategory.keepClasses(f.fit, from, f.request.Among)
 	} else {
 		copy(f.fit, from)
 	}

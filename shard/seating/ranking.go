@@ -13,6 +13,7 @@ const maxRankedSize = 62
 
 // criteria are what decides the order of groups.
 type criteria struct {
+	among                       uint64
 	near                        point
 	size, accessible, companion uint16
 	category, section           uint16
@@ -25,7 +26,7 @@ func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 	placed := p.placed(q)
 	return criteria{
 		near: p.reference(&placed), size: q.Quantity, accessible: q.Accessible, companion: q.Companion,
-		category: q.Category, section: q.Section, orphans: o, acrossAisle: q.AcrossAisle,
+		category: q.Category, among: q.Among, section: q.Section, orphans: o, acrossAisle: q.AcrossAisle,
 	}
 }
 
@@ -81,7 +82,7 @@ func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
 // possibleGroups returns, in the memory of s, the first seats of all groups in a plan whose seats are all free.
 func (p *Plan) possibleGroups(c criteria, s *Buffers) SeatSet {
 	s.free = fullSet(s.free, p.Seats())
-	f := p.search(&Best{Category: c.category, Section: c.section, AcrossAisle: c.acrossAisle}, s.free, c.orphans, s)
+	f := p.search(&Best{Category: c.category, Among: c.among, Section: c.section, AcrossAisle: c.acrossAisle}, s.free, c.orphans, s)
 	n := uint32(c.size)
 	if c.noWhole {
 		p.removeWhole(f.free, 0)

@@ -177,3 +177,13 @@ func (s classSets) keepClass(dst, src SeatSet, class uint16) {
 		dst[s[i].word] = src[s[i].word] & s[i].mask
 	}
 }
+
+// keepClasses is keepClass for a bit set of the classes below 64.
+func (s classSets) keepClasses(dst, src SeatSet, classes uint64) {
+	clear(dst)
+	for i := 0; i < len(s) && classes>>s[i].class != 0; i++ {
+		if classes>>s[i].class&1 != 0 {
+			dst[s[i].word] |= src[s[i].word] & s[i].mask
+		}
+	}
+}

@@ -1,5 +1,7 @@
 package seating
 
+import "math/bits"
+
 // Tally counts free seats, so that many requests can be ruled out without a search.
 type Tally []tallied // by Best.Category
 
@@ -48,4 +50,14 @@ func (t Tally) RulesOut(q *Best) bool {
 	}
 	return c.accessible < uint32(q.Accessible) || c.companion < uint32(q.Companion) || c.plain+special < uint32(q.Quantity) ||
 		c.longest < together && !q.AcrossAisle
+}
+
+// CountByCategory returns how many of the seats, given by their numbers, each category has.
+func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
+	counts := make([]uint32, p.categories)
+	seats = p.placeSet(seats)
+	for _, w := range p.inCategory {
+		counts[w.class] += uint32(bits.OnesCount64(seats[w.word] & w.mask))
+	}
+	return counts
 }

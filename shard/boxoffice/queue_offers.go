@@ -1,0 +1,82 @@
+package boxoffice
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// ErrTooExpensive means that every category of a QueueOffer costs more than its MaxPrice. No command returns it.
+var ErrTooExpensive = errors.New("usher: the wanted categories cost more than the maximum price")
+
+// QueueOffer is an offer for the request of a buyer whom a waiting room admits. It finds its seats as the waiting list does.
+type QueueOffer struct {
+	Event      uint32 // which has inventory.OfferRules and a plan
+	Party      Wish   // without categories
+	Categories []uint32
+	Types      []TicketType
+	MaxPrice   *int64
+	Channel    string // of the buyer's line
+	Holder     []byte
+	TTL        int64 // ms
+
+	// The results.
+	Hold      uint32
+	TypesLost bool // as in Party
+	Work      int  // in the unit of entryWork
+}
+
+// OfferToQueue makes a hold with inventory.HoldPending. The errors are those of a claim, and ErrTooExpensive.
+func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
+	e := o.seats.Event(q.Event)
+	if o.refuseTypes(now, q.Event, q.Types, nil, true, new(inventory.Outcome)) != nil {
+		q.Types, q.TypesLost = o.availableTypes(now, q.Event, q.Types), true
+	}
+	wish, ok := q.Wish(e.HoldLimits().Offers, e.Plan().Categories())
+	if !ok {
+		return ErrTooExpensive
+	}
+	key, byLine := e.KeyOf(q.Channel), q.Channel != ""
+	reach, _ := e.ReachOf(now, key, byLine)
+	q.Hold, q.Work, err = wish.hold(e, reach, func(it inventory.Item, out *shard.Result) {
+		it.Channel = key
+		o.seats.Apply(now, &shard.Claim{
+			Items: []inventory.Item{it}, Admitted: true, Buyer: true, ByLine: byLine, Holder: q.Holder, TTL: offerTTL(now, e, q.TTL),
+		}, out)
+	})
+	if err != nil {
+		return err
+	}
+	o.seats.Own(q.Event).MarkPending(q.Hold)
+	if len(q.Types) > 0 || byLine {
+		o.storeTerms(now, q.Hold, &EventTerms{Event: q.Event, HoldTerms: HoldTerms{Types: q.Types}})
+	}
+	return nil
+}
+
+// Wish returns Party with those categories that are within MaxPrice, in a plan with so many; false: there is none.
+func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish, bool) {
+	w, ranked := q.Party, q.Categories
+	if q.MaxPrice != nil {
+		var types []string
+		typed := uint32(0)
+		for _, t := range q.Types {
+			types, typed = append(types, t.Name), typed+t.Count
+		}
+		if typed < w.Quantity {
+			types = append(types, "")
+		}
+		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
+		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
+		if affordable == 0 || len(ranked) == 0 && len(q.Categories) > 0 {
+			return w, false
+		}
+		if len(ranked) == 0 && affordable != 1<<categories-1 { // otherwise it shares the search of those without a maximum
+			w.Among = affordable
+		}
+	}
+	w.SetCategories(ranked)
+	return w, true
+}

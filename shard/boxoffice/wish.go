@@ -1,0 +1,169 @@
+package boxoffice
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// Wish has the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them. Seats must be side by
+// side, unless Apart.
+type Wish struct {
+	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
+	Category   uint32 // as in seating.Best
+	Accessible uint32
+	Companion  uint32
+	Apart      bool
+	Fallbacks  [3]uint32 // the categories to try after Category, in order; 0 ends the list
+	Among      uint64    // as in seating.Best
+}
+
+func (w *Wish) list(f *fields.Fields) {
+	f.U32(&w.Quantity)
+	f.U32(&w.Category)
+	f.U32(&w.Accessible)
+	f.U32(&w.Companion)
+	f.Bool(&w.Apart)
+}
+
+// listChoices lists the fields that need shard.RequestsVersion, and so come last in their command or record.
+func (w *Wish) listChoices(f *fields.Fields) {
+	for i := range w.Fallbacks {
+		f.U32(&w.Fallbacks[i])
+	}
+	f.U64(&w.Among)
+}
+
+func (w *Wish) hasChoices() bool { return w.Fallbacks != [3]uint32{} || w.Among != 0 }
+
+// SetCategories sets the acceptable categories, the preferred one first. There are at most four.
+func (w *Wish) SetCategories(ranked []uint32) {
+	if len(ranked) > 0 {
+		w.Category = ranked[0]
+		copy(w.Fallbacks[:], ranked[1:])
+	}
+}
+
+// choices returns Category and the fallbacks.
+func (w *Wish) choices() []uint32 {
+	all := append(make([]uint32, 0, 4), w.Category)
+	for i := 0; i < len(w.Fallbacks) && w.Fallbacks[i] != 0; i++ {
+		all = append(all, w.Fallbacks[i])
+	}
+	return all
+}
+
+// accepts reports whether a category is acceptable as one of the choices.
+func (w *Wish) accepts(choice, category uint32) bool {
+	return choice == category || choice == 0 && (w.Among == 0 || w.Among>>(category-1)&1 != 0)
+}
+
+// merged returns the criteria after some categories were merged into others. Among stays, because it stands for prices.
+func (w Wish) merged(into map[uint32]uint32) Wish {
+	ranked := w.choices()
+	for i, category := range ranked {
+		ranked[i] = cmp.Or(into[category], category)
+	}
+	w.SetCategories(ranked)
+	return w
+}
+
+func (w *Wish) valid(e *inventory.Event) bool {
+	return w.Quantity > 0 && w.Quantity <= MaxParty && w.Category <= 0xffff && w.Accessible <= w.Quantity && w.Companion <= w.Quantity &&
+		e.Plan() != nil && w.best().Fits(e.Plan()) && slices.Max(w.Fallbacks[:]) <= uint32(e.Plan().Categories())
+}
+
+func (w *Wish) best() *seating.Best { return w.bestIn(w.Category) }
+
+func (w *Wish) bestIn(choice uint32) *seating.Best {
+	return &seating.Best{
+		Quantity: uint16(w.Quantity), Category: uint16(choice), Among: w.Among, Accessible: uint16(w.Accessible), Companion: uint16(w.Companion), Apart: w.Apart,
+	}
+}
+
+// Possible reports whether the criteria could be met if all seats were free.
+func (w *Wish) Possible(p *seating.Plan) bool {
+	all := seating.NewSeatSet(p.Count())
+	for seat := range p.Count() {
+		all.Add(seat)
+	}
+	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
+		_, ok := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil)
+		return ok || w.Accessible+w.Companion == 0 && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
+			return a.Capacity >= w.Quantity && w.accepts(choice, uint32(a.Category)+1)
+		})
+	})
+}
+
+// items returns the claims that would meet the criteria, the best one first. For each category these are its seats, then places in
+// its first area with enough of them. It leaves out what cannot succeed.
+func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []inventory.Item) {
+	for _, choice := range w.choices() {
+		if e.SeatsIn(reach) >= w.Quantity {
+			items = append(items, inventory.Item{Event: e.No(), Best: w.bestIn(choice)})
+		}
+		for i := 0; i < e.Areas() && w.Accessible+w.Companion == 0; i++ {
+			if w.accepts(choice, uint32(e.Plan().Areas()[i].Category)+1) && e.PlacesIn(uint32(i), reach) >= w.Quantity {
+				items = append(items, inventory.Item{Event: e.No(), Seats: []uint32{inventory.AreaCode(uint32(i), w.Quantity)}})
+				break
+			}
+		}
+	}
+	return items
+}
+
+// hold claims the items until one is granted, and returns its hold. work is in the unit of entryWork.
+func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
+	work, err = len(w.choices())*(e.Areas()/talliedInWork), inventory.ErrSeatsUnavailable
+	for _, it := range w.items(e, reach) {
+		work += w.work(e, &it)
+		var out shard.Result
+		claim(it, &out)
+		if err = out.Err; err != inventory.ErrSeatsUnavailable && err != inventory.ErrOrphanSeats {
+			return out.Number, work, err
+		}
+	}
+	return 0, work, err
+}
+
+// supply summarizes an event's free seats and places, so that most parties can be ruled out without a search.
+type supply struct {
+	seats  uint32
+	tally  seating.Tally     // nil: the seats were not counted by kind
+	places map[uint32]uint32 // the most in one area, by Wish.Category
+}
+
+func supplyOf(e *inventory.Event) supply {
+	s := supply{seats: e.Counts().Available, places: make(map[uint32]uint32)}
+	for i := range e.Areas() {
+		a, category := e.Area(i), uint32(e.Plan().Areas()[i].Category)+1
+		free := a.Free()
+		s.places[0], s.places[category] = max(s.places[0], free), max(s.places[category], free)
+	}
+	return s
+}
+
+// mayMeet returns false only if no offer can meet the criteria.
+func (s *supply) mayMeet(w *Wish) bool {
+	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
+		return s.seats >= w.Quantity && (s.tally == nil || !s.tally.RulesOut(w.bestIn(choice))) ||
+			w.Accessible+w.Companion == 0 && s.places[choice] >= w.Quantity
+	})
+}
+
+// work returns the cost of trying one of the items, in the unit of entryWork. It assumes a search from scratch, because
+// replicas differ in what they have cached.
+func (w *Wish) work(e *inventory.Event, it *inventory.Item) int {
+	search := 0
+	if it.Best != nil {
+		search = 1 + int(e.Seats())/seatsInWork
+	}
+	if w.Apart {
+		search *= 2 + int(w.Quantity)/piecesInSearch
+	}
+	return offerWork + search
+}

@@ -1,0 +1,126 @@
+package waitroom
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// Contact says whom to tell when a ticket is admitted. It is for ballots, whose entrants do not watch the line. It takes several times
+// the memory of a ticket, and is removed when the ticket ends.
+type Contact struct{ Holder, Email, Language string }
+
+// Limits of a Contact, in bytes.
+const (
+	maxEmail    = 254
+	maxLanguage = 35
+	maxContact  = MaxGuest + maxEmail + maxLanguage + 5 // encoded
+)
+
+// Fields lists the fields of the contact.
+func (c *Contact) Fields(f *fields.Fields) {
+	f.Text(&c.Holder, MaxGuest)
+	f.Text(&c.Email, maxEmail)
+	f.Text(&c.Language, maxLanguage)
+}
+
+// sum returns the digest of the contact of ticket n, which may be nil.
+func (c *Contact) sum(n uint32) uint64 {
+	if c == nil {
+		return 0
+	}
+	return frame.MixBytes(uint64(n)^frame.K2, fields.Append(nil, c))
+}
+
+// SetContact replaces the contact of a ticket, or removes it if Contact is zero. It ignores a ticket that has ended, and is idempotent.
+type SetContact struct {
+	Pass
+	Contact Contact
+}
+
+var opSetContact = opcode.Define[SetContact](opcode.Op{Number: 222, Since: requestsSince})
+
+func (*SetContact) Op() *opcode.Op { return opSetContact }
+
+func (c *SetContact) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.Fixed32(f, &c.Ticket)
+	f.Nested(&c.Contact, maxContact)
+}
+
+func (c *SetContact) apply(rs *Rooms, now int64) Result {
+	r, err := rs.roomOfPass(c.Pass)
+	if err != nil {
+		return Result{Err: err}
+	}
+	was, state := r.Contact(c.Ticket), r.ticket(c.Ticket).current()
+	switch {
+	case !state.live(), was != nil && *was == c.Contact:
+		return Result{}
+	case c.Contact == Contact{}:
+		r.setContact(c.Ticket, nil)
+	default:
+		if r.setContact(c.Ticket, new(c.Contact)); was == nil && state == Admitted { // its turn has come since it joined
+			r.announce(now, c.Ticket, r.onSale(now))
+		}
+	}
+	r.noteChange(c.Ticket)
+	r.version++
+	return Result{}
+}
+
+// Contact returns the contact of ticket n, which must exist, or nil. Callers must not change it.
+func (r *Room) Contact(n uint32) *Contact {
+	return r.pages[(n-1)>>ticketShift].contact((n - 1) & (ticketsInPage - 1))
+}
+
+func (p *ticketPage) contact(i uint32) *Contact {
+	if p.contacts == nil {
+		return nil
+	}
+	return p.contacts[i]
+}
+
+func (p *ticketPage) setContact(i uint32, c *Contact) {
+	if p.contacts == nil {
+		p.contacts = new([ticketsInPage]*Contact)
+	}
+	p.contacts[i] = c
+}
+
+func (r *Room) setContact(n uint32, c *Contact) {
+	if was := r.Contact(n); was != c {
+		page, i := r.ownPage(n)
+		page.setContact(i, c)
+		r.sum += c.sum(n) - was.sum(n)
+	}
+}
+
+// announced is set in the subject of an announcement, which must differ from those about the parties of a waiting list. Below it are
+// the room's index in Rooms.Family, and the ticket.
+const announced = 1 << 31
+
+// announce reports the admission of ticket n, if it has a contact. The event is that of its offer, or its first one in a set.
+func (r *Room) announce(now int64, n uint32, set uint16) {
+	if r.Contact(n) == nil {
+		return
+	}
+	events := r.wantedEvents(n, set)
+	if o := r.active.get(n).offer; o.Hold != 0 {
+		events = []uint32{o.Event}
+	}
+	if len(events) > 0 {
+		r.rooms.seller.Announce(now, events[0], announced+uint32(slices.Index(r.rooms.Family(events[0]), r.no))*maxTickets+n-1)
+	}
+}
+
+// Announced returns the ticket that Seller.Announce was called for; false if it is gone. Read-only.
+func (rs *Rooms) Announced(event, about uint32) (Pass, bool) {
+	family, at, n := rs.Family(event), int(about&^announced/maxTickets), about%maxTickets+1
+	if about < announced || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
+		return Pass{}, false
+	}
+	return Pass{family[at], n}, true
+}

@@ -1,0 +1,61 @@
+package waitroom
+
+import "sort"
+
+// demand counts the requests of the tickets in the lobby and in line. It is derived.
+type demand struct {
+	requests uint32
+	byChoice *[1 + MaxNights][1 + MaxCategoryNames][1 + MaxQuantity]uint32 // as in Demand; nil until the first request
+}
+
+// add counts the request of a ticket, if it has one (by = 1), or takes it away (by = -1).
+func (d *demand) add(n Nights, q *PackedRequest, by int32) {
+	if q.Quantity() == 0 {
+		return
+	}
+	if d.byChoice == nil {
+		d.byChoice = new([1 + MaxNights][1 + MaxCategoryNames][1 + MaxQuantity]uint32)
+	}
+	night := 0
+	if n.Set() != 0 {
+		night = 1 + int(n>>16&15)
+	}
+	d.requests += uint32(by)
+	d.byChoice[night][q.rest()&MaxCategoryNames][q.Quantity()] += uint32(by)
+}
+
+func (d *demand) equal(other *demand) bool {
+	return d.requests == other.requests && (d.requests == 0 || *d.byChoice == *other.byChoice)
+}
+
+// Demand counts the waiting requests that have the same first choices.
+type Demand struct {
+	Night    int // 1 + the index in RoomInfo.Events; 0: any
+	Category int // as in Request; 0: any
+	Quantity int
+	Requests int
+}
+
+// Demand returns what those in the lobby and in line have requested, ordered by night, category and quantity.
+func (r *Room) Demand() (list []Demand) {
+	for night := 0; night <= len(r.events) && r.demand.requests > 0; night++ {
+		for category := range r.demand.byChoice[night] {
+			for quantity, n := range &r.demand.byChoice[night][category] {
+				if n > 0 {
+					list = append(list, Demand{night, category, quantity, int(n)})
+				}
+			}
+		}
+	}
+	return list
+}
+
+// RequestedAhead returns how many seats and places are requested by the tickets before a position. The draw must not be in progress.
+func (r *Room) RequestedAhead(position uint32) (sum uint32) {
+	for i := range r.lanes {
+		l := &r.lanes[i]
+		ahead := sort.Search(int(l.waiting), func(k int) bool { return r.positionOfRank(uint8(i), uint32(k)+1) >= position })
+		sum += l.requestedByFirst(uint32(ahead))
+	}
+	return sum
+}
