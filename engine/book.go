@@ -96,7 +96,7 @@ type attempt struct {
 }
 
 func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
-	ref, hold, err := e.find(ctx, catalog.HoldID(r.HoldID))
+	ref, hold, _, err := e.findHold(ctx, r.HoldID)
 	if err != nil {
 		return nil, err
 	}

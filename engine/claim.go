@@ -320,23 +320,6 @@ func (r *HoldRequest) pathOf(i int) string {
 	return fmt.Sprintf("items[%d].", i)
 }
 
-// openChannels adds to the items the keys of the caller's channels that they need.
-func (c *claim) openChannels(ctx context.Context, channels []string) error {
-	for i := range c.parts {
-		p := &c.parts[i]
-		if !p.byChannel {
-			continue
-		}
-		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.Group); err != nil {
-			return err
-		}
-		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { p.item.Channel = s.Event(p.ref.No).KeyFor(&p.item, channels) }); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // group returns the group of the claim's first event.
 func (c *claim) group() int { return c.parts[0].ref.Group }
 
@@ -368,7 +351,7 @@ func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder
 func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
 	c.memory().command = shard.Claim{
 		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
-		Admitted: c.admission.ok, Buyer: c.buyer, TTL: c.ttl.Milliseconds(), Holder: c.holderBytes(),
+		Admitted: c.admission.ok, Buyer: c.buyer, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(), Holder: c.holderBytes(),
 	}
 	return &c.more.command
 }

@@ -1,14 +1,18 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -84,12 +88,30 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 	} else if s, err = room.ReadLocal(ref.ID, c.holder, r.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
 		err = errMustWait
 	}
-	a := claimAdmission{ok: true, shown: true, room: room.Room, ticket: s.Ticket, event: ref.No, begun: s.InSession()}
+	issuer := room.Room
+	if err != nil {
+		if _, ofChannel := room.ChannelOfToken(r.AdmissionToken); ofChannel && c.slab != nil {
+			err = errMustWait // for openChannels
+		} else if ofChannel {
+			if issuer, err = room.Issuer(ctx, r.AdmissionToken); err == nil {
+				s, err = issuer.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
+			}
+		}
+	}
+	a := claimAdmission{ok: true, shown: true, room: issuer, ticket: s.Ticket, event: ref.No, begun: s.InSession()}
 	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && r.IdempotencyKey != "" {
 		// This may be the retry of a claim that was granted in time. The log knows that, and rejects all other claims.
 		a.begun, err = true, nil
 	}
 	return a, err
+}
+
+// line returns the channel whose line has given the admission, or "".
+func (a *claimAdmission) line() string {
+	if a.room == nil {
+		return ""
+	}
+	return a.room.Channel
 }
 
 // mayBeginSession reports whether the claim may be the first use of its admission.
@@ -120,8 +142,41 @@ func (c *claim) checkOneRoom() error {
 	}
 	for i := range c.parts {
 		ref := c.parts[i].ref
-		if eventRoom := ref.Room.Load(); ref.Group == room.Group && (eventRoom == nil || eventRoom.Room != room) {
+		if eventRoom := ref.Room.Load(); ref.Group == room.Group && (eventRoom == nil || eventRoom.No != room.General) || ref.Group != room.Group && room.Channel != "" {
 			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.ID, room.ID)
+		}
+	}
+	return nil
+}
+
+// openChannels adds to the items the keys of the caller's channels that they need. An admission from a channel's line is only for
+// claims with that channel.
+func (c *claim) openChannels(ctx context.Context, channels []string) error {
+	line := c.admission.line()
+	for i := range c.parts {
+		p, wrong := &c.parts[i], false
+		if !p.byChannel && line == "" {
+			continue
+		}
+		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.Group); err != nil {
+			return err
+		}
+		now := c.e.replicas.Reader(p.ref.Group).Now()
+		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) {
+			ev := s.Event(p.ref.No)
+			if line == "" {
+				p.item.Channel = ev.KeyAt(now, &p.item, channels)
+				return
+			}
+			if p.byChannel && slices.Contains(channels, line) {
+				p.item.Channel = ev.KeyOf(line)
+			}
+			wrong = p.item.Channel == [16]byte{} || cmp.Or(ev.ChannelWithKey(p.item.Channel), line) != line // the log rejects an unknown key
+		}); err != nil {
+			return err
+		}
+		if wrong {
+			return fmt.Errorf("%w: it is from the line of channel %s, so the claim needs that channel's key", ErrAdmissionForeign, line)
 		}
 	}
 	return nil

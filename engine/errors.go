@@ -116,10 +116,14 @@ var (
 // Waiting room errors.
 var (
 	ErrNoWaitingRoom = events.ErrNoWaitingRoom
-	ErrUnknownTicket = waitroom.ErrUnknownTicket // no such queue ticket
-	ErrRoomClosed    = waitroom.ErrRoomClosed    // it no longer accepts new holders
-	ErrRoomFull      = waitroom.ErrRoomFull      // it has no more queue tickets
-	ErrDrawNotDone   = errors.New("usher: the draw is not complete yet")
+	ErrUnknownTicket = waitroom.ErrUnknownTicket   // no such queue ticket
+	ErrRoomClosed    = waitroom.ErrRoomClosed      // it no longer accepts new holders
+	ErrRoomFull      = waitroom.ErrRoomFull        // it has no more queue tickets
+	ErrNotWaiting    = waitroom.ErrNotWaiting      // its turn has come, or it has left
+	ErrTooManyLines  = waitroom.ErrTooManyChannels // it has lines for 15 channels
+	// ErrHoldNotAccepted means that the hold of a Place must first be given its holder, with Engine.AcceptHold.
+	ErrHoldNotAccepted = inventory.ErrNotAccepted
+	ErrDrawNotDone     = errors.New("usher: the draw is not complete yet")
 
 	// Errors of invitation-only waiting rooms.
 	ErrInvitationRequired = waitroom.ErrInvitationRequired // the request to join has no code

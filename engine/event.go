@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,6 +42,8 @@ type (
 	WaitingRoom = eventspec.WaitingRoom
 	// Channel reserves seats for buyers who know its key.
 	Channel = eventspec.Channel
+	// Presale opens seats to a channel's buyers before the general sale.
+	Presale = eventspec.Presale
 	// Checkout says what buyers are asked before they pay.
 	Checkout = eventspec.Checkout
 	// Ask says whether the checkout asks for something. Empty means that it does not.
@@ -124,6 +127,8 @@ type Event struct {
 	Series           string                `json:"series,omitempty"`
 	OnsaleAt         *time.Time            `json:"onsale_at,omitempty"`  // nil: on sale since it was created
 	OffsaleAt        *time.Time            `json:"offsale_at,omitempty"` // nil: the sale has no end
+	PresaleAt        *time.Time            `json:"presale_at,omitempty"` // when the first presale begins; nil: none does before OnsaleAt
+	Presales         map[string]Presale    `json:"presales,omitempty"`   // by channel; a buyer sees only those of its own channels
 	HoldSeconds      int                   `json:"hold_seconds"`         // how long a hold without a TTL lasts
 	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart; a category without a price is free
 	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
@@ -136,8 +141,9 @@ type Event struct {
 	MailTo           MailTo                `json:"mail_to,omitempty"`
 	Strategy         Mode                  `json:"strategy"`
 	Orphans          Orphans               `json:"orphans,omitempty"`
-	Limits           *Limits               `json:"limits,omitempty"`       // nil: none
-	WaitingRoom      *WaitingRoom          `json:"waiting_room,omitempty"` // nil: none
+	Limits           *Limits               `json:"limits,omitempty"`          // nil: none
+	PairCompanions   bool                  `json:"pair_companions,omitempty"` // as in EventSpec
+	WaitingRoom      *WaitingRoom          `json:"waiting_room,omitempty"`    // nil: none
 	CreatedAt        time.Time             `json:"created_at"`
 	// SettingsVersion is 1 for a new event, and grows with each change of its settings, but not of its seats.
 	SettingsVersion uint32      `json:"settings_version"`
@@ -195,6 +201,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
 		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
+		ev.Presales = presalesFor(identityFrom(ctx), v.Event)
 		if withChannels {
 			ev.Channels = channelCounts(v.Inventory())
 		}
@@ -225,7 +232,7 @@ func eventOf(v txn.View, now time.Time) Event {
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v),
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
-		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo,
+		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo, PairCompanions: s.PairCompanions, PresaleAt: localtime.Optional(s.FirstPresale()),
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
 		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},
@@ -243,7 +250,7 @@ func eventOf(v txn.View, now time.Time) Event {
 }
 
 func isUniform(ref *catalog.Event) bool {
-	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices()
+	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices() && len(ref.Settings.Presales) == 0
 }
 
 // pricesFor returns the price settings that a caller may see, and the Event.Audience.
@@ -258,6 +265,15 @@ func pricesFor(i *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	default:
 		return s.BuyerPrices(nil), ""
 	}
+}
+
+// presalesFor returns the presales that a caller may see. They are the same for an Event.Audience.
+func presalesFor(i *access.Identity, ref *catalog.Event) map[string]Presale {
+	all := maps.Clone(ref.Settings.Presales)
+	maps.DeleteFunc(all, func(channel string, _ Presale) bool {
+		return !i.IsStaffOf(ref.ID) && !(i.Reaches(ref.ID) && slices.Contains(i.Channels, channel))
+	})
+	return all
 }
 
 // statusAt returns the status of an event that was not cancelled. offsale is in unix ms.

@@ -118,7 +118,7 @@ func (g *groupReleases) finish(ctx context.Context, e *instance, errs []error) {
 // ErrPaymentOpen while the hold is being paid; ErrAlreadyBooked; ErrUnknownHold.
 func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	e := instanceOf(eng)
-	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID),
+	ref, n, _, err := e.findHold(ctx, r.HoldID,
 		input.Required("fencing_token", r.FencingToken != 0 || len(r.FencingTokens) > 0), checkTTL("ttl_seconds", r.TTL), checkLongHold(orBackground(ctx), r.TTL))
 	if err != nil {
 		return Hold{}, err
@@ -161,7 +161,7 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // ErrAlreadyBooked; ErrUnknownHold.
 func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	e := instanceOf(eng)
-	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID))
+	ref, n, _, err := e.findHold(ctx, r.HoldID)
 	if err != nil {
 		return Hold{}, err
 	}
@@ -271,6 +271,7 @@ func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *Hol
 	}
 	pass := c.admission.passFor(ref.Group)
 	c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
+	cmd.ByLine = c.admission.line() != ""
 	return nil
 }
 

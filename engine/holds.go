@@ -20,13 +20,17 @@ import (
 
 // This file reads and lists holds. hold.go creates them, and hold_change.go extends, changes and releases them.
 
-// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, read errors.
+// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. A buyer who reads the hold of their Place
+// accepts it: see AcceptHold. Errors: ErrUnknownHold, read errors.
 func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
-	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(holdID))
+	ref, n, offered, err := instanceOf(eng).findHold(ctx, holdID)
 	if err != nil {
 		return Hold{}, err
 	}
 	h, _, err := readHold(ctx, ref, n)
+	if offered && err == nil {
+		h.HolderID = identityFrom(ctx).Holder
+	}
 	return h, err
 }
 

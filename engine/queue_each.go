@@ -31,7 +31,7 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 	for i := range rs {
 		if err != nil {
 			c.deliver(i, Place{}, err)
-		} else if room := e.cachedRoom(rs[i].EventID); room != nil {
+		} else if room := e.cachedRoom(&rs[i]); room != nil {
 			rooms.add(room, i)
 		} else {
 			c.alone(i)
@@ -60,9 +60,9 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 	})
 }
 
-// cachedRoom returns the waiting room of an event that everybody may see, or nil if finding it might have to wait.
-func (e *instance) cachedRoom(eventID string) *catalog.Room {
-	if ref := e.catalog.Cached(eventID); ref != nil && !ref.Settings.Unpublished {
+// cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
+func (e *instance) cachedRoom(r *JoinRequest) *catalog.Room {
+	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !r.mayJoinChannel(ref) && r.Email == "" {
 		return ref.Room.Load()
 	}
 	return nil
@@ -142,6 +142,7 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 			})
 		}
 		var common Place
+		var codec *requestCodec
 		haveCommon := false // common is valid for tickets that want the same events as s.Ticket
 		for k, q := range part {
 			if err != nil {
@@ -165,6 +166,10 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 			p := common
 			p.New = q.isNew
 			setQueueTicket(&p, room, &s, q.ticket)
+			if err := c.e.setRequest(c.ctx, &p, room, &s, &codec); err != nil {
+				c.deliver(q.index, Place{}, wrap(err))
+				continue
+			}
 			c.deliver(q.index, p, nil)
 		}
 	}
@@ -188,6 +193,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
 	var sharing []*catalog.Event
+	var codec *requestCodec
 	for _, i := range indexes {
 		r := &c.rs[i]
 		if guests.IsHolder(r.HolderID) {
@@ -196,8 +202,15 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 				continue
 			}
 		}
+		if r.Request != nil && codec == nil {
+			codec, _ = c.e.localCodec(visitor, room.Room) // after an error, Join decides
+		}
+		if r.Request != nil && (codec == nil || !codec.ready()) {
+			c.alone(i)
+			continue
+		}
 		var guest waitroom.Guest
-		entrant, err := c.e.entrant(visitor, room, r)
+		entrant, err := c.e.entrant(visitor, room, r, codec)
 		if err == nil {
 			guest, err = checkedGuest(visitor, room, entrant, r)
 		}

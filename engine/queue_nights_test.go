@@ -17,7 +17,7 @@ func TestListNights(t *testing.T) {
 		{[]int{7, 6, 5, 4, 3, 0}, []int{7, 6, 5, 4, 0, 3}}, // only the first four are ordered
 	} {
 		n, ok := waitroom.Prefer(c.wanted...)
-		if got := listNights(n, 8); !ok || !slices.Equal(got, c.list) {
+		if got := n.List(8); !ok || !slices.Equal(got, c.list) {
 			t.Errorf("%v: %v, want %v", c.wanted, got, c.list)
 		}
 	}

@@ -1,11 +1,10 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -19,12 +18,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// eventRoom is find for an operation on the waiting room of an event.
+// eventRoom is find for an operation on the general line of an event's waiting room.
 func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -55,6 +53,10 @@ type Room struct {
 	Message string     `json:"message,omitempty"`  // to everybody who waits, in any State
 	Phase   string     `json:"phase"`              // before, drawing, line
 	Opens   *time.Time `json:"opens_at,omitempty"` // when the sale begins, and with it the draw; nil: the waiting room is open since it was made
+
+	Channel string        `json:"channel,omitempty"` // this and LineID are set for the line of a channel: see WithLine
+	LineID  string        `json:"line_id,omitempty"`
+	Lines   []ChannelLine `json:"lines,omitempty"` // of the general line, for staff; they are not in its counts
 
 	MaxActive       int    `json:"max_active"` // this and NewPerMinute are as in WaitingRoom, or as SetRoom has changed them
 	NewPerMinute    int    `json:"new_per_minute"`
@@ -109,7 +111,7 @@ type RoomKey struct {
 // errors.
 func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	e := instanceOf(eng)
-	_, room, err := e.eventRoom(ctx, eventID)
+	ref, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return Room{}, err
 	}
@@ -141,14 +143,17 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 			out.Events = append(out.Events, id)
 		}
 	}
-	return out, nil
+	out.Channel, out.LineID = room.Channel, room.LineID
+	out.Lines, err = channelLines(ctx, ref, room)
+	return out, err
 }
 
-// SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError, ErrUnknownEvent,
+// SetRoom changes an event's waiting room and returns its new state. A change of the general line, except for Pace, also applies to
+// the lines of channels. Errors: *InvalidError, ErrUnknownEvent,
 // ErrNoWaitingRoom, and consensus errors. Do not retry a call with RotateKey whose outcome is unknown: it could rotate
 // the keys twice.
 func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
-	ref, room, err := instanceOf(eng).eventRoom(ctx, eventID)
+	ref, room, err := instanceOf(eng).eventLine(ctx, eventID)
 	if err != nil {
 		return Room{}, err
 	}
@@ -204,6 +209,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 		return input.Invalid("pace", "applies only to rooms with pace auto; for others, change new_per_minute")
 	case c.Pace != nil && set.Pace > maxPace:
 		return input.Invalid("pace", "%d is above new_per_minute, which is %d", set.Pace, maxPace)
+	case c.RotateKey && info.Channel != "":
+		return input.Invalid("rotate_key", "applies to all lines: leave out line")
 	case c.Reason != "" && c.State == nil:
 		return input.Invalid("reason", "can only be given with state")
 	case !input.Printable(c.Reason, waitroom.MaxReason):
@@ -265,7 +272,7 @@ type Draw struct {
 // DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	e := instanceOf(eng)
-	_, room, err := e.eventRoom(ctx, eventID)
+	_, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return Draw{}, err
 	}
@@ -289,18 +296,25 @@ func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 // read errors.
 func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
 	e := instanceOf(eng)
-	_, room, err := e.eventRoom(ctx, eventID)
+	ref, general, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
 	}
-	err = e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { // the document may be another node's
-		var id string
-		err := room.View(func(r *waitroom.Room, now int64) {
-			if id = queue.DrawID(r, r.Info(now).Epoch); id == drawID {
-				data = queue.DrawChunk(r, chunk)
-			}
-		})
-		if err == nil && id == "" {
+	found := false
+	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // the document may be another node's
+		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line
+		done := true
+		for _, room := range append(rooms, general.Room) {
+			err = cmp.Or(err, room.View(func(r *waitroom.Room, now int64) {
+				info := r.Info(now)
+				if id := queue.DrawID(r, info.Epoch); id != "" && id == drawID {
+					data, found = queue.DrawChunk(r, chunk), true
+				} else if id == "" && (room.Channel == "" || info.Phase != waitroom.Line) {
+					done = false
+				}
+			}))
+		}
+		if err == nil && !found && !done {
 			return ErrDrawNotDone
 		}
 		return err
@@ -329,7 +343,7 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 	if !d.Done {
 		return ErrDrawNotDone
 	}
-	_, room, err := e.eventRoom(ctx, eventID)
+	_, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return err
 	}
@@ -356,64 +370,4 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 	}
 	out.Flush()
 	return out.Error()
-}
-
-// Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
-// Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
-	e := instanceOf(eng)
-	_, room, err := e.eventRoom(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-	report, err := (&roomLine{e, room.Room}).report(ctx, time.Second)
-	return report.Document, err
-}
-
-func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
-	return l.room.Progress(maxAge, func(event uint32) (string, error) {
-		switch ref, err := l.e.catalog.ByNumber(ctx, l.room.Group, event); {
-		case errors.Is(err, ErrUnknownEvent):
-			return "", nil
-		case err != nil || ref.Settings.Unpublished:
-			return "", err
-		default:
-			return ref.ID, nil
-		}
-	})
-}
-
-// LineUpdate lets another process keep copies of places current without reading each of them again.
-type LineUpdate struct {
-	Line       string    `json:"line"` // the same for all tickets of a waiting room, on every node
-	Version    uint64    `json:"version"`
-	ServerTime time.Time `json:"server_time"`
-	// Document gives the positions. It is shared, and may be half a second older than Version.
-	Document *progress.Document `json:"document"`
-	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
-	// was published.
-	Basis string `json:"basis"`
-	// Changed has the numbers of the tickets whose state, events or admission token have changed, except by the draw.
-	Changed []uint32 `json:"changed,omitempty"`
-	// Gap means that the changes are no longer known: any ticket may have changed.
-	Gap bool `json:"gap,omitempty"`
-}
-
-// updateMaxAge is the age at which Update replaces a document: just under half a second, so that polls at that interval
-// always get a new one.
-const updateMaxAge = 450 * time.Millisecond
-
-// Update returns what has happened in the line since it had a version.
-func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
-	l := line.impl.(*roomLine)
-	report, err := l.report(orBackground(ctx), updateMaxAge)
-	if err != nil {
-		return LineUpdate{}, err
-	}
-	u := LineUpdate{Line: fmt.Sprintf("%d/%d", l.room.Group, l.room.No), Document: report.Document, Basis: report.Basis}
-	err = l.room.View(func(room *waitroom.Room, now int64) {
-		changed, known := room.ChangedSince(since)
-		u.Version, u.ServerTime, u.Changed, u.Gap = room.Version(), unixMilli(now), changed, !known
-	})
-	return u, err
 }

@@ -66,8 +66,17 @@ type WaitRequest struct {
 	// Invitation is as in JoinRequest. A holder who has already used an invitation need not give it again.
 	Invitation string
 	Tickets    *OfferTickets // nil: the offer has the usual prices
+	Choices    *WaitChoices  // nil: only Category counts
 	// Email is where the offer is sent, if the party gets mail: see EventSpec.MailTo. Language is as in OrderDetails.
 	Email, Language string
+}
+
+// WaitChoices are a party's acceptable categories and its maximum price, as in SeatRequest.
+type WaitChoices struct {
+	// Categories take the place of WaitRequest.Category. An entry has those that were within MaxPrice.
+	Categories []string `json:"categories,omitempty"`
+	// MaxPrice is compared with the prices and ticket types at the time of the join.
+	MaxPrice *Money `json:"max_price,omitempty"`
 }
 
 // OfferTickets are the ticket types and the voucher for a party's offer. They are checked like those of a claim for the best
@@ -142,6 +151,8 @@ type WaitlistEntry struct {
 	// Tickets is nil if the party has asked for no ticket types and no voucher. In JSON it has another name than the tickets of a
 	// booking, because readers of the feed may decode both into one type.
 	Tickets *EntryTickets `json:"pricing,omitempty"`
+	// Choices is nil unless the party has several categories or a maximum price. Category is then the first one.
+	Choices *WaitChoices `json:"choices,omitempty"`
 }
 
 // WaitlistQuery selects entries of an event's waiting list.
@@ -183,9 +194,15 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	if cmd.Contact.Language, err = input.Language(r.Language); err != nil {
 		return WaitlistEntry{}, err
 	}
+	if r.Choices != nil && r.Choices.MaxPrice != nil {
+		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
+	}
 	w := &cmd.Wish
 	fields := func(category string) []string {
 		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
+		if r.Choices != nil {
+			wish += fmt.Sprintf("%q %v", r.Choices.Categories, r.Choices.MaxPrice)
+		}
 		return append([]string{holder, wish + cmd.Contact.Email}, r.Tickets.fingerprint()...)
 	}
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
@@ -316,41 +333,6 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 	return room, err
 }
 
-// waitCriteria converts what a party wants to the log's form.
-func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
-	if err := input.InRange("quantity", r.Quantity, 1, MaxParty); err != nil {
-		return boxoffice.Wish{}, err
-	}
-	b := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
-		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
-	}}}
-	best, err := b.best()
-	if err != nil {
-		return boxoffice.Wish{}, withoutBest(err)
-	}
-	return boxoffice.Wish{
-		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
-	}, nil
-}
-
-// checkParty rejects a party that the event's limits do not allow, or that no seats of it could ever suit.
-func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
-	if err := checkClaimSize(v.Event, r.Quantity); err != nil {
-		return err
-	}
-	if plan := v.Inventory().Plan(); plan == nil || w.Possible(plan) {
-		return nil
-	}
-	what := "has"
-	if r.Category != "" {
-		what = fmt.Sprintf("has in category %q", r.Category)
-	}
-	if r.Apart {
-		return input.Invalid("quantity", "is %d, more than the event %s for such a party", r.Quantity, what)
-	}
-	return input.Invalid("quantity", "is %d, more than the event %s side by side; with adjacent set to false, the party can be split up", r.Quantity, what)
-}
-
 // WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.
 func (eng *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
 	return read(ctx, instanceOf(eng), partyID(entryID), partyOf)
@@ -473,7 +455,7 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 	w := WaitlistEntry{
 		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
 		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),
-		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p), Email: p.Contact.Email,
+		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p), Choices: entryChoices(ref, p), Email: p.Contact.Email,
 	}
 	if p.Wish.Category > 0 {
 		w.Category = ref.Chart.Chart().Categories[p.Wish.Category-1].Name

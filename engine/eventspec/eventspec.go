@@ -58,6 +58,8 @@ type Spec struct {
 	// Orphans says whether claims may leave single free seats; empty means allow.
 	Orphans Orphans `json:"orphans,omitempty"`
 	Limits  *Limits `json:"limits,omitempty"`
+	// PairCompanions sells companion seats only together with an accessible seat, except at the counter.
+	PairCompanions bool `json:"pair_companions,omitempty"`
 	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block creates and Engine.Blocks
 	// lists.
 	Channels map[string]Channel `json:"channels,omitempty"`
@@ -86,7 +88,7 @@ type WaitingRoom struct {
 	MaxActive       int               `json:"max_active"`                  // admitted holders at one time, with those who have not begun their session: 1…10,000,000
 	NewPerMinute    int               `json:"new_per_minute"`              // admissions in any 60 s: 1…10,000,000
 	SessionSeconds  int               `json:"session_seconds,omitempty"`   // how long an admitted holder may shop: 1…86,400; 0 means 600
-	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…300; 0 means 120
+	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…604,800; 0 means 120
 	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they queue in order of arrival
 	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
 	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: slower while claims take long. Empty means fixed
@@ -114,7 +116,7 @@ func (w *WaitingRoom) AllowsReturn(raw string) bool {
 	return w != nil && input.AllowsReturn(w.ReturnURLs, raw)
 }
 
-// Channel reserves seats for buyers who know its key. A new channel needs Key, and SeatIDs or Sections.
+// Channel reserves seats for buyers who know its key. A new channel needs Key, and SeatIDs, Sections or a Presale of all seats.
 //
 // In a change, omitted fields keep their values: an empty Key keeps the key, and nil for both SeatIDs and Sections keeps the
 // seats. Otherwise the two lists replace the channel's seats. Seats that leave the channel go on general sale; held and booked
@@ -126,6 +128,17 @@ type Channel struct {
 	SeatIDs []string `json:"seat_ids,omitzero"`
 	// Sections are names of sections. The channel gets their seats that are on general sale, and keeps those that it has.
 	Sections []string `json:"sections,omitzero"`
+	// Presale gives the channel a start of its own. In a change, nil keeps it, and the zero value removes it.
+	Presale *Presale `json:"presale,omitempty"`
+}
+
+// Presale opens seats to a channel's buyers before Spec.OnsaleAt. With a waiting room, they have a lobby and a draw of their own. An
+// event can have 8. The times have the forms of TicketTypeInfo.From and Until.
+type Presale struct {
+	From string `json:"from"` // the channel's key opens nothing before
+	// Until ends the presale before the general sale begins, from which the key opens the channel's seats again. Empty means OnsaleAt.
+	Until    string `json:"until,omitempty"`
+	AllSeats bool   `json:"all_seats,omitempty"` // the presale also has the seats of the general sale
 }
 
 // PriceSettings are the settings of an event's prices besides Spec.Prices, which are the prices by category. All of an

@@ -122,6 +122,17 @@ func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
 	return perTicket, perBooking
 }
 
+// FirstPrice returns what an order of only this place costs with all fees, which is the price to show before anything is chosen.
+// plusTax reports whether a tax is added to it.
+func (s *List) FirstPrice(p Place) (amount int64, plusTax bool) {
+	price := s.of(&p)
+	lines := s.BookingLines(s.TicketLines(make([]Line, 0, 4), price, p.Type), price)
+	for _, line := range lines {
+		amount += line.price
+	}
+	return amount, s.Gross(lines...) > amount
+}
+
 // on returns the fee on a price.
 func (f *Fee) on(price, step int64) int64 {
 	if f.Amount != nil {

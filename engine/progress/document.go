@@ -14,9 +14,10 @@ import (
 // Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe
 // for concurrent use. Do not copy it, change it or decode into it after calling one of them.
 type Document struct {
-	Epoch      string    `json:"epoch"`       // changes only after a restore from a backup; places must then be read again
-	Version    uint64    `json:"version"`     // of the waiting room; grows within an epoch
-	ServerTime time.Time `json:"server_time"` // when the document was made
+	Epoch      string    `json:"epoch"`             // changes only after a restore from a backup; places must then be read again
+	Version    uint64    `json:"version"`           // of the waiting room; grows within an epoch
+	ServerTime time.Time `json:"server_time"`       // when the document was made
+	LineID     string    `json:"line_id,omitempty"` // as in the places of its line; empty: the general line
 
 	Phase         string     `json:"phase"` // before, drawing, line
 	OpensAt       *time.Time `json:"opens_at,omitempty"`
@@ -38,6 +39,9 @@ type Document struct {
 	Clock  int64   `json:"clock"`  // a logical clock, in general admissions: see Lane
 	Nights []Night `json:"nights"` // the waiting room's published events
 	Lanes  []Lane  `json:"lanes"`  // the general lane, then the tiers by name
+	// Requested has pairs of numbers, ascending: a position, and how many tickets are requested up to and including it, for any night.
+	// It is empty in the lobby, during the draw, and while nobody has a request.
+	Requested []int `json:"requested,omitempty"`
 
 	indexed sync.Once
 	marks   [][]mark // by lane: the start of each run, and the end of the last one
@@ -48,6 +52,7 @@ type Night struct {
 	EventID     string `json:"event_id"`
 	NothingLeft bool   `json:"nothing_left,omitempty"` // nobody is admitted for it at the moment
 	SaleOver    bool   `json:"sale_over,omitempty"`
+	Stock       *Stock `json:"stock,omitempty"` // nil: the sale is over, or the document is from an older node or gateway
 }
 
 // Lane is one line of a waiting room: the general one, or that of a tier. Admissions alternate between the lanes.

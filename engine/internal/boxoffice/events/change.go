@@ -40,6 +40,7 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	}
 	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
 	cmd.Limits = m.holdLimits(next)
+	cmd.Limits.Offers = m.offerRules(next, ref.Chart)
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
 	if err != nil {
 		return nil, nil, err
@@ -76,6 +77,9 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err := txn.Group(m.Replicas, ref.Group, func(s *shard.State) {
 		for name := range s.Event(ref.No).ChannelSeats() {
 			spec.Channels[name] = eventspec.Channel{}
+			if p, has := ref.Settings.Presales[name]; has {
+				spec.Channels[name] = eventspec.Channel{Presale: &p}
+			}
 		}
 	}); err != nil {
 		return nil, err

@@ -53,7 +53,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if cmd.Meta, err = next.Encode(); err != nil {
 		return nil, nil, err
 	}
-	cmd.Plan = plan.Sum
+	cmd.Plan, cmd.Offers = plan.Sum, m.offerRules(next, x)
 	if m.Replicas.Supports(raftfsm.Version16) {
 		cmd.SetRenamed(renamedPlaces(ref.Chart, x))
 		cmd.Merged = move.merged

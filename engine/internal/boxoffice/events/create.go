@@ -223,10 +223,19 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 // holdLimits returns the limits on holds to store with an event. During an upgrade it returns none, unless they limit a hold's
 // lifetime, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
-	if l := set.LimitsToStore(); l.Life != 0 || l.Types != nil || m.Replicas.Supports(raftfsm.Version16) {
+	if l := set.LimitsToStore(); l.Life != 0 || l.NeedVersion17() || m.Replicas.Supports(raftfsm.Version16) {
 		return l
 	}
 	return inventory.HoldLimits{}
+}
+
+// offerRules returns the rules for requests to store with an event. During an upgrade it returns none, and the first request after
+// it stores them.
+func (m *Manager) offerRules(set *settings.Settings, x *chart.Index) *inventory.OfferRules {
+	if set.WaitingRoom == nil || !m.Replicas.Supports(shard.RequestsVersion) {
+		return nil
+	}
+	return set.OfferRules(x)
 }
 
 // checkSeries rejects a series that has events of other venues. It is needed only during an upgrade: afterwards the directory
@@ -264,6 +273,13 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	}
 	create.Limits = m.holdLimits(&set)
+	if set.WaitingRoom != nil {
+		x, err := m.Charts.Index(create.Chart)
+		if err != nil {
+			return err
+		}
+		create.Limits.Offers = m.offerRules(&set, x)
+	}
 	activate := &directory.ActivateEvent{EventID: create.ID}
 	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again
 		create.Epoch, activate.Placement = directory.UniqueEpoch(&create), p.Nonce()

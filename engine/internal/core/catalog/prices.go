@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -22,10 +23,15 @@ type PriceList struct {
 	NeedsTerms bool
 	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
 	TypeLimits inventory.TypeLimits
+	// These two are computed on first use.
+	ByCategory func() *settings.CategoryPrices
+	OfferRules func() *inventory.OfferRules
 }
 
 func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c, TypeLimits: s.TypeLimits()}
+	p.ByCategory = sync.OnceValue(func() *settings.CategoryPrices { return s.CategoryPrices(c) })
+	p.OfferRules = sync.OnceValue(func() *inventory.OfferRules { return s.OfferRules(c) })
 	p.Currency, p.NeedsTerms = p.List.Currency(), !p.OnlyByPlace()
 	if p.Currency == "" || p.NeedsTerms {
 		return p

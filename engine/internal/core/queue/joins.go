@@ -240,10 +240,22 @@ func (s *joinSenders) close() {
 	s.wg.Wait()
 }
 
-// JoinAll sends up to waitroom.MaxJoin entrants in one command. After an error the log may still use
+// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests need two. After an error the log may still use
 // the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
-	return r.proposeJoin(ctx, &waitroom.Join{Room: r.No, Entrants: entrants}, len(entrants))
+	requests := slices.ContainsFunc(entrants, func(e waitroom.Entrant) bool { return e.Request.Quantity() > 0 })
+	if !requests || len(entrants) <= waitroom.MaxJoinRequests {
+		return r.proposeJoin(ctx, &waitroom.Join{Room: r.No, Entrants: entrants, Requests: requests}, len(entrants))
+	}
+	first, err := r.JoinAll(ctx, entrants[:waitroom.MaxJoinRequests])
+	if err != nil {
+		return nil, err
+	}
+	rest, err := r.JoinAll(ctx, entrants[waitroom.MaxJoinRequests:])
+	if err != nil {
+		return nil, replicas.AfterSteps(1, err)
+	}
+	return append(first, rest...), nil
 }
 
 // proposeJoin sends a command with n entrants.

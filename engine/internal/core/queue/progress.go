@@ -41,8 +41,9 @@ type latestReport struct {
 	Report
 }
 
-// Progress returns a report that is less than maxAge old. publicID returns an event's id, or "" if the document must not list it.
-func (r *Room) Progress(maxAge time.Duration, publicID func(event uint32) (string, error)) (Report, error) {
+// Progress returns a report that is less than maxAge old. describe returns an event's id, or "" if the document must not list it,
+// and its stock at a time.
+func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int64) (string, *progress.Stock, error)) (Report, error) {
 	latest := &r.report
 	latest.mu.Lock()
 	defer latest.mu.Unlock()
@@ -50,18 +51,28 @@ func (r *Room) Progress(maxAge time.Duration, publicID func(event uint32) (strin
 		return latest.Report, nil
 	}
 	var events []uint32
-	err := r.View(func(room *waitroom.Room, now int64) { events = room.Info(now).Events })
+	var at int64
+	err := r.View(func(room *waitroom.Room, now int64) {
+		info := room.Info(now)
+		events, at = info.Events, max(now, info.Config.OpensAt)
+	})
 	if err != nil {
 		return Report{}, err
 	}
-	ids := make(map[uint32]string, len(events))
+	ids, stocks := make(map[uint32]string, len(events)), make(map[string]*progress.Stock)
 	for _, event := range events {
-		if ids[event], err = publicID(event); err != nil {
+		id, stock, err := describe(event, at)
+		if err != nil {
 			return Report{}, err
 		}
+		ids[event], stocks[id] = id, stock
 	}
 	err = r.View(func(room *waitroom.Room, now int64) {
 		latest.Report, latest.made = latest.next(room, now, ids), time.Now()
+		latest.Document.LineID = r.LineID
+		for i, night := range latest.Document.Nights {
+			latest.Document.Nights[i].Stock = stocks[night.EventID]
+		}
 	})
 	return latest.Report, err
 }
@@ -71,6 +82,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	info, outline := room.Info(now), room.Outline(now, r.outline)
 	d := newDocument(&info, now)
 	d.Clock, d.DrawID = int64(outline.Clock), DrawID(room, info.Epoch)
+	d.Requested = requestedAhead(room, &info)
 	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
 	var listed []int
 	for i, event := range info.Events {
@@ -120,6 +132,18 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 		d.Paused, d.PausedReason = true, info.Reason
 	}
 	return d
+}
+
+// requestedAhead returns Document.Requested. Its positions grow by a quarter each, so ten million need 70 pairs.
+func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) {
+	if info.Requests == 0 || info.Phase == waitroom.Drawing {
+		return nil
+	}
+	for ahead := uint32(0); ahead < info.Waiting; {
+		ahead = min(ahead+max(ahead/4, 1), info.Waiting)
+		pairs = append(pairs, int(ahead), int(room.RequestedAhead(ahead+1)))
+	}
+	return pairs
 }
 
 func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {

@@ -111,7 +111,7 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 	if !ok {
 		return nil, 0, waitroom.ErrUnknownTicket
 	}
-	room, err := q.roomByNumber(ctx, id.Group, id.Event)
+	room, err := q.RoomByNumber(ctx, id.Group, id.Event)
 	if err == nil && !id.MadeWith(&room.tickets) {
 		err = waitroom.ErrUnknownTicket
 	}
@@ -128,8 +128,8 @@ func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	return nil, 0
 }
 
-// roomByNumber returns the room with a number, for ids of tickets.
-func (q *Queues) roomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
+// RoomByNumber returns the room with a number, for ids of tickets.
+func (q *Queues) RoomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
 	if room := q.cachedRoom(group, no); room != nil {
 		return room, nil
 	}

@@ -3,6 +3,7 @@ package queue
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -17,17 +18,20 @@ import (
 // Room holds the parts of a waiting room that never change while the process runs. Everything else
 // is read from the group's state.
 type Room struct {
-	ID      string // event/… or series/…
+	ID      string // event/…, series/… or channel/…
 	Group   int
 	No      uint32   // in its group
 	Tiers   []string // each tier waits in its own lane: Tiers[i] in lane i+1, and everybody else in lane 0
 	Invited bool     // as in waitroom.Config
+	Channel string   // as in waitroom.RoomInfo, like General
+	General uint32
+	LineID  string // with a Channel: a secret of those who wait in it, which keeps its prices and its name from others
 
 	q           *Queues
 	tokenFields string // the part of a token's payload between the key and the ticket
 	secret      [32]byte
 	tickets     publicid.Ciphers
-	entrants    [32]byte // key for the hashes of holders
+	entrants    waitroom.EntrantKey
 	joins       joinQueue
 	report      latestReport
 	samples     samples
@@ -48,7 +52,10 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	if r.tickets, err = publicid.NewCiphers(r.derive("ticket ids"), eras); err != nil {
 		return nil, err
 	}
-	r.entrants = r.derive("entrants")
+	r.entrants, r.Channel, r.General = waitroom.NewEntrantKey(r.secret), info.Channel, info.General
+	if sum := r.derive("line " + r.Channel); r.Channel != "" {
+		r.LineID = hex.EncodeToString(sum[:12])
+	}
 	return r, nil
 }
 
@@ -151,15 +158,5 @@ func (r *Room) TicketNumber(ticket string) (n uint32, ok bool) {
 	return id.Number, id.MadeWith(&r.tickets)
 }
 
-// usualHolderLen is a length in bytes that few holders exceed.
-const usualHolderLen = 128
-
-// EntrantID returns the hash by which the room knows a holder: the first half of SHA-256 over a
-// 32-byte key and the holder. HMAC would protect against length extension. Here the missing half of
-// the digest does so, at a third of the cost, which matters when a crowd arrives.
-func (r *Room) EntrantID(holder string) (id [16]byte) {
-	var buf [32 + usualHolderLen]byte // append allocates for longer holders
-	sum := sha256.Sum256(append(append(buf[:0], r.entrants[:]...), holder...))
-	copy(id[:], sum[:])
-	return id
-}
+// EntrantID returns the hash by which the room knows a holder.
+func (r *Room) EntrantID(holder string) [16]byte { return waitroom.HashHolder(&r.entrants, holder) }

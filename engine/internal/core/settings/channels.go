@@ -58,6 +58,8 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		switch {
 		case want.Key == "":
 			return c, input.Invalid("key", "is required for a new channel")
+		case want.Presale != nil && want.Presale.AllSeats:
+			c.SetSeats = true
 		case !c.SetSeats:
 			return c, input.Invalid("seat_ids", "or sections is required for a new channel")
 		}

@@ -20,6 +20,9 @@ const MaxRoomLimit = 10_000_000
 const (
 	defaultSessionSeconds  = 600
 	defaultFirstUseSeconds = 120
+	maxFirstUseSeconds     = 7 * 24 * 3600
+	// maxLiveFirstUse is the longest first_use_seconds of a room whose buyers watch the line, and of cluster versions before 17.
+	maxLiveFirstUse = 300
 )
 
 // room gives eventspec.WaitingRoom the methods that validate it.
@@ -42,7 +45,7 @@ func (s *Settings) fillRoom() error {
 		input.InRange("max_active", w.MaxActive, 1, MaxRoomLimit),
 		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),
 		input.InRange("session_seconds", w.SessionSeconds, 1, 86_400),
-		input.InRange("first_use_seconds", w.FirstUseSeconds, 1, 300),
+		input.InRange("first_use_seconds", w.FirstUseSeconds, 1, maxFirstUseSeconds),
 		input.OneOf("pace", w.Pace, "fixed", "auto"),
 		w.checkScope(s.Series),
 		w.checkTiers(),
@@ -55,6 +58,11 @@ func (w *room) checkScope(series string) error {
 		return input.Invalid("scope", "is series, but the event has no series")
 	}
 	return input.OneOf("scope", w.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries)
+}
+
+// IsBallot reports whether the event's admissions last so long that buyers can be told of them by mail.
+func (s *Settings) IsBallot() bool {
+	return s.WaitingRoom != nil && s.WaitingRoom.FirstUseSeconds > maxLiveFirstUse
 }
 
 // SameRoom reports whether two waiting rooms have equal settings. Either may be nil.

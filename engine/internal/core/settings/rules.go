@@ -60,6 +60,18 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	return l
 }
 
+// LimitsToStore returns HoldLimits with the parts that are too costly to compute for each claim, except for OfferRules.
+func (s *Settings) LimitsToStore() inventory.HoldLimits {
+	l := s.HoldLimits()
+	if types := s.TypeLimits(); len(types) > 0 {
+		l.Types = &types
+	}
+	if presales := s.StoredPresales(); len(presales) > 0 {
+		l.Presales = &presales
+	}
+	return l
+}
+
 // AllowsClaim reports whether a claim may be for so many seats and places. l may be nil.
 func AllowsClaim(l *eventspec.Limits, people int) bool {
 	return l == nil || people >= l.MinPerClaim && (l.MaxPerClaim == 0 || people <= l.MaxPerClaim)

@@ -28,6 +28,8 @@ type Settings struct {
 	FirstChannels []byte `json:"first_channels,omitempty"`
 	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
+	// Presales are those of Spec.Channels, by channel.
+	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
 }
 
 const (
@@ -68,6 +70,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		s.fillRoom(),
 		s.fillCheckout(),
 		s.fillTypeLimits(),
+		s.fillPresales(spec.Channels, old),
 	)
 }
 
@@ -219,6 +222,12 @@ func (s *Settings) NeedsVersion17() string {
 	switch {
 	case s.IDSuffix != 0:
 		return "events with id_suffix"
+	case len(s.Presales) > 0:
+		return "presales"
+	case s.PairCompanions:
+		return "events with pair_companions"
+	case s.IsBallot():
+		return "waiting rooms with first_use_seconds above 300"
 	case len(s.Taxes) > 0:
 		return "taxes"
 	}

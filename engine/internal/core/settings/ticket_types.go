@@ -66,15 +66,6 @@ func (s *Settings) isNeeded(name string) bool {
 	return false
 }
 
-// LimitsToStore returns HoldLimits with TypeLimits, which are too costly to compute for each claim.
-func (s *Settings) LimitsToStore() inventory.HoldLimits {
-	l := s.HoldLimits()
-	if types := s.TypeLimits(); len(types) > 0 {
-		l.Types = &types
-	}
-	return l
-}
-
 // typeTaxes returns the taxes of the ticket types that have their own; nil: none has.
 func (s *Settings) typeTaxes() (all map[string]tax.Rates) {
 	for name, t := range s.TicketTypeInfo {

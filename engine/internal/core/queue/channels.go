@@ -1,0 +1,67 @@
+package queue
+
+import (
+	"context"
+	"crypto/hmac"
+	"slices"
+
+	"github.com/usherhq/usher/waitroom"
+)
+
+// This file finds the rooms of channels, which the API calls lines. Its methods are those of a general room.
+
+// ChannelRooms returns the rooms of an event's channels that this replica has.
+func (r *Room) ChannelRooms(ctx context.Context, event uint32) (rooms []*Room, _ error) {
+	var family []uint32
+	if err := r.q.Replicas.Reader(r.Group).ViewRooms(func(rs *waitroom.Rooms) { family = rs.Family(event) }); err != nil {
+		return nil, err
+	}
+	for _, no := range family {
+		room, err := r.q.RoomByNumber(ctx, r.Group, no)
+		if err != nil {
+			return nil, err
+		}
+		if room.Channel != "" {
+			rooms = append(rooms, room)
+		}
+	}
+	return rooms, nil
+}
+
+// OpenChannel returns the room of an event's channel, which it makes if needed.
+func (r *Room) OpenChannel(ctx context.Context, event uint32, channel string) (*Room, error) {
+	rooms, err := r.ChannelRooms(ctx, event)
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(rooms, func(room *Room) bool { return room.Channel == channel }); i >= 0 {
+		return rooms[i], nil
+	}
+	res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.OpenChannel{Event: event, Channel: channel})
+	if err != nil {
+		return nil, err
+	}
+	return r.q.RoomByNumber(ctx, r.Group, res.Number)
+}
+
+// ChannelOfToken returns the number of the channel's room that has issued a token, if it is of r's family, which shares its keys.
+// The caller must still Read the token in that room.
+func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
+	c := codecs.Get().(*codec)
+	defer codecs.Put(c)
+	t, ok := c.parse(text)
+	return t.ticket.Event, ok && t.ticket.Group == r.Group && t.ticket.Event != r.No && hmac.Equal(c.sign(r, t.key), c.mac)
+}
+
+// Issuer returns the room of r's family in which to Read a token.
+func (r *Room) Issuer(ctx context.Context, token string) (*Room, error) {
+	no, ok := r.ChannelOfToken(token)
+	if !ok {
+		return r, nil
+	}
+	room, err := r.q.RoomByNumber(ctx, r.Group, no)
+	if err == nil && room.General != r.No { // a restore has given the number to another room
+		return r, nil
+	}
+	return room, AdmissionError(err)
+}

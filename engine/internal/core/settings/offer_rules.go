@@ -1,0 +1,130 @@
+package settings
+
+import (
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
+type CategoryPrices struct {
+	settings *Settings
+	list     *pricing.List
+	ownPrice map[string][]string // by category: its seats that have a price of their own
+	plain    map[string]bool     // the categories that have other seats, or an area
+}
+
+// CategoryPrices takes a scan of the chart, which is indexed by the log's numbers.
+func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
+	c, shown := &CategoryPrices{s, s.Pricing().List(), map[string][]string{}, map[string]bool{}}, x.Shown()
+	last := ""
+	for i := range uint32(shown.Len()) {
+		seat := shown.Seat(i)
+		if _, own := s.SeatPrices[seat.SeatID]; own {
+			c.ownPrice[seat.Category] = append(c.ownPrice[seat.Category], seat.SeatID)
+		} else if i == 0 || seat.Category != last {
+			c.plain[seat.Category], last = true, seat.Category
+		}
+	}
+	for _, a := range shown.Areas() {
+		c.plain[a.Category] = true
+	}
+	return c
+}
+
+// Has reports whether a category has seats or places.
+func (c *CategoryPrices) Has(category string) bool {
+	return c.plain[category] || len(c.ownPrice[category]) > 0
+}
+
+// PriceRange has the lowest and the highest pricing.List.FirstPrice of some places.
+type PriceRange struct {
+	Low, High int64
+	PlusTax   bool
+}
+
+// Range returns the prices of a ticket type in a category that has seats or places, in the line of a channel ("": the general one).
+func (c *CategoryPrices) Range(category, channel, ticketType string) PriceRange {
+	r := PriceRange{Low: math.MaxInt64}
+	add := func(seatID, channel string) {
+		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
+		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}
+	}
+	if c.plain[category] {
+		if add("", channel); c.settings.Presales[channel].AllSeats {
+			add("", "")
+		}
+	}
+	for _, id := range c.ownPrice[category] {
+		add(id, "")
+	}
+	return r
+}
+
+// OfferRules returns what the log needs to serve requests. The chart is indexed by the log's numbers.
+func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
+	r := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
+	if s.Limits != nil {
+		r.Min, r.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
+	}
+	prices, categories := s.CategoryPrices(x), x.Chart().Categories
+	categories = categories[:min(len(categories), inventory.MaxOfferCategories)]
+	for i, c := range categories {
+		if prices.Has(c.Name) {
+			r.Categories = append(r.Categories, inventory.NamedCategory{Name: inventory.NameHash(c.Name), Number: uint32(i + 1)})
+		}
+	}
+	channels := s.channelsWithOwnOffers()
+	r.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
+	r.Types = r.Types[:min(len(r.Types), inventory.MaxOfferTypes)]
+	types, room := append([]string{""}, r.Types...), inventory.MaxOfferPrices
+	for _, channel := range append([]string{""}, channels...) {
+		l := inventory.OfferList{Channel: inventory.NameHash(channel)}
+		for i, name := range r.Types {
+			if s.hides([]string{channel})(name) {
+				l.Hidden |= 1 << i
+			}
+		}
+		if room -= len(categories) * len(types); room >= 0 {
+			l.Prices = prices.highest(categories, channel, types)
+		}
+		r.Lists = append(r.Lists, l)
+	}
+	return r
+}
+
+// highest returns inventory.OfferList.Prices. Nobody can afford a category without seats.
+func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
+	for _, category := range categories {
+		for _, name := range types {
+			if c.Has(category.Name) {
+				prices = append(prices, c.Range(category.Name, channel, name).High)
+			} else {
+				prices = append(prices, 4*pricing.MaxAmount)
+			}
+		}
+	}
+	return prices
+}
+
+// channelsWithOwnOffers returns the channels that have prices or ticket types of their own, those with a presale first.
+func (s *Settings) channelsWithOwnOffers() []string {
+	var presales, others []string
+	all := input.SortedKeys(s.ChannelPrices)
+	for _, reserved := range s.ReservedTypes {
+		all = append(all, reserved.Channels...)
+	}
+	slices.Sort(all)
+	for _, name := range slices.Compact(all) {
+		if _, has := s.Presales[name]; has {
+			presales = append(presales, name)
+		} else if len(others) < inventory.MaxChannels-inventory.MaxPresales {
+			others = append(others, name)
+		}
+	}
+	return append(presales, others...)
+}

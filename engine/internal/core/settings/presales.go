@@ -1,0 +1,74 @@
+package settings
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// fillPresales checks the presales of channels, and stores them. old is nil for a new event.
+func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Settings) error {
+	for _, name := range input.SortedKeys(channels) {
+		var p eventspec.Presale
+		if given := channels[name].Presale; given != nil {
+			p = *given
+		} else if old != nil {
+			p = old.Presales[name]
+		}
+		if p == (eventspec.Presale{}) {
+			continue
+		}
+		if err := s.normalizePresale(&p); err != nil {
+			return input.WithPath("channels."+name+".presale.", err)
+		}
+		if s.Presales == nil {
+			s.Presales = make(map[string]eventspec.Presale)
+		}
+		s.Presales[name] = p
+	}
+	if len(s.Presales) > inventory.MaxPresales {
+		return input.Invalid("channels", "%d have a presale, at most %d are allowed", len(s.Presales), inventory.MaxPresales)
+	}
+	return nil
+}
+
+func (s *Settings) normalizePresale(p *eventspec.Presale) error {
+	typed := *p
+	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", false), s.normalizeTime(&p.Until, "until", true))
+	if err == nil && p.Until != "" && storedTime(p.Until) <= storedTime(p.From) {
+		return input.Invalid("until", "%s is not after from, %s", typed.Until, typed.From)
+	}
+	return err
+}
+
+// StoredPresales returns the presales in the log's form, the earliest first.
+func (s *Settings) StoredPresales() (list []inventory.Presale) {
+	for name, p := range s.Presales {
+		list = append(list, inventory.Presale{Channel: name, From: storedTime(p.From), Until: storedTime(p.Until), AllSeats: p.AllSeats})
+	}
+	slices.SortFunc(list, func(a, b inventory.Presale) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Channel, b.Channel))
+	})
+	return list
+}
+
+// FirstPresale returns when the first presale begins, in unix ms; 0: none does before the general sale.
+func (s *Settings) FirstPresale() int64 {
+	if all := s.StoredPresales(); len(all) > 0 && all[0].From < s.Onsale() {
+		return all[0].From
+	}
+	return 0
+}
+
+// NextPresale returns the one of some channels whose presale is the earliest that has not ended at now; "": there is none.
+func (s *Settings) NextPresale(channels []string, now int64) string {
+	for _, p := range s.StoredPresales() {
+		if max(now, p.From) < s.Onsale() && (p.Until == 0 || now < p.Until) && slices.Contains(channels, p.Channel) {
+			return p.Channel
+		}
+	}
+	return ""
+}

@@ -1,0 +1,43 @@
+package progress
+
+// Stock says what an event has for those who wait in a line.
+type Stock struct {
+	Left       int        `json:"left"`               // free seats and places; held ones may come back
+	Currency   string     `json:"currency,omitempty"` // empty: nothing costs anything
+	Categories []Category `json:"categories"`         // the first 63
+}
+
+// Category is a part of a Stock. Its prices are those of an order of one ticket with all fees, in minor units.
+type Category struct {
+	Name       string `json:"name"`
+	Left       int    `json:"left"`
+	Price      int64  `json:"price"`                 // the lowest
+	MaxPrice   int64  `json:"max_price,omitempty"`   // the highest, if that differs
+	PlusTax    bool   `json:"plus_tax,omitempty"`    // a tax is added
+	TicketType string `json:"ticket_type,omitempty"` // the preselected type that has these prices; empty: the base type
+}
+
+// RequestedAhead returns how many tickets those ahead of a waiting ticket have requested, for any night. It interpolates between the
+// pairs of Requested. Holders without a request do not count.
+func (d *Document) RequestedAhead(t Ticket) int {
+	ahead := int64(max(d.Position(t)-1, 0))
+	var position, tickets int64
+	for i := 0; i+1 < len(d.Requested); i += 2 {
+		next, more := int64(d.Requested[i]), int64(d.Requested[i+1])
+		if ahead < next {
+			return int(tickets + (ahead-position)*(more-tickets)/(next-position))
+		}
+		position, tickets = next, more
+	}
+	return int(tickets)
+}
+
+// Left returns the free seats and places of all nights, to compare with RequestedAhead.
+func (d *Document) Left() (left int) {
+	for _, n := range d.Nights {
+		if n.Stock != nil {
+			left += n.Stock.Left
+		}
+	}
+	return left
+}

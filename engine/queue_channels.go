@@ -1,0 +1,137 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Besides its general line, a waiting room has a line for each channel that has a presale, or whose buyers have asked for one. Each has
+// its own lobby, draw and limits. It admits to the channel's seats and, during a presale of all seats, to those of the general sale.
+
+// ChannelLine is the line of a channel in a waiting room.
+type ChannelLine struct {
+	Channel string     `json:"channel"`
+	LineID  string     `json:"line_id"`            // for WithLine
+	OpensAt *time.Time `json:"opens_at,omitempty"` // as Room.Opens
+	Waiting int        `json:"waiting"`            // in the lobby and in line
+	Inside  int        `json:"inside"`             // admitted, or in their sessions
+}
+
+type lineKey struct{}
+
+// WithLine returns a context in which Room, SetRoom, RoomDemand, Progress, LineOf, DrawOf and WriteEntrants are about the line of a
+// channel. lineID is from a Place or a ChannelLine; empty means the general line. For an unknown id they return ErrNoWaitingRoom.
+func WithLine(ctx context.Context, lineID string) context.Context {
+	return context.WithValue(orBackground(ctx), lineKey{}, lineID)
+}
+
+// LineFrom returns the id that WithLine has set, or "".
+func LineFrom(ctx context.Context) string {
+	id, _ := orBackground(ctx).Value(lineKey{}).(string)
+	return id
+}
+
+// eventLine is eventRoom for the line that the context names.
+func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
+	ref, room, err := e.eventRoom(ctx, eventID)
+	id := LineFrom(ctx)
+	if err != nil || id == "" {
+		return ref, room, err
+	}
+	err = e.replicas.RetryAfterCatchUp(ctx, ref.Group, func() error {
+		lines, err := room.ChannelRooms(ctx, ref.No)
+		if i := slices.IndexFunc(lines, func(r *queue.Room) bool { return r.LineID == id }); i >= 0 {
+			room = &catalog.Room{Room: lines[i], Night: room.Night}
+			return nil
+		}
+		return cmp.Or(err, fmt.Errorf("%w with this line: %s", ErrNoWaitingRoom, ref.ID))
+	})
+	return ref, room, err
+}
+
+// channelLines returns Room.Lines.
+func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (lines []ChannelLine, _ error) {
+	if room.Channel != "" || !identityFrom(ctx).IsStaffOf(ref.ID) {
+		return nil, nil
+	}
+	rooms, err := room.ChannelRooms(ctx, ref.No)
+	for _, r := range rooms {
+		err = cmp.Or(err, r.View(func(line *waitroom.Room, now int64) {
+			i := line.Info(now)
+			lines = append(lines, ChannelLine{r.Channel, r.LineID, localtime.Optional(i.Config.OpensAt), int(i.InLobby + i.Waiting), int(i.Admitted + i.InShop)})
+		}))
+	}
+	return lines, err
+}
+
+// mayJoinChannel reports whether the request may be for another line than the general one.
+func (r *JoinRequest) mayJoinChannel(ref *catalog.Event) bool {
+	return r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
+}
+
+// chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general one.
+// It limits r.Nights to the events at which the holder has the channel.
+func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *catalog.Room, r *JoinRequest) (*catalog.Room, error) {
+	channel := ""
+	err := txn.Read(ctx, ref, func(v txn.View) error {
+		ev := v.Inventory()
+		if channel = cmp.Or(r.Channel, v.Settings.NextPresale(r.Channels, v.Now)); r.ChannelKey != "" {
+			channel = ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))
+		}
+		switch {
+		case r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{}:
+			return ErrUnknownChannel
+		case ev.SaleOf(channel, v.Now).Over:
+			channel = ""
+		}
+		return nil
+	})
+	if err != nil || channel == "" {
+		return general, err
+	}
+	if r.Nights, err = e.channelNights(ctx, ref, channel, r); err != nil {
+		return nil, err
+	}
+	room, err := general.OpenChannel(ctx, ref.No, channel)
+	return &catalog.Room{Room: room, Night: general.Night}, err
+}
+
+// channelNights returns those wanted events at which the holder has a channel. Its name alone proves nothing: at another event it may
+// have another key, or be another organizer's.
+func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channel string, r *JoinRequest) ([]string, error) {
+	sharing, err := e.sharingRoom(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	open := []string{ref.ID}
+	err = txn.Group(e.replicas, ref.Group, func(s *shard.State) {
+		for _, other := range sharing {
+			if other.ID == ref.ID || s.Archived(other.No) || !identityFrom(ctx).Reaches(other.ID) {
+				continue
+			}
+			if key := s.Event(other.No).KeyOf(channel); key != [16]byte{} && (r.ChannelKey == "" || key == settings.ChannelHash(other.ID, r.ChannelKey)) {
+				open = append(open, other.ID)
+			}
+		}
+	})
+	if err != nil || len(r.Nights) == 0 {
+		return open, err
+	}
+	wanted := slices.DeleteFunc(slices.Clone(r.Nights), func(id string) bool { return !slices.Contains(open, id) })
+	if len(wanted) == 0 {
+		return nil, input.Invalid("nights", "has no event of this waiting room that the channel is for")
+	}
+	return wanted, nil
+}

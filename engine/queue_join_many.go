@@ -1,0 +1,249 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	maxJoinMany = 1 << 20
+	// manyInFlight is how many commands of one call are pending at once: one is being hashed while others
+	// are written to disk and applied.
+	manyInFlight = 4
+)
+
+// Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
+// Places would cost more garbage collection than all their joins.
+type Joined struct {
+	Ticket string // part of one string with all tickets: clone a few tickets to free the rest
+	State  QueueState
+	New    bool // the holder had no place before
+}
+
+// JoinMany joins many holders at once, at most 1,048,576. It is meant for imports and benchmarks. The
+// EventID of each request must be empty or eventID, and it can have no channel and no Email.
+// Results are in the order of rs; the order of these
+// holders in the line is not defined.
+//
+// After an error some holders may have joined, unless the outcome is OutcomeNotApplied. The call is safe
+// to retry. With ErrRoomClosed the result is valid too: holders that got no place have an empty Ticket.
+func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest) ([]Joined, error) {
+	e := instanceOf(eng)
+	_, room, err := e.eventRoom(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	if len(rs) > maxJoinMany {
+		return nil, input.Invalid("entrants", "%d, at most %d are allowed", len(rs), maxJoinMany)
+	}
+	m := &manyJoins{e: e, room: room, eventID: eventID, rs: rs, perCommand: waitroom.MaxJoin, places: make([]Joined, len(rs))}
+	// Check everything cheap before the first command is sent.
+	if err := m.check(); err != nil {
+		return nil, err
+	}
+	if m.perCommand == waitroom.MaxJoinRequests {
+		if m.codec, err = e.readyCodec(ctx, room.Room); err != nil {
+			return nil, err
+		}
+	}
+	var wg sync.WaitGroup
+	for range min(manyInFlight, m.commands()) {
+		wg.Go(func() { m.work(ctx) })
+	}
+	wg.Wait()
+	if err := m.result(ctx); err != nil {
+		return nil, err
+	}
+	if m.someRejected.Load() {
+		return m.places, m.rejection()
+	}
+	return m.places, nil
+}
+
+// manyJoins is the state of one call of JoinMany.
+type manyJoins struct {
+	e            *instance
+	room         *catalog.Room
+	eventID      string
+	rs           []JoinRequest
+	places       []Joined
+	perCommand   int
+	codec        *requestCodec // nil: there are no requests
+	next         atomic.Int64  // number of the next command
+	sent         atomic.Int64  // how many commands were applied
+	someRejected atomic.Bool   // some holder got no place
+	mu           sync.Mutex
+	err          error // the first error
+	maybeApplied bool  // a failed command may have been applied
+}
+
+// rejection returns ErrRoomClosed, which is also an ErrSaleOver if the sale of all the room's events has
+// ended.
+func (m *manyJoins) rejection() error {
+	if m.room.Invited {
+		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)
+	}
+	if why := joinRejection(m.room, 0); !errors.Is(why, ErrRoomClosed) {
+		return fmt.Errorf("%w: %w", ErrRoomClosed, why)
+	}
+	return ErrRoomClosed
+}
+
+func (m *manyJoins) check() error {
+	for i := range m.rs {
+		r := &m.rs[i]
+		if r.EventID != "" && r.EventID != m.eventID {
+			return input.Invalid(fmt.Sprintf("entrants[%d].event_id", i), "%q is not the event %s", r.EventID, m.eventID)
+		}
+		if r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 || r.Email != "" {
+			return input.Invalid(fmt.Sprintf("entrants[%d]", i), "has a channel or an e-mail address, which need Join or JoinEach")
+		}
+		if r.Request != nil {
+			m.perCommand = waitroom.MaxJoinRequests
+		}
+		if r.HolderID == "" || len(r.HolderID) > input.MaxHolder {
+			if _, err := CanonicalHolderID(r.HolderID); err != nil {
+				return input.WithPath(fmt.Sprintf("entrants[%d].", i), err)
+			}
+		}
+	}
+	return nil
+}
+
+func (m *manyJoins) commands() int { return (len(m.rs) + m.perCommand - 1) / m.perCommand }
+
+// work sends commands until none are left or one has failed.
+func (m *manyJoins) work(ctx context.Context) {
+	for ctx.Err() == nil && !m.failed() {
+		i := int(m.next.Add(1)-1) * m.perCommand
+		if i >= len(m.rs) {
+			return
+		}
+		if err := m.send(ctx, i, min(i+m.perCommand, len(m.rs))); err != nil {
+			m.fail(err)
+			return
+		}
+		m.sent.Add(1)
+	}
+}
+
+// entrantBuffers keeps the slices of finished commands for reuse: new memory costs page faults.
+var entrantBuffers = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
+
+func (m *manyJoins) send(ctx context.Context, from, to int) error {
+	buf := entrantBuffers.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
+	entrants := buf[:to-from]
+	for i := range entrants {
+		one, err := m.e.entrant(ctx, m.room, &m.rs[from+i], m.codec)
+		if err != nil {
+			return input.WithPath(fmt.Sprintf("entrants[%d].", from+i), err)
+		}
+		entrants[i] = one
+	}
+	joined, err := m.join(ctx, entrants, from)
+	m.count(len(entrants), joined, err)
+	if err != nil {
+		return err // do not reuse buf: the log may still be using it
+	}
+	entrantBuffers.Put(buf)
+	if err := m.e.replicas.AwaitWrites(ctx, m.room.Group); err != nil {
+		return replicas.Applied(err)
+	}
+	return replicas.Applied(m.describe(joined, m.places[from:to]))
+}
+
+// join sends the entrants of the requests from number from on.
+func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from int) ([]waitroom.Joined, error) {
+	if !m.room.Invited {
+		return m.room.JoinAll(ctx, entrants)
+	}
+	guests := make([]waitroom.Guest, len(entrants))
+	for i, one := range entrants {
+		var err error
+		if guests[i], err = guestOf(one, &m.rs[from+i]); err != nil {
+			return nil, fmt.Errorf("usher: entrants[%d]: %w", from+i, err)
+		}
+	}
+	return m.room.JoinGuests(ctx, guests)
+}
+
+func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
+	fresh, rejected := 0, 0
+	for _, got := range joined {
+		fresh += countIf(got.New)
+		rejected += countIf(got.Ticket == 0)
+	}
+	m.e.metrics.Joins(n-rejected, fresh, err)
+	if rejected > 0 {
+		m.someRejected.Store(true)
+		m.e.metrics.Joins(rejected, 0, ErrRoomClosed)
+	}
+}
+
+// describe fills in the results of one command.
+func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
+	// All ids are parts of one string: a million small strings would cost more than their text.
+	var ids strings.Builder
+	ids.Grow(publicid.Len * len(joined))
+	var id [publicid.Len]byte
+	for _, got := range joined {
+		m.room.PutTicketID(&id, got.Ticket)
+		_, _ = ids.Write(id[:]) // a strings.Builder returns no errors
+	}
+	all := ids.String()
+	for i, got := range joined {
+		if got.Ticket != 0 {
+			out[i].Ticket, out[i].New = all[publicid.Len*i:publicid.Len*(i+1)], got.New
+		}
+	}
+	return m.room.View(func(room *waitroom.Room, _ int64) {
+		for i, got := range joined {
+			if state, _, ok := room.State(got.Ticket); ok {
+				out[i].State, _ = queueState(state)
+			}
+		}
+	})
+}
+
+func (m *manyJoins) failed() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.err != nil
+}
+
+func (m *manyJoins) fail(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.maybeApplied = m.maybeApplied || OutcomeOf(err) != OutcomeNotApplied
+	m.err = cmp.Or(m.err, err)
+}
+
+// result returns the first error, with the outcome of the whole call.
+func (m *manyJoins) result(ctx context.Context) error {
+	err := m.err
+	if err == nil {
+		if int(m.sent.Load()) == m.commands() {
+			return nil
+		}
+		err = ctx.Err()
+	}
+	if marked, ok := errors.AsType[*outcome.Error](err); ok {
+		err = marked.Err
+	}
+	if m.maybeApplied || m.sent.Load() > 0 {
+		return replicas.MaybeApplied(err)
+	}
+	return replicas.NotApplied(err)
+}

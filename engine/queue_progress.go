@@ -1,0 +1,134 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
+// Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
+func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
+	e := instanceOf(eng)
+	_, room, err := e.eventLine(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	report, err := (&roomLine{e: e, room: room.Room}).report(ctx, time.Second)
+	return report.Document, err
+}
+
+func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
+	return l.room.Progress(maxAge, func(event uint32, at int64) (string, *progress.Stock, error) {
+		var stock *progress.Stock
+		ref, err := l.e.catalog.ByNumber(ctx, l.room.Group, event)
+		if err == nil && !ref.Settings.Unpublished {
+			stock, err = stockOf(ctx, ref, l.room.Channel, at)
+		}
+		switch {
+		case errors.Is(err, ErrUnknownEvent):
+			return "", nil, nil
+		case err != nil || ref.Settings.Unpublished:
+			return "", nil, err
+		}
+		return ref.ID, stock, nil
+	})
+}
+
+// stockOf returns what an event has for the line of a channel ("": the general one), with the prices of a time in unix ms; nil: it
+// sells nothing to that line.
+func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) (*progress.Stock, error) {
+	if ref.Offsale != 0 && at >= ref.Offsale { // it may be archived
+		return nil, nil
+	}
+	var left []uint32
+	var types map[string]TicketTypeState
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		var reach inventory.Reach
+		ev := v.Inventory()
+		if channel != "" {
+			reach, _ = ev.ReachOf(at, ev.KeyOf(channel), true)
+		}
+		if ref, v.Now = v.Event, at; ev.Plan() != nil && !ev.SaleOver(at) && (channel == "" || !ev.SaleOf(channel, at).Over) {
+			left, types = ev.LeftByCategory(reach), typeStates(v, v.Settings.TicketTypeInfo)
+		}
+		return nil
+	}); err != nil || left == nil {
+		return nil, err
+	}
+	var preselected []string
+	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
+		if ref.Settings.TicketTypeInfo[name].Preselect && cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale {
+			preselected = append(preselected, name)
+		}
+	}
+	stock := &progress.Stock{Currency: ref.Prices.Currency, Categories: []progress.Category{}}
+	for i, c := range ref.Chart.Chart().Categories {
+		if stock.Left += int(left[i]); i < inventory.MaxOfferCategories && ref.Prices.ByCategory().Has(c.Name) {
+			stock.Categories = append(stock.Categories, categoryInStock(ref, c.Name, int(left[i]), channel, preselected))
+		}
+	}
+	return stock, nil
+}
+
+// categoryInStock has the prices of the cheapest preselected type with a price for the category, as pages do.
+func categoryInStock(ref *catalog.Event, name string, left int, channel string, preselected []string) progress.Category {
+	prices := ref.Prices.ByCategory()
+	c, shown := progress.Category{Name: name, Left: left}, prices.Range(name, channel, "")
+	for _, t := range preselected {
+		if _, priced := ref.Settings.TicketTypes[t][name]; priced {
+			if r := prices.Range(name, channel, t); c.TicketType == "" || r.Low < shown.Low {
+				c.TicketType, shown = t, r
+			}
+		}
+	}
+	if c.Price, c.PlusTax = shown.Low, shown.PlusTax; shown.High > shown.Low {
+		c.MaxPrice = shown.High
+	}
+	return c
+}
+
+// LineUpdate lets another process keep copies of places current without reading each of them again.
+type LineUpdate struct {
+	Line       string    `json:"line"` // the same for all tickets of a waiting room, on every node
+	Version    uint64    `json:"version"`
+	ServerTime time.Time `json:"server_time"`
+	// Document gives the positions. It is shared, and may be half a second older than Version.
+	Document *progress.Document `json:"document"`
+	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
+	// was published.
+	Basis string `json:"basis"`
+	// Changed has the numbers of the tickets whose state, events or admission token have changed, except by the draw.
+	Changed []uint32 `json:"changed,omitempty"`
+	// Gap means that the changes are no longer known: any ticket may have changed.
+	Gap bool `json:"gap,omitempty"`
+}
+
+// updateMaxAge is the age at which Update replaces a document: just under half a second, so that polls at that interval
+// always get a new one.
+const updateMaxAge = 450 * time.Millisecond
+
+// Update returns what has happened in the line since it had a version.
+func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
+	l := line.impl.(*roomLine)
+	report, err := l.report(orBackground(ctx), updateMaxAge)
+	if err != nil {
+		return LineUpdate{}, err
+	}
+	u := LineUpdate{Line: fmt.Sprintf("%d/%d", l.room.Group, l.room.No), Document: report.Document, Basis: report.Basis}
+	err = l.room.View(func(room *waitroom.Room, now int64) {
+		changed, known := room.ChangedSince(since)
+		u.Version, u.ServerTime, u.Changed, u.Gap = room.Version(), unixMilli(now), changed, !known
+	})
+	return u, err
+}

@@ -1,0 +1,186 @@
+package engine
+
+import (
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Limits of a SeatRequest.
+const (
+	MaxRequestQuantity   = waitroom.MaxQuantity // 15
+	MaxRequestCategories = waitroom.MaxRanked   // 4
+	MaxRequestTypes      = waitroom.MaxTypes    // 3
+)
+
+// SeatRequest says what a holder in a waiting room wants. Their admission then holds the best seats that fit, at the first of their
+// nights that has any. A request never affects the draw, the order or a price.
+type SeatRequest struct {
+	Quantity   int  `json:"quantity"`             // seats and places: 1…MaxRequestQuantity
+	Apart      bool `json:"apart,omitempty"`      // the seats need not be adjacent
+	Accessible int  `json:"accessible,omitempty"` // how many of Quantity must be accessible seats: at most 7, like Companion
+	Companion  int  `json:"companion,omitempty"`
+	// Categories are the acceptable ones, the preferred one first; empty: any.
+	Categories []string `json:"categories,omitempty"`
+	// Types says how many tickets are of each ticket type; the others have none.
+	Types map[string]int `json:"ticket_types,omitempty"`
+	// MaxPrice rules out the categories in which one of the tickets may cost more at the admission, with its fees, as in
+	// progress.Category. Above 262,142 minor units it is rounded down, and keeps at least five digits. nil: no limit.
+	MaxPrice *Money `json:"max_price,omitempty"`
+}
+
+// NoHoldReason says why an admission has held nothing for a request.
+type NoHoldReason string
+
+// The reasons. If a holder's nights have several, the first in this list is given.
+const (
+	NoHoldSeats     NoHoldReason = "no_seats"      // the acceptable categories had no seats for the party
+	NoHoldPrice     NoHoldReason = "too_expensive" // all wanted categories cost more than MaxPrice
+	NoHoldLimit     NoHoldReason = "limit"         // the event's limits, or the holder's invitation, do not allow the party
+	NoHoldNotOnSale NoHoldReason = "not_on_sale"
+)
+
+var noHoldReasons = [...]NoHoldReason{
+	waitroom.MissSeats: NoHoldSeats, waitroom.MissPrice: NoHoldPrice, waitroom.MissLimit: NoHoldLimit, waitroom.MissNotOnSale: NoHoldNotOnSale,
+}
+
+// RequestChange replaces the request of a queue ticket.
+type RequestChange struct {
+	Ticket  string
+	Request *SeatRequest // nil withdraws it
+}
+
+// SetRequest replaces or withdraws the request of a holder who waits, and who keeps the place. It is safe to retry. Errors:
+// *InvalidError, *ClaimSizeError, *TicketsMissingError, ErrUnknownTicket, ErrNotWaiting, and consensus errors.
+func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, error) {
+	e := instanceOf(eng)
+	room, n, err := e.findTicket(ctx, c.Ticket)
+	if err != nil {
+		return Place{}, err
+	}
+	s, err := room.ReadTicket(ctx, n)
+	if err != nil {
+		return Place{}, err
+	}
+	cmd := &waitroom.SetRequest{Pass: room.Pass(n)}
+	if c.Request != nil {
+		if cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Nights, c.Request); err != nil {
+			return Place{}, err
+		}
+	}
+	if _, err := e.replicas.Commit(ctx, room.Group, cmd); err != nil {
+		return Place{}, err
+	}
+	return e.placeAfterWrite(ctx, room, n)
+}
+
+// AcceptRequest names the holder of a hold that a waiting room has made.
+type AcceptRequest struct {
+	HoldID   string // Place.HoldID
+	HolderID string // as in the JoinRequest
+}
+
+// AcceptHold gives the hold of a Place to its holder, whom a waiting room knows only by a hash, and begins the session. The hold then
+// lasts at least the event's HoldSeconds, and is like any other. Until then it can only be read and released, and ends with the
+// admission. A buyer need not call it: any call of theirs that reads, extends, changes or books the hold accepts it, and so does any
+// claim with the admission. It is safe to retry.
+//
+// Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many other
+// seats meanwhile, which releases the hold; *InvalidError; consensus errors.
+func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error) {
+	holder, err := input.Holder(r.HolderID)
+	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(r.HoldID), err)
+	if err == nil {
+		err = acceptHold(ctx, ref, n, holder)
+	}
+	if err != nil {
+		return Hold{}, err
+	}
+	h, _, err := readHold(ctx, ref, n)
+	return h, replicas.Applied(err)
+}
+
+func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
+	if err := checkGuestCaller(ctx, ref); err != nil {
+		return err
+	}
+	_, err := commit(ctx, txn.Op[any]{
+		Event: ref, Command: txn.Fixed(&group.Accept{Event: ref.No, Hold: n, Holder: []byte(holder)}),
+		ReadBack: func(*catalog.Event, *shard.Result) (any, error) { return nil, nil }, // so that even a local read sees the change
+	})
+	return err
+}
+
+// findHold is find for a hold. It accepts one that a waiting room has offered to the calling buyer, and reports whether it was such a
+// hold. One that has ended stays without its holder.
+func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
+	if ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...); err != nil || ref.Settings.WaitingRoom == nil {
+		return ref, n, false, err
+	}
+	caller := identityFrom(ctx)
+	if caller == nil || caller.Holder == "" {
+		return ref, n, false, nil
+	}
+	var pending inventory.HoldInfo
+	if err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
+		return txn.Local(ctx, ref, func(v txn.View) error {
+			if h, ok := v.Inventory().Hold(n); ok && h.Pending() {
+				pending, _ = v.Inventory().HoldInfo(n)
+			} else if n > v.Inventory().LastHold() {
+				return ErrUnknownHold
+			}
+			return nil
+		})
+	}); err != nil || pending.Number == 0 {
+		return ref, n, false, err
+	}
+	room, err := e.events.Room(ctx, ref)
+	if err != nil || pending.Holder != string(group.PendingHolder(room.EntrantID(caller.Holder))) {
+		return ref, n, false, err
+	}
+	if pending.State == inventory.HoldHeld {
+		if err = acceptHold(ctx, ref, n, caller.Holder); errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) {
+			err = nil
+		}
+	}
+	return ref, n, true, err
+}
+
+// RoomDemand returns what those in the lobby and in line have requested. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
+func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Requests, error) {
+	e, out := instanceOf(eng), onsale.Requests{Items: []onsale.RequestCount{}}
+	_, room, err := e.eventLine(ctx, eventID)
+	if err == nil {
+		err = e.replicas.AwaitFreshness(ctx, room.Group)
+	}
+	if err != nil {
+		return out, err
+	}
+	var info waitroom.RoomInfo
+	var list []waitroom.Demand
+	if err := room.View(func(r *waitroom.Room, now int64) { info, list = r.Info(now), r.Demand() }); err != nil {
+		return out, err
+	}
+	c, err := e.codecOf(ctx, room.Room, &info)
+	if err != nil {
+		return out, err
+	}
+	out.People = int(info.InLobby + info.Waiting)
+	for _, d := range list {
+		item := onsale.RequestCount{Category: c.categoryNames[d.Category], Quantity: d.Quantity, Requests: d.Requests}
+		if d.Night > 0 && c.nights[d.Night-1] != nil {
+			item.EventID = c.nights[d.Night-1].ID
+		}
+		out.Requests, out.Tickets, out.Items = out.Requests+d.Requests, out.Tickets+d.Requests*d.Quantity, append(out.Items, item)
+	}
+	return out, nil
+}

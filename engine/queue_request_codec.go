@@ -1,0 +1,329 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// requestCodec converts between a SeatRequest and the log's form, for one version of a line's events. A crowd brings a million
+// requests a second, so what each event allows is prepared as bit sets of nights. It never changes.
+type requestCodec struct {
+	channel string
+	nights  []*catalog.Event // nil: deleted
+	names   waitroom.Names   // that the room has
+
+	// What the log lacks to serve requests.
+	allow        *waitroom.AllowRequests
+	withoutRules []*catalog.Event
+
+	categories, types map[string]numberedName
+	categoryNames     [1 + waitroom.MaxCategoryNames]string
+	typeNames         [1 + waitroom.MaxTypeNames]string
+	sizes             [1 + waitroom.MaxQuantity]uint16 // the nights that allow a party
+	existing, public  uint16
+}
+
+type numberedName struct {
+	number uint8  // in waitroom.Names; 0: there was no room for it
+	nights uint16 // that have it
+}
+
+// codecOf returns the codec for a state of a room.
+func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo) (*requestCodec, error) {
+	nights := make([]*catalog.Event, len(info.Events))
+	for i, no := range info.Events {
+		if ref, err := e.catalog.ByNumber(ctx, room.Group, no); err == nil {
+			nights[i] = ref
+		} else if !errors.Is(err, ErrUnknownEvent) {
+			return nil, err
+		}
+	}
+	cached := &e.lineOf(room).impl.(*roomLine).codec
+	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
+		return c, nil
+	}
+	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names, categories: map[string]numberedName{}, types: map[string]numberedName{}}
+	all := info.Names
+	for i, ref := range nights {
+		if ref == nil {
+			continue
+		}
+		var stored *inventory.OfferRules
+		over := false
+		if err := txn.Group(e.replicas, ref.Group, func(s *shard.State) {
+			if over = s.Archived(ref.No) || s.Event(ref.No).SaleOver(s.Now()); !over {
+				stored = s.Event(ref.No).HoldLimits().Offers
+			}
+		}); err != nil {
+			return nil, err
+		}
+		if stored == nil && !over {
+			c.withoutRules = append(c.withoutRules, ref)
+		}
+		all = all.With(c.addNight(1<<i, ref, ref.Prices.OfferRules().After(stored, nil), over))
+	}
+	if !info.TakesRequests || all.Len() > info.Names.Len() {
+		c.allow = &waitroom.AllowRequests{Room: room.No, Names: all}
+	}
+	cached.Store(c)
+	return c, nil
+}
+
+// addNight adds what an event allows, and returns the names that the room needs for it.
+func (c *requestCodec) addNight(night uint16, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
+	if c.existing |= night; !rules.Hidden && !over {
+		c.public |= night
+	}
+	for size := range c.sizes {
+		if l := ref.Settings.Limits; settings.AllowsClaim(l, size) && (l == nil || l.PerHolder == 0 || size <= l.PerHolder) {
+			c.sizes[size] |= night
+		}
+	}
+	for _, category := range rules.Categories {
+		all, number := ref.Chart.Chart().Categories, uint8(1+slices.Index(c.names.Categories, category.Name))
+		if int(category.Number) > len(all) {
+			continue // of a newer chart
+		}
+		name := all[category.Number-1].Name
+		current := inventory.NameHash(name) == category.Name
+		if current && ref.Prices.ByCategory().Has(name) {
+			c.categories[name], names.Categories = numberedName{number, c.categories[name].nights | night}, append(names.Categories, category.Name)
+		}
+		if number != 0 && (current || c.categoryNames[number] == "") {
+			c.categoryNames[number] = name
+		}
+	}
+	for i, name := range rules.Types {
+		if hash := inventory.NameHash(name); rules.List(c.channel).Hidden>>i&1 == 0 {
+			number := uint8(1 + slices.Index(c.names.Types, hash))
+			c.types[name], c.typeNames[number], names.Types = numberedName{number, c.types[name].nights | night}, name, append(names.Types, hash)
+		}
+	}
+	return names
+}
+
+// ready reports whether the log can serve what the codec packs.
+func (c *requestCodec) ready() bool { return c.allow == nil && len(c.withoutRules) == 0 }
+
+// localCodec is codecOf for the state that this replica has.
+func (e *instance) localCodec(ctx context.Context, room *queue.Room) (*requestCodec, error) {
+	var info waitroom.RoomInfo
+	if err := room.View(func(r *waitroom.Room, now int64) { info = r.Info(now) }); err != nil {
+		return nil, err
+	}
+	return e.codecOf(ctx, room, &info)
+}
+
+// readyCodec returns a codec that is ready. It first writes to the log what is missing there, one caller at a time.
+func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCodec, error) {
+	c, err := e.localCodec(ctx, room)
+	if err != nil || c.ready() {
+		return c, err
+	}
+	if err := e.replicas.AwaitVersion(ctx, shard.RequestsVersion, "requests in waiting rooms"); err != nil {
+		return nil, err
+	}
+	line := e.lineOf(room).impl.(*roomLine)
+	select {
+	case line.preparing <- struct{}{}:
+		defer func() { <-line.preparing }()
+	case <-ctx.Done():
+		return nil, replicas.NotApplied(ctx.Err())
+	}
+	for try := 0; ; try++ {
+		if c, err = e.localCodec(ctx, room); err != nil || c.ready() {
+			return c, err
+		}
+		if try == txn.MaxTries {
+			return nil, replicas.NotApplied(ErrOverloaded) // the events keep changing
+		}
+		if err = c.prepareLog(ctx, e.replicas, room.Group); err != nil {
+			return nil, replicas.NotApplied(err) // whatever became of those commands, the request was not made
+		}
+		line.codec.Store(nil)
+	}
+}
+
+func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, group int) error {
+	for _, ref := range c.withoutRules {
+		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
+		cmd.Limits.Offers = ref.Prices.OfferRules()
+		if _, err := set.Commit(ctx, group, cmd); err != nil && !errors.Is(err, boxoffice.ErrSettingsChanged) && !errors.Is(err, ErrUnknownEvent) {
+			return err
+		}
+	}
+	if c.allow != nil {
+		if _, err := set.Commit(ctx, group, c.allow); err != nil {
+			return err
+		}
+	}
+	return set.AwaitWrites(ctx, group)
+}
+
+// packRequest checks and packs one request. It asks the leader before it rejects it.
+func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights waitroom.Nights, r *SeatRequest) (p waitroom.PackedRequest, _ error) {
+	err := e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error {
+		c, err := e.readyCodec(ctx, room)
+		if err == nil {
+			p, err = c.pack(nights, r)
+		}
+		return err
+	})
+	return p, err
+}
+
+// pack checks a request for some nights. Its party and each of its categories must be possible at one of them. Its ticket types and
+// its currency must be right for all.
+func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
+	wanted := cmp.Or(n.Set(), c.existing) & c.existing
+	if wanted = cmp.Or(wanted&c.public, wanted); wanted == 0 {
+		return none, ErrSaleOver
+	}
+	q := waitroom.Request{Quantity: uint8(r.Quantity), Accessible: uint8(r.Accessible), Companion: uint8(r.Companion), Apart: r.Apart}
+	if err := c.checkParty(wanted, r); err != nil {
+		return none, err
+	}
+	if err := c.packCategories(wanted, r.Categories, &q); err != nil {
+		return none, err
+	}
+	if err := c.packTypes(wanted, r, &q); err != nil {
+		return none, err
+	}
+	for rest := wanted; r.MaxPrice != nil && rest != 0; rest &= rest - 1 {
+		if err := checkMaxPrice(c.first(rest), r.MaxPrice); err != nil {
+			return none, err
+		}
+		q.HasMaxPrice, q.MaxPrice = true, r.MaxPrice.Amount
+	}
+	return q.Pack(), nil
+}
+
+// first returns the first event in a set of existing nights.
+func (c *requestCodec) first(nights uint16) *catalog.Event {
+	return c.nights[bits.TrailingZeros16(nights)]
+}
+
+func checkMaxPrice(ref *catalog.Event, price *Money) error {
+	switch {
+	case price.Amount < 0 || price.Amount > pricing.MaxAmount:
+		return input.Invalid("max_price.amount", "%d is not between 0 and %d", price.Amount, int64(pricing.MaxAmount))
+	case ref.Prices.Currency != "" && !strings.EqualFold(price.Currency, ref.Prices.Currency):
+		return input.Invalid("max_price.currency", "is %q, but the prices of %s are in %s", price.Currency, ref.ID, ref.Prices.Currency)
+	}
+	return nil
+}
+
+func (c *requestCodec) checkParty(wanted uint16, r *SeatRequest) error {
+	if err := cmp.Or(
+		input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity),
+		input.InRange("accessible", r.Accessible, 0, min(r.Quantity, waitroom.MaxSpecialSeats)),
+		input.InRange("companion", r.Companion, 0, min(r.Quantity-r.Accessible, waitroom.MaxSpecialSeats)),
+	); err != nil || c.sizes[r.Quantity]&wanted != 0 {
+		return err
+	}
+	ref := c.first(wanted)
+	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.Limits.PerHolder))
+}
+
+func (c *requestCodec) packCategories(wanted uint16, names []string, q *waitroom.Request) error {
+	if len(names) > waitroom.MaxRanked {
+		return input.Invalid("categories", "%d categories, at most %d are allowed", len(names), waitroom.MaxRanked)
+	}
+	for i, name := range names {
+		switch category := c.categories[name]; {
+		case category.nights&wanted == 0 && !c.first(wanted).Prices.ByCategory().Has(name):
+			return input.Invalid(fmt.Sprintf("categories[%d]", i), "the chart has no category %q", name)
+		case category.nights&wanted == 0 || category.number == 0:
+			return input.Invalid(fmt.Sprintf("categories[%d]", i), "only the first %d categories of a waiting room can be requested", waitroom.MaxCategoryNames)
+		case slices.Contains(q.Categories[:i], category.number):
+			return input.Invalid(fmt.Sprintf("categories[%d]", i), "%q is listed twice", name)
+		default:
+			q.Categories[i] = category.number
+		}
+	}
+	return nil
+}
+
+func (c *requestCodec) packTypes(wanted uint16, r *SeatRequest, q *waitroom.Request) error {
+	if len(r.Types) == 0 {
+		return nil
+	}
+	types, untyped := q.Types[:0], r.Quantity
+	for name, count := range r.Types {
+		switch t := c.types[name]; {
+		case count < 0 || count > r.Quantity:
+			return input.InRange("ticket_types."+name, count, 0, r.Quantity)
+		case count == 0:
+		case wanted&^t.nights != 0 || t.number == 0:
+			return c.unknownType(c.first(cmp.Or(wanted&^t.nights, wanted)), name)
+		case len(types) == waitroom.MaxTypes:
+			return input.Invalid("ticket_types", "has more than %d types", waitroom.MaxTypes)
+		default:
+			types, untyped = append(types, waitroom.TypeCount{Type: t.number, Count: uint8(count)}), untyped-count
+		}
+	}
+	if untyped < 0 {
+		return input.Invalid("ticket_types", "has %d tickets, but quantity is %d", r.Quantity-untyped, r.Quantity)
+	}
+	slices.SortFunc(types, func(a, b waitroom.TypeCount) int { return cmp.Compare(a.Type, b.Type) }) // so that a retry packs the same
+	for ; wanted != 0; wanted &= wanted - 1 {
+		if ref := c.first(wanted); len(ref.Prices.TicketRules) > 0 {
+			count := maps.Clone(r.Types)
+			count[""] = untyped
+			if missing := ref.Prices.Company(count); missing != nil {
+				return &TicketsMissingError{ref.ID, missing.Type, ref.Settings.TypesFor([]string{c.channel}).TicketRules[missing.Type]}
+			}
+		}
+	}
+	return nil
+}
+
+func (c *requestCodec) unknownType(ref *catalog.Event, name string) error {
+	if _, has := ref.Settings.TypesFor([]string{c.channel}).TicketTypes[name]; has {
+		return input.Invalid("ticket_types."+name, "only the first %d ticket types of a waiting room can be requested", waitroom.MaxTypeNames)
+	}
+	return input.Invalid("ticket_types."+name, "is not a ticket type of %s", ref.ID)
+}
+
+// unpack reverses pack. It leaves out the names that no event has any more.
+func (c *requestCodec) unpack(n waitroom.Nights, p *waitroom.PackedRequest) *SeatRequest {
+	q := p.Unpack()
+	r := &SeatRequest{Quantity: int(q.Quantity), Accessible: int(q.Accessible), Companion: int(q.Companion), Apart: q.Apart}
+	for _, number := range q.Categories {
+		if name := c.categoryNames[number]; name != "" && !slices.Contains(r.Categories, name) {
+			r.Categories = append(r.Categories, name)
+		}
+	}
+	for _, t := range q.Types {
+		if name := c.typeNames[t.Type]; name != "" && t.Count > 0 {
+			if r.Types == nil {
+				r.Types = make(map[string]int)
+			}
+			r.Types[name] = int(t.Count)
+		}
+	}
+	for wanted := cmp.Or(n.Set(), c.existing) & c.existing; q.HasMaxPrice && wanted != 0 && r.MaxPrice == nil; wanted &= wanted - 1 {
+		if currency := c.first(wanted).Prices.Currency; currency != "" {
+			r.MaxPrice = &Money{Amount: q.MaxPrice, Currency: currency}
+		}
+	}
+	return r
+}

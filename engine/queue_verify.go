@@ -1,0 +1,90 @@
+package engine
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/waitroom"
+)
+
+// VerifyRequest asks whether an admission token is valid. It is for shops that sell without Usher and use
+// only its waiting room.
+type VerifyRequest struct {
+	EventID  string
+	HolderID string // as in JoinRequest; empty: do not check the holder
+	Token    string // Place.AdmissionToken
+	Start    bool   // also begin the session, if it has not begun
+}
+
+// VerifiedAdmission describes a valid admission.
+type VerifiedAdmission struct {
+	Ticket         string    `json:"ticket"` // the queue ticket's id
+	EventID        string    `json:"event_id"`
+	Entrant        string    `json:"entrant"` // hex of the holder's hash
+	Tier           string    `json:"tier,omitempty"`
+	Channel        string    `json:"channel,omitempty"` // whose presale has admitted the holder
+	SessionStarted bool      `json:"session_started"`
+	ExpiresAt      time.Time `json:"expires_at"` // the end of the session or, before it has begun, the latest time to begin it
+	ServerTime     time.Time `json:"server_time"`
+}
+
+// VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired, ErrAdmissionInvalid,
+// ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrNoWaitingRoom, ErrUnknownEvent, and read errors;
+// with Start also consensus errors.
+func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
+	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return VerifiedAdmission{}, err
+	}
+	v, err := e.verifyAdmission(ctx, &r)
+	e.metrics.Admission(err)
+	return v, err
+}
+
+func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v VerifiedAdmission, err error) {
+	ref, general, err := e.eventRoom(ctx, r.EventID)
+	switch {
+	case err != nil:
+		return v, err
+	case r.Token == "":
+		return v, ErrAdmissionRequired
+	}
+	if r.HolderID != "" {
+		if r.HolderID, err = CanonicalHolderID(r.HolderID); err != nil {
+			return v, err
+		}
+	}
+	room, err := general.Issuer(ctx, r.Token)
+	if err != nil {
+		return v, err
+	}
+	// A shop with its own inventory cannot keep a buyer to a channel's seats, so that line would be a way past the general one.
+	if room.Channel != "" && ref.Settings.NextPresale([]string{room.Channel}, e.replicas.Reader(ref.Group).Now()) == "" {
+		return v, fmt.Errorf("%w: it is from the line of a channel that has no presale now", ErrAdmissionForeign)
+	}
+	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
+		return v, err
+	}
+	s, err := room.Read(ctx, ref.ID, r.HolderID, r.Token)
+	if err != nil {
+		return v, err
+	}
+	until, started := s.Deadline, s.State == waitroom.InShop
+	switch {
+	case r.Start && !s.InSession():
+		if until, err = room.Enter(ctx, s.Ticket, ref.No); err != nil {
+			return v, err
+		}
+		started = true
+	case until <= s.Now && started:
+		return v, ErrAdmissionReplayed // the log has not ended the session yet
+	case until <= s.Now:
+		return v, ErrAdmissionExpired
+	}
+	return VerifiedAdmission{
+		Ticket: room.TicketID(s.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane), Channel: room.Channel,
+		SessionStarted: started, ExpiresAt: unixMilli(until), ServerTime: unixMilli(s.Now),
+	}, nil
+}
