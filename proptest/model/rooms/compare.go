@@ -52,7 +52,12 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 		Over:           uint32(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
 		Invitations: uint32(len(m.Invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(m.Invitations), func(v *Invitation) bool { return v.Holder == "" }))),
-		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)),
+		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)), General: m.No,
+	}
+	for i, e := range m.Events {
+		if m.Stock.Left(e, now) {
+			want.Left |= 1 << i
+		}
 	}
 	if m.Since != 0 {
 		want.WindowMS = min(now-m.Since, 60_000)
