@@ -3,6 +3,7 @@ package commands
 import (
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
@@ -33,7 +34,7 @@ func addAmount(body object, flag, text string) error {
 	if problem != "" {
 		return fmt.Errorf("--%s %q: %s", flag, text, problem)
 	}
-	body[flag] = amount
+	body[strings.ReplaceAll(flag, "-", "_")] = amount
 	return nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,10 +15,11 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale, and its summary.
+// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale, its summary, and the requests of its waiting room.
 type eventOnsaleCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The event."`
-	History bool   `env:"-" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
+	History bool   `env:"-" xor:"history" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
+	Line    string `env:"-" xor:"history" placeholder:"CHANNEL|ID" help:"Print only this line of the waiting room, e.g. that of a presale, and its requests."`
 	client.ReadFlags
 }
 
@@ -26,14 +29,65 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.History {
 		return client.Show(ctx, t, c, client.Get(path+"/summary"), c.printHistory)
 	}
-	if err := client.Show(ctx, t, c, client.Get(path), printOnSale); err != nil || c.WantsJSON() {
+	if c.Line != "" {
+		return c.showLine(ctx, t)
+	}
+	sale, err := client.ShowAndReturn(ctx, t, c, client.Get(path), c.printOnSale)
+	if err != nil || c.WantsJSON() {
 		return err
 	}
 	// A busy server may refuse this costly read, and an earlier release lacks it.
 	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSaleSummary); err != nil {
 		t.Notef("warning: revenue and demand could not be read: %v", err)
 	}
+	if sale.Room != nil {
+		c.showRequests(ctx, t, sale.Room)
+	}
 	return nil
+}
+
+func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
+	line, err := lineQuery(ctx, c, c.Event, c.Line)
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Get(line.On(client.EventPath(c.Event)+"/room")), func(t *cli.Term, r *engine.Room) {
+		printRoom(t, c.Event, r)
+		c.showRequests(ctx, t, r)
+	})
+}
+
+// showRequests only warns of an error, because an earlier release lacks the route.
+func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
+	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
+	if err := client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, d *onsale.Requests) { printRequests(t, d, len(r.Events) > 1) }); err != nil {
+		t.Notef("warning: the requests could not be read: %v", err)
+	}
+}
+
+// printRequests prints the tickets that are wanted of each first choice, and the parties of each size.
+func printRequests(t *cli.Term, d *onsale.Requests, byNight bool) {
+	if d.Requests == 0 {
+		return
+	}
+	tickets, parties := map[string]int{}, map[int]int{}
+	for _, item := range d.Items {
+		choice := cmp.Or(item.Category, "any category")
+		if byNight {
+			choice = cmp.Or(item.EventID, "any night") + ", " + choice
+		}
+		tickets[choice] += item.Quantity * item.Requests
+		parties[item.Quantity] += item.Requests
+	}
+	t.Field("requests", fmt.Sprintf("%d of %d waiting, for %s", d.Requests, d.People, cli.Counted(d.Tickets, "ticket")))
+	for _, choice := range slices.Sorted(maps.Keys(tickets)) {
+		t.Field("wanted", choice+": "+cli.Counted(tickets[choice], "ticket"))
+	}
+	var sizes []string
+	for _, size := range slices.Sorted(maps.Keys(parties)) {
+		sizes = append(sizes, fmt.Sprintf("%d for %s", parties[size], cli.Counted(size, "ticket")))
+	}
+	t.Field("parties", cli.Joined(sizes...))
 }
 
 func printSaleSummary(t *cli.Term, s *onsale.Summary) {
@@ -73,12 +127,12 @@ type onSale struct {
 	StaleSeconds int `json:"stale_seconds"`
 }
 
-func printOnSale(t *cli.Term, s *onSale) {
+func (c *eventOnsaleCmd) printOnSale(t *cli.Term, s *onSale) {
 	if s.StaleSeconds > 0 {
 		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
 	}
 	if s.Room != nil {
-		printRoom(t, s.Room)
+		printRoom(t, c.Event, s.Room)
 	}
 	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
 	t.Field("places", placesWords(s.Places))
@@ -96,14 +150,20 @@ func placesWords(p onsale.Places) string {
 	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
 }
 
-func printRoom(t *cli.Term, r *engine.Room) {
+func printRoom(t *cli.Term, eventID string, r *engine.Room) {
+	t.Field("line", r.Channel)
 	t.Field("room", strings.TrimSuffix(r.State+": "+r.Reason, ": "))
 	if len(r.Events) > 1 {
 		t.Field("shared", "by "+cli.Counted(len(r.Events), "event"))
 	}
 	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", r.InLobby, r.Waiting, r.Admitted+r.InShop))
 	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
-	if r.Message != "" {
-		t.Field("message", r.Message)
+	t.Field("message", r.Message)
+	for _, l := range r.Lines {
+		opens := ""
+		if l.OpensAt != nil && l.OpensAt.After(r.ServerTime) {
+			opens = ", opens " + t.Time(eventID, *l.OpensAt)
+		}
+		t.Field("line", fmt.Sprintf("%s: %d waiting, %d inside%s (id %s)", l.Channel, l.Waiting, l.Inside, opens, l.LineID))
 	}
 }

@@ -16,12 +16,18 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 		t.Line("tax: %s", taxWords(e.Taxes))
 	}
 	printChannels(t, e)
+	for _, words := range presaleWords(e) {
+		t.Line("presale %s", words)
+	}
 	printSale(t, e)
 	if e.Checkout != nil {
 		t.Line("checkout: %s", checkoutWords(e.Checkout))
 	}
 	if e.GuestCheckout {
 		t.Line("guests %s", guestWords(e))
+	}
+	if e.PairCompanions {
+		t.Line("companion seats are sold only with an accessible seat")
 	}
 	printWarnings(t, e, prices)
 }

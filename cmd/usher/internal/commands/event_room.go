@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 type roomFlags struct {
 	Scope       string   `placeholder:"SCOPE" help:"Scope of the waiting room: event, or series for one that all events of the series share (series, if the event is part of one)."`
 	Session     int      `placeholder:"SECONDS" help:"How long people may shop once they are admitted, 1 to 86400 (600)."`
-	FirstUse    int      `placeholder:"SECONDS" help:"How soon people must start shopping once they are admitted, 1 to 300 (120)."`
+	FirstUse    int      `placeholder:"SECONDS" help:"How soon people must start shopping once they are admitted, 1 to 604800 (120). Above 300, they can be told by mail, as in a ballot."`
 	Tier        []string `sep:"none" placeholder:"NAME=A:B" help:"A priority tier with its own line: B of its people are admitted for every A others, e.g. gold=3:1. Repeatable."`
 	Pace        string   `placeholder:"PACE" help:"Pace of admissions: fixed, or auto, which admits fewer people while claims are slow (fixed)."`
 	NoLobby     bool     `help:"No draw: people who come before sales open stand in line by arrival."`
@@ -83,6 +84,7 @@ type eventRoomCmd struct {
 	Notice          string  `placeholder:"TEXT" help:"With paused or closed: what buyers are told, at most 200 bytes."`
 	Message         *string `xor:"message" placeholder:"TEXT" help:"Show this to everybody who waits, also to those who join later. At most 500 bytes."`
 	WithdrawMessage bool    `xor:"message" help:"Stop showing the message."`
+	Line            string  `env:"-" placeholder:"CHANNEL|ID" help:"Change only this line, e.g. that of a presale. Default: all lines."`
 	client.WriteFlags
 }
 
@@ -106,5 +108,22 @@ func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 		Reason    string  `json:"reason,omitempty"`
 		Message   *string `json:"message,omitempty"`
 	}{c.PerMinute, c.MaxActive, c.State, c.Notice, c.Message}
-	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event)+"/room", body), printRoom)
+	line, err := lineQuery(ctx, c.ServerFlag, c.Event, c.Line)
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Patch(line.On(client.EventPath(c.Event)+"/room"), body), func(t *cli.Term, r *engine.Room) { printRoom(t, c.Event, r) })
+}
+
+// lineQuery returns the query for a value of --line, which may be empty. Only staff can look up a channel's name.
+func lineQuery(ctx context.Context, server client.Target, eventID, line string) (client.Query, error) {
+	if line == "" {
+		return nil, nil
+	}
+	var room engine.Room
+	_, err := client.Send(ctx, server, client.Get(client.EventPath(eventID)+"/room"), &room)
+	if i := slices.IndexFunc(room.Lines, func(l engine.ChannelLine) bool { return l.Channel == line }); i >= 0 {
+		line = room.Lines[i].LineID
+	}
+	return client.Query{"line": line}, err
 }

@@ -5,10 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -28,8 +25,8 @@ type settingFlags struct {
 	MaxHoldSeconds int      `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
 	MinPerClaim    int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
 	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
-	Channel        []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
-	ChannelKey     []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+	PairCompanions *bool    `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
+	channelFlags
 	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
 	ConfirmEmail   *bool    `help:"Have guests confirm an e-mail address before they queue or hold seats. --confirm-email=false turns it off."`
 	MailTo         string   `enum:",guests,everyone,nobody" default:"" placeholder:"guests|everyone|nobody" help:"Which buyers get mail. A new event without it sends mail to guests."`
@@ -51,7 +48,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
 	addGiven(body, object{"hold_seconds": f.HoldSeconds, "mail_to": f.MailTo})
-	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail} {
+	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail, "pair_companions": f.PairCompanions} {
 		if on != nil {
 			body[name] = *on
 		}
@@ -77,6 +74,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 		addDisplayNames(body, "ticket_type_info", f.TypeName, "--type-name TYPE=NAME, e.g. 'child=Child under 14'"),
 		addDisplayNames(body, "fees", f.FeeName, "--fee-name FEE=NAME, e.g. 'service=Service fee'"),
 		f.addChannels(body),
+		f.addPresales(body),
 	)
 }
 
@@ -131,33 +129,6 @@ func checkForms(eventDate, showTime string) error {
 		return fmt.Errorf("--show-time %q: want HH:MM of 24 hours, e.g. 19:30 for half past seven in the evening", showTime)
 	}
 	return nil
-}
-
-func (f *settingFlags) addChannels(body object) error {
-	sections := map[string][]string{}
-	for _, text := range f.Channel {
-		name, section, ok := strings.Cut(text, "=")
-		if !ok {
-			return fmt.Errorf("%q: want --channel NAME=SECTION, e.g. fanclub=Balcony", text)
-		}
-		sections[name] = append(sections[name], section)
-		nestedObject(nestedObject(body, "channels"), name)["sections"] = sections[name]
-	}
-	for _, text := range f.ChannelKey {
-		name, key, ok := strings.Cut(text, "=")
-		if !ok {
-			return errors.New("want --channel-key NAME=KEY, with the channel's name before the key")
-		}
-		nestedObject(nestedObject(body, "channels"), name)["key"] = key
-	}
-	return nil
-}
-
-// printChannels prints how many seats each channel has, if the response says so.
-func printChannels(t *cli.Term, e *engine.Event) {
-	for _, name := range slices.Sorted(maps.Keys(e.Channels)) {
-		t.Line("channel %s has %s, %d of them free", name, cli.Counted(e.Channels[name].Total, "seat"), e.Channels[name].Available)
-	}
 }
 
 // parsePrices reads the values of --price.

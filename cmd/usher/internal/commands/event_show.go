@@ -72,6 +72,12 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	t.Field("name", e.Name)
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
+	for _, words := range presaleWords(e) {
+		t.Field("presale", words)
+	}
+	if e.PairCompanions {
+		t.Field("companions", "only with an accessible seat")
+	}
 	t.Field("checkout", checkoutWords(e.Checkout))
 	t.Field("guests", guestWords(e))
 	t.Field("mail to", string(e.MailTo))
@@ -113,12 +119,7 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 
 func typeWords(e *engine.Event, name string) string {
 	info, state := e.TicketTypeInfo[name], e.TicketTypeStates[name]
-	words := []string{cmp.Or(name, "(base)"), strings.ReplaceAll(string(state.Status), "_", " ")}
-	for _, bound := range [][2]string{{"from ", info.From}, {"until ", info.Until}} {
-		if at, err := time.Parse(time.RFC3339, bound[1]); err == nil {
-			words = append(words, bound[0]+cli.Time(e.Local(at)))
-		}
-	}
+	words := []string{cmp.Or(name, "(base)"), strings.ReplaceAll(string(state.Status), "_", " "), periodWords(e, info.From, info.Until)}
 	if state.Left != nil {
 		words = append(words, fmt.Sprintf("%d of %d left", *state.Left, info.Tickets))
 	}
@@ -126,6 +127,17 @@ func typeWords(e *engine.Event, name string) string {
 		words = append(words, "preselected")
 	}
 	return cli.Joined(append(words, ownTaxWords(info.Taxes))...) + shownAs(info.DisplayName)
+}
+
+// periodWords describes a period in an event's settings. Either bound may be empty.
+func periodWords(e *engine.Event, from, until string) string {
+	var words []string
+	for _, bound := range [][2]string{{"from ", from}, {"until ", until}} {
+		if at, err := time.Parse(time.RFC3339, bound[1]); err == nil {
+			words = append(words, bound[0]+cli.Time(e.Local(at)))
+		}
+	}
+	return cli.Joined(words...)
 }
 
 func feeWords(fee engine.Fee) string {

@@ -25,6 +25,7 @@ type VerifyDrawCmd struct {
 	Entrant  string `placeholder:"HEX" help:"Also print the place of this entrant. The page of a queue ticket shows the entrant's id."`
 	Server   string `placeholder:"URL" help:"Read the draw and the list of --event from this server, instead of --draw and --entrants."`
 	Event    string `placeholder:"ID" help:"An event of the waiting room, with --server."`
+	Line     string `env:"-" placeholder:"CHANNEL|ID" help:"The line of a presale, with --server: the line_id of a queue ticket or, for staff, the channel. Default: the general line."`
 	cli.JSONFlag
 	client.CAFlag
 	client.KeyFlag
@@ -59,7 +60,7 @@ type drawEntrant struct {
 
 // Run reports the result, and fails if the draw differs from what was published.
 func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
-	id, err := c.locate()
+	id, err := c.locate(ctx)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 // locate checks the flags, fills in the addresses of draw and list, and parses the entrant's id.
-func (c *VerifyDrawCmd) locate() (id [16]byte, err error) {
+func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 	switch {
 	case c.Entrant == "":
 	case len(c.Entrant) != 2*len(id):
@@ -101,7 +102,7 @@ func (c *VerifyDrawCmd) locate() (id [16]byte, err error) {
 		return id, err
 	}
 	if c.Server == "" {
-		if c.Draw == "" || c.Entrants == "" || c.Event != "" {
+		if c.Draw == "" || c.Entrants == "" || c.Event+c.Line != "" {
 			return id, errors.New("give --draw and --entrants, or --server and --event")
 		}
 		return id, nil
@@ -109,9 +110,13 @@ func (c *VerifyDrawCmd) locate() (id [16]byte, err error) {
 	if c.Event == "" || c.Draw != "" || c.Entrants != "" {
 		return id, errors.New("--server needs --event, and replaces --draw and --entrants")
 	}
-	c.server, err = client.ServerFlag{Server: c.Server, KeyFlag: c.KeyFlag}.API()
+	server := client.ServerFlag{Server: c.Server, KeyFlag: c.KeyFlag}
+	if c.server, err = server.API(); err != nil {
+		return id, err
+	}
+	line, err := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
-	c.Draw, c.Entrants = room+"draw", room+"entrants"
+	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
 	return id, err
 }
 

@@ -1,10 +1,13 @@
 package commands
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -34,18 +37,32 @@ func (c *waitlistListCmd) Run(ctx context.Context, t *cli.Term) error {
 func printWaitlist(t *cli.Term, page *engine.WaitlistPage) {
 	table := cli.Table{Next: page.Next, Empty: "The waiting list is empty.", Header: "JOINED\tENTRY\tHOLDER\tSEATS\tCATEGORY\tSTATUS\tUNTIL"}
 	for _, w := range page.Items {
-		table.Add(t.Time(w.EventID, w.JoinedAt), w.EntryID, w.HolderID, w.Quantity, w.Category, w.Status, t.Time(w.EventID, w.ExpiresAt))
+		table.Add(t.Time(w.EventID, w.JoinedAt), w.EntryID, w.HolderID, w.Quantity, choiceWords(&w), w.Status, t.Time(w.EventID, w.ExpiresAt))
 	}
 	table.Print(t)
 }
 
+// choiceWords describes the categories and the price that a party accepts; empty: any.
+func choiceWords(w *engine.WaitlistEntry) string {
+	if w.Choices == nil {
+		return w.Category
+	}
+	words := strings.Join(w.Choices.Categories, " or ")
+	if price := w.Choices.MaxPrice; price != nil {
+		return cli.Joined(words, "at most "+price.String())
+	}
+	return words
+}
+
 type waitlistJoinCmd struct {
-	Event      string `arg:"" placeholder:"ID" help:"The event."`
-	Holder     string `required:"" placeholder:"ID" help:"Whom the seats are for."`
-	Quantity   int    `required:"" placeholder:"N" help:"How many seats, 1 to 100. The party gets all of them or none."`
-	Category   string `placeholder:"NAME" help:"The category of the seats. Default: any."`
-	Apart      bool   `help:"The seats need not be side by side."`
-	Invitation string `placeholder:"CODE" help:"The holder's invitation, if the event's waiting room is by invitation only."`
+	Event      string   `arg:"" placeholder:"ID" help:"The event."`
+	Holder     string   `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	Quantity   int      `required:"" placeholder:"N" help:"How many seats, 1 to 100. The party gets all of them or none."`
+	Category   string   `placeholder:"NAME" help:"The category of the seats. Default: any."`
+	OrCategory []string `env:"-" sep:"none" placeholder:"NAME" help:"A category to try next. Repeatable, up to three times."`
+	MaxPrice   string   `env:"-" placeholder:"AMOUNT" help:"The most that one ticket may cost with its fees, e.g. '80.00 EUR'."`
+	Apart      bool     `help:"The seats need not be side by side."`
+	Invitation string   `placeholder:"CODE" help:"The holder's invitation, if the event's waiting room is by invitation only."`
 	offerFlags
 	client.WriteFlags
 }
@@ -69,7 +86,15 @@ func (f *offerFlags) addTo(body object) (err error) {
 func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
 	addGiven(body, object{"category": c.Category, "invitation": c.Invitation})
-	if err := c.addTo(body); err != nil {
+	if len(c.OrCategory) > 0 {
+		if c.Category == "" {
+			return errors.New("--or-category needs --category")
+		}
+		delete(body, "category")
+		body["categories"] = append([]string{c.Category}, c.OrCategory...)
+	}
+	maxPrice := client.InCurrencyOf(ctx, c.ServerFlag, client.EventPath(c.Event)).Amount(c.MaxPrice)
+	if err := cmp.Or(c.addTo(body), addAmount(body, "max-price", maxPrice)); err != nil {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printWaitlistEntry)
@@ -109,6 +134,9 @@ func printWaitlistEntry(t *cli.Term, w *engine.WaitlistEntry) {
 		t.Printf(": %s until %s", w.HoldID, t.Time(w.EventID, w.ExpiresAt))
 	case w.BookingID != "":
 		t.Printf(": %s", w.BookingID)
+	}
+	if w.Choices != nil {
+		t.Printf(", %s", cli.OnScreen(choiceWords(w)))
 	}
 	if w.Tickets != nil {
 		for _, name := range slices.Sorted(maps.Keys(w.Tickets.Types)) {
