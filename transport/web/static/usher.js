@@ -70,6 +70,8 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['CheckinRequest']} CheckinRequest
  * @typedef {Api['Checkin']} Checkin
  * @typedef {Api['JoinRequest']} JoinRequest
+ * @typedef {NonNullable<JoinRequest['request']>} SeatRequest
+ * @typedef {import('./client/progress.js').Stock} QueueStock
  * @typedef {Api['VerifyRequest']} VerifyRequest
  * @typedef {Api['VerifiedAdmission']} VerifiedAdmission
  * @typedef {Api['Room']} Room
@@ -506,6 +508,20 @@ export class Usher {
   }
 
   /**
+   * Accepts the hold that a waiting room has made for a request, and begins the session. Call it only while the buyer is present:
+   * seats that nobody accepts go to the next in line.
+   *
+   * @param {string} holdId  `hold_id` of the place
+   * @param {WriteOptions & {holderId?: string}} [o]  `holderId`: who has joined the queue; not needed with a buyer's token
+   * @returns {Promise<Hold>}
+   */
+  async acceptHold(holdId, o = {}) {
+    check('acceptHold(holdId, o)', [holdId, HOLD_ID], [o, OPTIONS]);
+    const { holderId = this.#options.holderId, ...rest } = o;
+    return this.#http.json('POST', `/v1/reservations/${segment(holdId)}/accept`, { ...rest, body: { holder_id: holderId } });
+  }
+
+  /**
    * Extends a hold to expire `ttlSeconds` from now, or at its `extendable_until` if that is earlier. A hold that already expires then
    * is rejected with `not_extendable`, and stays held.
    *
@@ -872,6 +888,19 @@ export class Usher {
     return this.#notePlace(await this.#http.json('GET', `/v1/queue/${segment(ticket)}`, { ...rest, query: { return_url: returnUrl } }));
   }
 
+  /**
+   * Replaces or withdraws the request of a buyer who waits, and who keeps the place. After their turn it rejects with `not_waiting`.
+   *
+   * @param {string} ticket  of the place
+   * @param {SeatRequest|null} request  null withdraws it
+   * @param {WriteOptions} [o]
+   * @returns {Promise<import('./client/queue.js').Place>}
+   */
+  async setRequest(ticket, request, o = {}) {
+    check('setRequest(ticket, request, o)', [ticket, TICKET], [request, request === null ? maybe(PARTY) : PARTY], [o, OPTIONS]);
+    return this.#notePlace(await this.#http.json(request ? 'PUT' : 'DELETE', `/v1/queue/${segment(ticket)}/request`, { ...o, body: request ?? undefined }));
+  }
+
   /** Lets `watchTicket` know a place without a websocket. @param {import('./client/queue.js').Place} place */
   #notePlace(place) {
     this.#polls.last = { place, at: Date.now() };
@@ -911,12 +940,12 @@ export class Usher {
    * Returns the statistics and settings of a waiting room. For operators.
    *
    * @param {string} eventId
-   * @param {ReadOptions} [o]
+   * @param {ReadOptions & {line?: string}} [o]  `line`: the `line_id` of a channel's line
    * @returns {Promise<Room>}
    */
   async room(eventId, o = {}) {
     check('room(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
-    return this.#http.json('GET', `/v1/events/${segment(eventId)}/room`, o);
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}/room`, { ...o, query: { line: o.line } });
   }
 
   /**
@@ -926,24 +955,24 @@ export class Usher {
    *
    * @param {string} eventId
    * @param {RoomChange} change
-   * @param {WriteOptions} [o]
+   * @param {WriteOptions & {line?: string}} [o]  `line`: the `line_id` of a channel's line
    * @returns {Promise<Room>}
    */
   async setRoom(eventId, change, o = {}) {
     check('setRoom(eventId, change, o)', [eventId, EVENT_ID], [change, OBJECT], [o, OPTIONS]);
-    return this.#http.json('PATCH', `/v1/events/${segment(eventId)}/room`, { ...o, body: change });
+    return this.#http.json('PATCH', `/v1/events/${segment(eventId)}/room`, { ...o, query: { line: o.line }, body: change });
   }
 
   /**
    * Returns what is public about the draw: `commitment` from the beginning, `seed` once it is done.
    *
    * @param {string} eventId
-   * @param {ReadOptions} [o]
+   * @param {ReadOptions & {line?: string}} [o]  `line`: the `line_id` of a channel's line
    * @returns {Promise<Draw>}
    */
   async draw(eventId, o = {}) {
     check('draw(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
-    return this.#http.json('GET', `/v1/events/${segment(eventId)}/room/draw`, o);
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}/room/draw`, { ...o, query: { line: o.line } });
   }
 
   /**

@@ -57,6 +57,8 @@ const WRONG = {
   joinQueue: [['e', 'ann', /who is the string "ann".*holder_id/]],
   queue: [[undefined, /ticket is missing/]],
   leaveQueue: [[{}, /ticket/]],
+  setRequest: [['tick_1', undefined, /request is missing/], ['tick_1', 2, /request is 2.*quantity/]],
+  acceptHold: [[{ hold_id: 'hold_1' }, /holdId is an object/]],
   verifyAdmission: [['ua1.x', /shown.*admission_token/]],
   room: [[undefined, /eventId/]],
   setRoom: [['e', 'paused', /change is the string "paused"/]],

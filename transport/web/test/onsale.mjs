@@ -16,6 +16,8 @@ export class OnSale {
   ticket = 'tick_1';
   /** Overrides fields of the document. */
   fields = {};
+  /** More fields of the place. */
+  own = {};
   requests = [];
   routes = { progress: () => json(this.document()), place: () => json(this.place()), join: () => json(this.place()), live: () => json({}, 426) };
 
@@ -48,8 +50,8 @@ export class OnSale {
   }
 
   place() {
-    const own = { ...this.#shared(), ticket: this.ticket, event_id: 'e', entrant: 'ab' };
-    if (own.phase === 'before') return { ...own, state: 'lobby', in_lobby: 100_000 };
+    const own = { ...this.#shared(), ticket: this.ticket, event_id: 'e', entrant: 'ab', ...this.own };
+    if (own.phase === 'before') return { in_lobby: 100_000, ...own, state: 'lobby' };
     const ahead = this.drawn - this.front;
     return ahead < 0 ? { ...own, state: 'admitted', admission_token: 'ua1' } : { ...own, state: 'waiting', drawn_place: this.drawn, position: ahead + 1, ahead };
   }

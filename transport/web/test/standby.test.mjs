@@ -23,7 +23,7 @@ test('far back, the place comes from anonymous polls alone', async (t) => {
   assert.equal(sale.sent('progress').length, polls.length);
 });
 
-test('near the front it connects with its ticket, reports the milestone and stops polling', async (t) => {
+test('near the front it connects with its ticket, reports the milestone and polls only for the stock', async (t) => {
   const sale = new OnSale(t);
   sale.drawn = 1500;
   const queue = await sale.join();
@@ -39,7 +39,7 @@ test('near the front it connects with its ticket, reports the milestone and stop
   await sale.pass(40);
   sale.front = 1501;
   socket.say({ id: 1, queue: { ...sale.place(), server_time } });
-  assert.deepEqual([queue.token, sale.requests], ['ua1', []]);
+  assert.deepEqual([queue.token, sale.requests.map((r) => r.route)], ['ua1', ['progress']]);
 });
 
 test('the message to those who wait comes from the document, and near the front from a frame that keeps the place', async (t) => {

@@ -318,15 +318,18 @@ export class Live {
    *
    * @param {string} ticket
    * @param {(place: PlaceNews) => void} onQueue  called immediately, and at each change. In the lobby all buyers get the same message,
-   *   which lacks `ticket`, `entrant` and `tier`
+   *   which lacks `ticket`, `entrant`, `tier` and `request`
    * @param {(error: Refusal) => void} [onError]  called if the ticket does not exist
+   * @param {(stock: import('./progress.js').Stock|null) => void} [onStock]  called when prices or what is left change while the buyer
+   *   waits, and with null if they are no longer known
    * @returns {Watch}
    */
-  watchTicket(ticket, onQueue, onError) {
-    check('watchTicket(ticket, onQueue, onError)', [ticket, TICKET], [onQueue, FUNCTION], [onError, maybe(FUNCTION)]);
+  watchTicket(ticket, onQueue, onError, onStock) {
+    check('watchTicket(ticket, onQueue, onError, onStock)', [ticket, TICKET], [onQueue, FUNCTION], [onError, maybe(FUNCTION)], [onStock, maybe(FUNCTION)]);
     const topic = this.#topic(`ticket ${ticket}`, () => new TicketTopic(ticket));
     this.#standBy(topic);
-    return this.#watch(topic, { onMessage: onQueue, onError });
+    if (topic.stock) onStock?.(topic.stock);
+    return this.#watch(topic, { onMessage: onQueue, onError, onStock });
   }
 
   /**
@@ -771,12 +774,12 @@ export class Live {
     return /** @type {any} */ (this.topics.get(`event ${body.event_id}`) ?? this.byId.get(id));
   }
 
-  /** Returns the ticket topics of a message. Later messages have a ticket and no id; those to the whole lobby name only the event. @param {number} id @param {{ticket?: string, event_id: string}} queue */
+  /** Returns the ticket topics of a message. Later messages have a ticket and no id; those to the whole lobby name only the event and the line. @param {number} id @param {{ticket?: string, event_id: string}} queue */
   #tickets(id, queue) {
     const named = this.byId.get(id) ?? this.topics.get(`ticket ${queue.ticket}`);
     if (named || queue.ticket) return named ? [named] : [];
     const tickets = this.#allTickets;
-    return tickets.length === 1 ? tickets : tickets.filter((t) => t.state === 'lobby' && t.eventId === queue.event_id);
+    return tickets.length === 1 ? tickets : tickets.filter((t) => t.isAmong('lobby', queue));
   }
 
   /** @param {EventTopic|undefined} topic @param {import('./topic.js').Change} delta */

@@ -25,15 +25,17 @@ export class Polls {
   }
 
   /**
-   * @param {string} eventId
+   * Returns the progress document of a place's line. An older gateway, or a cache that ignores the query, may send that of another.
+   *
+   * @param {import('./queue.js').Place} place
    * @returns {Promise<{doc: import('./progress.js').Progress, age: number}>} `age`: the milliseconds that caches and the server report.
    *   It is a lower bound, since a page of another origin cannot read the Age header
    */
-  progress(eventId) {
+  progress({ event_id, line_id }) {
     return inTime(async (signal) => {
-      const response = await this.http.send('GET', `/v1/events/${segment(eventId)}/room/progress`, { signal, attempts: 1, anonymous: true, shared: true });
+      const response = await this.http.send('GET', `/v1/events/${segment(event_id)}/room/progress`, { query: { line: line_id }, signal, attempts: 1, anonymous: true, shared: true });
       const doc = await response.json();
-      if (!doc?.lanes || !doc.nights || !doc.pace) throw new UsherError({ code: 'bad_answer', detail: 'the response was not a progress document' });
+      if (!doc?.lanes || !doc.nights || !doc.pace || doc.line_id !== line_id) throw new UsherError({ code: 'bad_answer', detail: 'the response was not the progress of this line' });
       const seconds = (/** @type {string} */ name) => Number(response.headers.get(name)) || 0;
       return { doc, age: 1000 * (seconds('Age') + seconds('Usher-Stale')) };
     });

@@ -13,6 +13,11 @@
  * @property {Place['eta_seconds']} eta
  * @property {boolean} passed   admission has reached the place
  * @property {boolean} near     it has, or will in about a minute
+ *
+ * @typedef {object} Stock  what is left for those who wait in a line
+ * @property {(NonNullable<Progress['nights'][number]['stock']> & {event_id: string})[]} nights  the events that are still for sale
+ * @property {number} left  the free seats and places of all nights. Held ones may come back
+ * @property {number} requestedAhead  about how many tickets those ahead have requested, for any night; 0 before the draw
  */
 
 /** A lobby or line of more people than this is a crowd, and waits without websockets. It is also the first milestone. */
@@ -30,6 +35,22 @@ export function outlookOf(doc, { tier, drawn_place: drawn = 0, event_id, events 
   const passed = drawn > 0 && (drawn <= (lane.check_up_to ?? 0) || wanted.some((k) => drawn < lane.fronts[k]));
   const near = passed || (drawn > 0 && open.some((k) => position - positionOf(doc, index, lane.fronts[k]) < doc.near));
   return { night, position, passed, near, eta: night.nothing_left ? undefined : etaOf(doc, position) };
+}
+
+/** @param {Progress} doc @param {Drawn} place @returns {Stock} */
+export function stockOf(doc, place) {
+  const nights = doc.nights.flatMap(({ event_id, stock }) => (stock ? { event_id, ...stock } : []));
+  return { nights, left: nights.reduce((sum, n) => sum + n.left, 0), requestedAhead: requestedBy(doc, (outlookOf(doc, place)?.position || 1) - 1) };
+}
+
+/** Returns how many tickets the first n in line have requested. @param {Progress} doc @param {number} n */
+function requestedBy({ requested = [] }, n) {
+  let [position, tickets] = [0, 0];
+  for (let i = 0; i < requested.length; i += 2) {
+    if (n < requested[i]) return tickets + Math.floor(((n - position) * (requested[i + 1] - tickets)) / (requested[i] - position));
+    [position, tickets] = [requested[i], requested[i + 1]];
+  }
+  return tickets;
 }
 
 /** Returns the rank of a drawn place among those who still wait in its lane. @param {Lane} lane @param {number} drawn */

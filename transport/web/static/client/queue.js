@@ -7,7 +7,9 @@ import { isEstimate } from './progress.js';
 const POLL_EVERY = 5000;
 
 /** Fields that belong to the ticket itself. They stay when a message for the whole lobby, which lacks them, replaces the place. */
-const TICKET_FIELDS = ['ticket', 'entrant', 'tier', 'event_id', 'events'];
+const TICKET_FIELDS = ['ticket', 'entrant', 'tier', 'event_id', 'events', 'channel', 'line_id'];
+/** These stay too, but a message about the ticket that lacks them removes them. */
+const CHANGING_FIELDS = ['request', 'has_email'];
 
 /**
  * @typedef {import('../../types/api').components['schemas']['Place'] & {milestone?: 'next_1000'|'next_100'|'next_10'|'next'}} Place  a buyer's place
@@ -104,6 +106,11 @@ export class Queue {
     return (this.waits && this.place?.message) || '';
   }
 
+  /** Prices, what is left, and what is requested ahead; null if that is unknown, or the buyer does not wait. */
+  get stock() {
+    return this.waits ? this.#stock : null;
+  }
+
   /** The progress through the queue, 0…1: 0 at the first position that was seen, 1 when admitted. */
   get progress() {
     if (this.state === 'admitted') return 1;
@@ -117,18 +124,62 @@ export class Queue {
     const kept = this.#readStored();
     if (!kept) return;
     this.first = kept.first ?? 0;
+    this.#changedAt = kept.changed;
     await this.ask(kept.ticket);
   }
 
-  /** Joins the queue, or resumes the holder's existing place. @param {{tier?: string, nights?: string[], invitation?: string}} [wish]  `tier`: the buyer's lane; `nights`: the events of a series, in order of preference; `invitation`: the code for an invitation-only room */
-  async join({ tier, nights, invitation } = {}) {
+  /**
+   * Joins the queue, or resumes the holder's existing place.
+   *
+   * @param {object} [wish]
+   * @param {string} [wish.tier]        the buyer's lane
+   * @param {string[]} [wish.nights]    the events of a series, in order of preference
+   * @param {string} [wish.invitation]  the code for an invitation-only room
+   * @param {import('../usher.js').SeatRequest|null} [wish.request]  what to hold at the buyer's turn. Without it, a place keeps its request
+   * @param {string} [wish.channelKey]  joins the line of this key's channel, as for a presale
+   * @param {string} [wish.channel]     instead: a channel of the buyer's token, or '' for the general line
+   * @param {string} [wish.email]       where a ballot announces the buyer's turn
+   * @param {string} [wish.language]    of that mail
+   */
+  async join({ tier, nights, invitation, request, channelKey, channel, email, language } = {}) {
     await this.#act(async () => {
-      const wish = { holder_id: this.holderId, tier: tier || undefined, nights: nights?.length ? nights : undefined, ...(invitation ? { invitation } : {}), return_url: this.returnUrl || undefined };
-      const place = await this.usher.joinQueue(this.eventId, wish);
+      const place = await this.usher.joinQueue(this.eventId, {
+        holder_id: this.holderId, tier: tier || undefined, nights: nights?.length ? nights : undefined, return_url: this.returnUrl || undefined,
+        ...(invitation && { invitation }), ...(request && { request }), ...(email && { email, language }),
+        ...(channelKey ? { channel_key: channelKey } : channel !== undefined && { channel }),
+      });
       this.#stopFollowing();
       this.first = 0;
-      this.#apply(place);
+      this.#applyWritten(place);
     });
+  }
+
+  /** Replaces the request, and keeps the place. @param {import('../usher.js').SeatRequest|null} request  null withdraws it */
+  async setRequest(request) {
+    const { ticket } = this.place ?? {};
+    if (!ticket) return;
+    await this.#act(async () => {
+      const place = await this.usher.setRequest(ticket, request);
+      if (this.place?.ticket === ticket) this.#applyWritten(place);
+    });
+    if (this.error?.code === 'not_waiting') await this.ask();
+  }
+
+  /**
+   * Accepts the hold of `place.hold_id`, and begins the session. Call it in place of `begin`, and only while the buyer is present.
+   *
+   * @returns {Promise<import('../usher.js').Hold|null>} null if there is none, the queue is `busy`, or with an `error`
+   */
+  async accept() {
+    const { hold_id } = this.place ?? {};
+    let hold = null;
+    if (hold_id) {
+      await this.#act(async () => {
+        hold = await this.usher.acceptHold(hold_id, { holderId: this.holderId });
+        await this.ask(); // for the end of the session
+      });
+    }
+    return hold;
   }
 
   /** Gives up the place, or ends the admission. */
@@ -190,7 +241,7 @@ export class Queue {
     // An estimate's time is a guess, and must not make an admission look outdated.
     if (isEstimate(news) ? !this.waits : same && Date.parse(news.server_time) < this.#reportedAt) return; // older than what we have
     if (!isEstimate(news)) this.#reportedAt = Date.parse(news.server_time);
-    const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => TICKET_FIELDS.includes(name))) : {};
+    const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => TICKET_FIELDS.includes(name) || (!news.ticket && CHANGING_FIELDS.includes(name)))) : {};
     const now = /** @type {Place} */ ({ ...own, ...news });
     this.place = now;
     if (this.error === this.#askError) this.error = null;
@@ -203,12 +254,23 @@ export class Queue {
     this.onChange();
   }
 
+  /** Takes the response to a write, and makes the other tabs read the place: far back, nothing else tells them. @param {Place} place */
+  #applyWritten(place) {
+    this.#changedAt = place.server_time;
+    // A later message may have been for the whole lobby, and so have kept the old request.
+    if (this.waits && this.place?.ticket === place.ticket) this.#reportedAt = 0;
+    this.#apply(place);
+  }
+
   /** @param {string} ticket */
   #follow(ticket) {
     if (this.#followed === ticket) return;
     this.#stopFollowing();
     this.#followed = ticket;
-    this.watch = this.live.watchTicket(ticket, (q) => this.#followed === ticket && this.#apply(q), () => this.ask(ticket));
+    this.watch = this.live.watchTicket(ticket, (q) => this.#followed === ticket && this.#apply(q), () => this.ask(ticket), (stock) => {
+      this.#stock = stock;
+      this.onChange();
+    });
     const poll = async () => {
       if (this.live.state !== 'live' && !this.live.isFar?.(ticket)) await this.ask(ticket);
       if (this.#followed === ticket) this.timer = setTimeout(poll, pollDelay(this.pollEvery, this.error));
@@ -218,6 +280,12 @@ export class Queue {
 
   #followed = '';
 
+  /** @type {import('./progress.js').Stock|null} */
+  #stock = null;
+
+  /** When a tab of this browser last changed the place. @type {string|undefined} */
+  #changedAt;
+
   /** When a server last reported the place, in milliseconds on its clock. */
   #reportedAt = 0;
 
@@ -226,6 +294,7 @@ export class Queue {
 
   #stopFollowing() {
     this.#followed = '';
+    this.#stock = null;
     clearTimeout(this.timer);
     this.watch?.close();
     this.watch = null;
@@ -252,7 +321,10 @@ export class Queue {
       this.place = null;
       this.first = kept.first ?? 0;
       this.ask(kept.ticket);
+    } else if (kept.changed !== this.#changedAt) {
+      this.ask();
     }
+    this.#changedAt = kept?.changed;
   }
 
   #readStored() {
@@ -266,7 +338,7 @@ export class Queue {
 
   /** @param {string} ticket */
   #writeStored(ticket) {
-    const text = JSON.stringify({ ticket, first: this.first });
+    const text = JSON.stringify({ ticket, first: this.first, changed: this.#changedAt });
     if (text === this.written) return;
     this.written = text;
     try {

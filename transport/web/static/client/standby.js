@@ -1,6 +1,6 @@
 import { pollDelay } from './backoff.js';
 import { chunkOf } from './draw.js';
-import { CROWD, estimate, outlookOf } from './progress.js';
+import { CROWD, estimate, outlookOf, stockOf } from './progress.js';
 
 /** @typedef {import('./queue.js').Place} Place */
 
@@ -12,6 +12,10 @@ const CACHE_SLACK = 5000;
 const HIDDEN_LAG_SECONDS = 80;
 /** The least `first_use_seconds` with which polling notices a turn in time, even if a cache gets stuck. */
 const MIN_FIRST_USE = { visible: 20, hidden: 120 };
+/** The least interval between polls that are only for the stock, in milliseconds. `slow` is for crowds, and servers that report none. */
+const STOCK_EVERY = { fast: 6000, slow: 25_000 };
+/** The age at which a stock is no longer shown, in milliseconds. */
+const STOCK_MAX_AGE = 90_000;
 
 const isHidden = () => globalThis.document?.visibilityState === 'hidden';
 const waits = (/** @type {Place} */ place) => place.state === 'lobby' || place.state === 'waiting';
@@ -19,6 +23,7 @@ const identityOf = (/** @type {import('./progress.js').Progress} */ doc) => [doc
 
 /**
  * Follows a queue ticket without a websocket while its turn is far off, by polling the waiting room's progress document.
+ * Only that document has the stock, so it is also polled beside a websocket if a watcher wants that.
  *
  * Invariant: steps are at most `poll_seconds` apart, and after each one either a recent document shows that admission has not reached the
  * place, or the place itself has been requested. So a turn is noticed however fast the line moves: nothing depends on the estimated wait.
@@ -30,6 +35,9 @@ export class Standby {
   #place = null;
   /** @type {import('./progress.js').Progress|null} */
   #doc = null;
+  /** The newest document with a stock. An older gateway sends none. @type {import('./progress.js').Progress|null} */
+  #stocked = null;
+  #polledAt = 0;
   /** The server's clock minus this device's. The monotonic clock would stop while a phone sleeps, and old documents would look recent. */
   #offset = 0;
   /** Until when the ticket is known not to have been admitted. */
@@ -92,7 +100,7 @@ export class Standby {
   note(news) {
     const at = Date.parse(news.server_time);
     if (this.#place && waits(news) && at < Date.parse(this.#place.server_time)) return;
-    this.#place = news.ticket ? news : { ...this.#place, ...news };
+    this.#place = news.ticket ? { line_id: this.#place?.line_id, ...news } : { ...this.#place, ...news }; // an older gateway omits the line
     this.#offset = at - Date.now();
     this.#checkedAt = at;
     this.#rereadAt = Infinity;
@@ -114,10 +122,12 @@ export class Standby {
     const began = Date.now();
     const polling = this.#inCrowd && (!connected() || (alone() && !this.#doc)); // with a document, `far` decides
     if (polling) await this.#readProgress();
+    else this.#readStock(); // not awaited: it must not delay a turn
     if (polling) await this.#lookUpDraw();
     if (!connected() && !this.#closed && this.#needsPlace()) await this.#readPlace();
     this.#busy = false;
     if (this.#closed) return;
+    this.#noteStock();
     if (!this.#place || waits(this.#place)) this.#schedule(polling, Math.max(0, Date.now() - began));
     onChange();
   }
@@ -181,12 +191,39 @@ export class Standby {
     if (passed) this.#checkedAt = 0;
   }
 
-  async #readProgress() {
-    if (!this.#place || this.#now < this.#notBefore.progress) return;
+  /** Reads the document, unless the server has asked for a pause. */
+  async #poll() {
+    if (!this.#place || this.#now < this.#notBefore.progress) return null;
+    this.#polledAt = this.#now;
     try {
-      this.#accept(await this.o.polls.progress(this.#place.event_id));
+      const response = await this.o.polls.progress(this.#place);
+      const { doc } = response;
+      // The stock changes without a new version.
+      const older = Date.parse(doc.server_time) < Date.parse(this.#stocked?.server_time ?? '');
+      if (!older && response.age < STOCK_MAX_AGE && doc.nights.some((n) => n.stock)) this.#stocked = doc;
+      return response;
     } catch (/** @type {any} */ error) {
       this.#notBefore.progress = this.#now + (error.retryAfter ?? 0);
+      throw error;
+    }
+  }
+
+  #readStock() {
+    const wanted = this.#place && waits(this.#place) && !this.#unsupported && !isHidden() && [...this.o.topic.watchers].some((w) => w.onStock);
+    const every = STOCK_EVERY[this.#stocked && !this.#inCrowd ? 'fast' : 'slow'];
+    if (wanted && this.#now - this.#polledAt >= every) this.#poll().then(() => this.#noteStock(), () => {});
+  }
+
+  #noteStock() {
+    const [doc, place] = [this.#stocked, this.#place];
+    if (doc && place && !this.#closed) this.o.topic.reportStock(this.#now - Date.parse(doc.server_time) < STOCK_MAX_AGE ? stockOf(doc, place) : null);
+  }
+
+  async #readProgress() {
+    try {
+      const response = await this.#poll();
+      if (response) this.#accept(response);
+    } catch (/** @type {any} */ error) {
       if (this.#doc) return;
       // An older server, or a proxy that wants credentials. To a page of another origin, either may look like a network error.
       this.#unsupported = !error.retryable;

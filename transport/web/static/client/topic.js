@@ -119,6 +119,8 @@ export class TicketTopic extends Topic {
     this.standby = undefined;
     /** The latest place from a server. @type {any} */
     this.place = null;
+    /** @type {import('./progress.js').Stock|null} */
+    this.stock = null;
   }
 
   /**
@@ -136,9 +138,19 @@ export class TicketTopic extends Topic {
     this.report(body);
   }
 
-  /** Takes the operator's new message, which everybody in an event's line gets in one frame. @param {{event_id: string, message: string, server_time: string}} news */
-  announce({ event_id, message, server_time }) {
-    if (this.state !== 'waiting' || this.eventId !== event_id) return;
+  /** Reports whether a frame to everybody in a state is for this ticket. @param {string} state @param {{event_id: string, line_id?: string}} to */
+  isAmong(state, { event_id, line_id }) {
+    return this.state === state && this.eventId === event_id && this.place.line_id === line_id;
+  }
+
+  /** @param {import('./progress.js').Stock|null} stock */
+  reportStock(stock) {
+    if (JSON.stringify(stock) !== JSON.stringify(this.stock)) this.notify('onStock', (this.stock = stock));
+  }
+
+  /** Takes the operator's new message, which everybody in an event's line gets in one frame. @param {{event_id: string, line_id?: string, message: string, server_time: string}} news */
+  announce({ message, server_time, ...to }) {
+    if (!this.isAmong('waiting', to)) return;
     const { message: _, milestone, ...place } = this.place;
     this.note({ ...place, ...(message && { message }), server_time });
     this.report(this.place);
