@@ -212,6 +212,9 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		if err := c.makeTerms(ctx, i, &items[i], r, nil); err != nil {
 			return err
 		}
+		if err := c.pairCompanions(ctx, c.parts[i].ref, &c.parts[i].item, nil, r.AtCounter); err != nil {
+			return err
+		}
 		if ref := c.parts[i].ref; c.buyer && ref.Settings.HoldLimits().BuyerSeats != 0 {
 			if err := c.upgradeLimits(ctx, ref); err != nil {
 				return err

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -180,4 +181,11 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 		}
 	}
 	return nil
+}
+
+// reach returns the seats among which the log would search for an item. A quote before the sale gets those that will be on sale.
+func (c *claim) reach(v txn.View, it *inventory.Item) inventory.Reach {
+	r, begun := v.Inventory().ReachOf(v.Now, it.Channel, c.admission.line() != "")
+	r.Only = r.Only && begun
+	return r
 }

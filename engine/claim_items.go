@@ -233,7 +233,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			ev := v.Inventory()
-			free := ev.FreeForKey(it.Channel)
+			free := ev.FreeIn(nil, c.reach(v, it))
 			policy = max(policy, ev.Rules().Orphans, it.Orphans)
 			plan = ev.Plan()
 			if i == 0 {

@@ -79,7 +79,7 @@ type EventChange struct {
 	EventID   string
 	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
 	// Change gets the current settings and changes them. VenueID, ChartID, IDSuffix, Series, Strategy and WaitingRoom must
-	// not change. Channels is never nil, and has an empty Channel for each one of the event: deleting an entry removes the
+	// not change. Channels is never nil, and has each one of the event, with only its Presale: deleting an entry removes the
 	// channel. It may be called several times, if others change the event at the same moment. Its error is returned
 	// unchanged.
 	Change         func(*EventSpec) error

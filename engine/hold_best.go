@@ -45,7 +45,7 @@ func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestReque
 		if p.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(p.item.Channel) == "" {
 			return ErrUnknownChannel
 		}
-		seats, err := v.Inventory().BestForChange(p.item.Best, p.item.Channel, held, named)
+		seats, err := v.Inventory().BestForChange(p.item.Best, c.reach(v, &p.item), held, named)
 		found, _ = placesOf(v.Event, seats)
 		return err
 	}); err {

@@ -232,6 +232,9 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		return input.Invalid("seat_ids", "would leave the hold without seats: release it instead")
 	}
 	p, err := c.resolveOne(ref, &wanted)
+	if err == nil {
+		err = c.pairCompanions(ctx, ref, &p.item, old.Seats, r.AtCounter)
+	}
 	if err != nil {
 		return err
 	}

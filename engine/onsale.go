@@ -83,6 +83,9 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 		return err
 	}
 	sale.Room = room.Room
+	if sale.Requests, err = e.RoomDemand(ctx, sale.Event.ID); err != nil {
+		return err
+	}
 	shared, err := e.Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
 		switch event, err := e.Event(ctx, id); {

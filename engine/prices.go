@@ -157,7 +157,7 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	}
 	p, err := c.resolveOne(ref, &wanted)
 	if err == nil {
-		err = c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, nil)
+		err = cmp.Or(c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, nil), c.pairCompanions(ctx, ref, &p.item, nil, r.AtCounter))
 	}
 	if err == nil {
 		err = c.openChannels(ctx, r.Channels)

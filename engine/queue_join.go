@@ -109,7 +109,20 @@ func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant
 	if err != nil {
 		return guest, err
 	}
-	return guest, checkGuest(ctx, r, &guest)
+	if err := checkGuest(ctx, r, &guest); err != nil || q.Request == nil {
+		return guest, err
+	}
+	return guest, input.WithPath("request.", checkInvitedSeats(r.Room, entrant.ID, guest.Code, q.Request))
+}
+
+// checkInvitedSeats rejects a request that the holder's invitations do not allow, so that nobody waits to be told that.
+func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatRequest) error {
+	allowed := 0
+	err := room.View(func(line *waitroom.Room, _ int64) { allowed = int(line.SeatsOfEntrant(entrant, code)) })
+	if allowed > 0 && r.Quantity > allowed {
+		return input.Invalid("quantity", "is %d, but the invitation is for %d", r.Quantity, allowed)
+	}
+	return err
 }
 
 // whyNoTicket returns the error for a guest to whom the log has given no ticket.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -73,7 +74,8 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 	}
 	cmd := &waitroom.SetRequest{Pass: room.Pass(n)}
 	if c.Request != nil {
-		if cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Nights, c.Request); err != nil {
+		cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Nights, c.Request)
+		if err := cmp.Or(err, checkInvitedSeats(room, s.Ticket.Entrant, "", c.Request)); err != nil {
 			return Place{}, err
 		}
 	}

@@ -89,7 +89,7 @@ func entryChoices(ref *catalog.Event, p *boxoffice.Party) *WaitChoices {
 
 // checkParty rejects a party that the event's limits do not allow, or that no seats of it could ever suit.
 func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
-	if err := checkClaimSize(v.Event, r.Quantity); err != nil {
+	if err := cmp.Or(checkClaimSize(v.Event, r.Quantity), checkCompanions(v.Event, r.Accessible, r.Companion)); err != nil {
 		return err
 	}
 	if plan := v.Inventory().Plan(); plan == nil || w.Possible(plan) {

@@ -159,3 +159,13 @@ func (g *guestList) bytes() (n int) {
 	}
 	return n + (len(g.byCode)*(16+4+1)+(len(g.byHolder)+len(g.byEntrant))*(16+8+1))*12/7
 }
+
+// SeatsOfEntrant returns what Rooms.SeatsAllowed does for an entrant, once it has also used a code, which may be empty.
+func (r *Room) SeatsOfEntrant(id [16]byte, code string) uint32 {
+	g := &r.general().guests
+	a := g.byEntrant[id]
+	if n := g.byCode[CodeKey(code)]; n != 0 && g.at(n).holder == "" {
+		a.add(g.at(n), 1)
+	}
+	return a.limit()
+}

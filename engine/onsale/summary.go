@@ -40,7 +40,7 @@ type Summary struct {
 // Demand compares the people in a waiting room with the places of all events that share it.
 type Demand struct {
 	People     int `json:"people"`      // in the lobby, in line and inside
-	Tickets    int `json:"tickets"`     // if each buys as many as the average booking has, or one before the first sale
+	Tickets    int `json:"tickets"`     // those requested, and for everybody else as many as the average booking has, or one before the first sale
 	PlacesLeft int `json:"places_left"` // free or held, in the events whose sale has not ended
 	// Wait is how long the last person will wait, counted from the opening if that is still to come. It is nil if nobody waits, or
 	// nobody is admitted.

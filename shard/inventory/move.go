@@ -91,16 +91,16 @@ func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
 // PassPlaces passes a booking's share of the places of channels on to the booking that is about to get its places.
 func (e *Event) PassPlaces(from, to uint32) { e.lots.Move(e.Booking(from).Hold, e.Booking(to).Hold) }
 
-// BestForChange returns the best seats for a hold or booking with the key of a channel (hash; zero: none). It counts the seats in
+// BestForChange returns the best seats for a hold or booking, within a reach. It counts the seats in
 // freed as free, and those in taken as not. Errors: ErrNoPlan, ErrBadRequest, ErrSeatsUnavailable. Read-only.
-func (e *Event) BestForChange(best *seating.Best, key [16]byte, freed, taken []uint32) ([]uint32, error) {
+func (e *Event) BestForChange(best *seating.Best, r Reach, freed, taken []uint32) ([]uint32, error) {
 	if e.plan == nil {
 		return nil, ErrNoPlan
 	}
 	if !best.Fits(e.plan) {
 		return nil, ErrBadRequest
 	}
-	free := e.FreeFor(nil, e.channelOf(key))
+	free := e.FreeIn(nil, r)
 	for _, seat := range seatsOnly(freed) {
 		free.Add(seat)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -153,7 +154,8 @@ func (c *candidates) moveToBest(x exchanged) error {
 		moving, from = append(moving, x.of(t)), append(from, t.Seat)
 	}
 	ev := c.Inventory()
-	seats, err := ev.BestForChange(c.Best, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), nil, named)
+	reach, _ := ev.ReachOf(math.MaxInt64, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), false) // presales do not bind staff
+	seats, err := ev.BestForChange(c.Best, reach, nil, named)
 	for i, seat := range seats {
 		moving[i].Seat = seat
 	}

@@ -19,6 +19,7 @@ type SummarizedSale struct {
 	Room    *queue.Room // nil: it has none
 	// The free and held places of the event, and of all that share its waiting room.
 	Left, LeftInRoom int
+	Requests         onsale.Requests // of Room
 }
 
 // Summary adds up the sale. minutes is as in onsale.SummaryQuery.
@@ -42,7 +43,7 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 		if err != nil {
 			return onsale.Summary{}, err
 		}
-		c.line, s.Demand = sale.Room.Samples(&info, at), demandOf(&info, &s, sale.LeftInRoom)
+		c.line, s.Demand = sale.Room.Samples(&info, at), demandOf(&info, &sale.Requests, &s, sale.LeftInRoom)
 	}
 	s.SellOutSeconds = sellOut(&s, sale.Left)
 	s.History, s.StepSeconds = c.history(now, minutes)
@@ -59,12 +60,13 @@ func revenueOf(r *report.Report) []payment.Money {
 	return all
 }
 
-func demandOf(info *waitroom.RoomInfo, s *onsale.Summary, left int) *onsale.Demand {
+func demandOf(info *waitroom.RoomInfo, asked *onsale.Requests, s *onsale.Summary, left int) *onsale.Demand {
 	people := int(info.InLobby + info.Waiting + info.Admitted + info.InShop)
-	d := &onsale.Demand{People: people, Tickets: people, PlacesLeft: left, Wait: queue.LongestWait(info)}
+	d := &onsale.Demand{People: people, Tickets: max(people-asked.Requests, 0), PlacesLeft: left, Wait: queue.LongestWait(info)}
 	if s.Bookings > 0 {
-		d.Tickets = (people*s.Tickets + s.Bookings/2) / s.Bookings
+		d.Tickets = (d.Tickets*s.Tickets + s.Bookings/2) / s.Bookings
 	}
+	d.Tickets += asked.Tickets
 	return d
 }
 

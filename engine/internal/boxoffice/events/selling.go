@@ -31,7 +31,7 @@ type cachedStart struct {
 // salesCachedFor is how long the cache is valid.
 const salesCachedFor = time.Second
 
-// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt. It ends at OffsaleAt
+// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt, or with a presale. It ends at OffsaleAt
 // (without one, when the event begins), or earlier once no seat or place is left to sell or to pay for.
 func (s *Sales) IsSelling(group int) bool {
 	select {
@@ -76,6 +76,9 @@ func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err err
 		if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) {
 			ev := o.Seats().Event(no)
 			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
+			for _, presale := range ev.Presales() {
+				selling = selling || ev.SaleOf(presale.Channel, now.UnixMilli()).Left
+			}
 			if ev.OffsaleAt() == 0 {
 				meta, version = ev.Meta(), o.SettingsVersion(no)
 			}

@@ -38,6 +38,11 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	if moved || s.Onsale() != old.Onsale() {
 		warn("onsale_at", s.onsaleWarning(old, now))
 	}
+	for _, p := range s.StoredPresales() {
+		if p.From >= s.Onsale() && (old.Settings == nil || s.Onsale() != old.Onsale() || s.Presales[p.Channel] != old.Presales[p.Channel]) {
+			warn("channels."+p.Channel+".presale", fmt.Sprintf("begins %s, which is not before the general sale: for a presale, set a later onsale_at", s.Format(time.UnixMilli(p.From))))
+		}
+	}
 	if moved || s.Offsale != old.Offsale {
 		warn("offsale_at", s.offsaleWarning(old, now))
 	}
