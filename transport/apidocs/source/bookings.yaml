@@ -329,6 +329,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
       x-errors:
+      - hold_not_accepted
+      - limit_exceeded
       - payment_declined
       - payment_failed
       - amount_mismatch
@@ -1060,6 +1062,7 @@ components:
       required: [hold_id, payment]
       properties:
         hold_id: {type: string}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Books the hold only if it is this holder''s. A hold from the waiting room is [accepted](/docs/api/reservations#accept-a-hold) first, and stays accepted if the booking fails.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token (the first event''s, for a multi-event hold). Required only for leases.'}
         fencing_tokens: {$ref: '#/components/schemas/FencingTokens'}
         payment: {$ref: '#/components/schemas/PaymentRequest'}

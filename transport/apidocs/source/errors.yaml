@@ -410,6 +410,12 @@ sold_whole:
   cause: 'The claim covers only part of a [table or box](/docs/reference/chart-files#tables-and-boxes) that is sold as a whole. `seat_ids` lists the remaining seats.'
   do: 'Add those seats to the claim. If any of them is blocked or sold, the table is unavailable.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [box-1-3, box-1-4]}
+companion_needs_accessible:
+  status: 409
+  title: A companion seat is only sold with an accessible seat
+  group: Seats
+  cause: 'The event has `pair_companions`, and the buyer asks for a companion seat without an accessible seat.'
+  do: 'Add an accessible seat, or choose other seats. Staff can sell it alone at the counter.'
 orphan_seats:
   status: 409
   title: Single seats would be left isolated
@@ -480,7 +486,7 @@ channel_key_refused:
   status: 403
   title: The event has no channel with this key
   group: Seats
-  cause: '`channel_key` does not match any of the event''s channels.'
+  cause: '`channel_key`, or the `channel` of a join, does not match any of the event''s channels.'
   do: 'Use the key that was set when the seats were [allotted to the channel](/docs/api/events#block-seats).'
 holds_exhausted:
   status: 409
@@ -635,7 +641,7 @@ no_waiting_room:
   status: 404
   title: The event has no waiting room
   group: The waiting room
-  cause: 'The event has no waiting room.'
+  cause: 'The event has no waiting room, or that has no line with the id in `line`.'
   do: 'Hold seats without an admission.'
 admission_required:
   status: 403
@@ -653,7 +659,7 @@ admission_foreign:
   status: 403
   title: The admission is for a different event or holder
   group: The waiting room
-  cause: 'The admission is for a different event or holder.'
+  cause: 'The admission is for a different event or holder. Or it is from a channel''s line, and the claim lacks that channel''s key.'
   do: 'Send the token issued to this holder for this event.'
 admission_expired:
   status: 403
@@ -715,6 +721,24 @@ room_full:
   group: The waiting room
   cause: 'The waiting room has issued 2²⁷ tickets.'
   do: 'Sell the remaining seats through a new event.'
+too_many_lines:
+  status: 409
+  title: The waiting room has too many lines
+  group: The waiting room
+  cause: 'The waiting room already has lines for 15 channels.'
+  do: 'Join the general line, with `"channel":""`, and send the channel''s key with the claim.'
+not_waiting:
+  status: 409
+  title: The buyer is no longer waiting
+  group: The waiting room
+  cause: 'A request cannot change after the buyer has been admitted or has left.'
+  do: 'Read the place. An admitted buyer can change or release the hold, and choose other seats.'
+hold_not_accepted:
+  status: 409
+  title: The hold must be accepted first
+  group: The waiting room
+  cause: 'The waiting room has made the hold for a request, and does not know its holder yet.'
+  do: '[Accept the hold](/docs/api/reservations#accept-a-hold), or send `holder_id` with the booking.'
 draw_not_done:
   status: 409
   title: The draw is not complete

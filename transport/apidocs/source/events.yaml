@@ -773,6 +773,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
+        pair_companions: {type: boolean, default: false, description: 'Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
         guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as [guests](/docs/api/guests), without an account at a shop.'}
         confirm_email: {type: boolean, default: false, description: 'Guests must confirm an e-mail address before they join the queue or hold seats.'}
@@ -858,6 +859,7 @@ components:
               terms_url: {oneOf: [{type: string, maxLength: 512}, {type: 'null'}]}
           - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
+        pair_companions: {oneOf: [{type: boolean}, {type: 'null'}]}
         cancel_on_dispute: {oneOf: [{type: string, enum: [open, lost]}, {type: 'null'}]}
         guest_checkout: {oneOf: [{type: boolean}, {type: 'null'}]}
         confirm_email: {oneOf: [{type: boolean}, {type: 'null'}]}
@@ -991,13 +993,23 @@ components:
       type: object
       additionalProperties: false
       description: |
-        Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
-        `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+        Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids`,
+        `sections` or a presale with `all_seats`.
+        In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
         seats. [Blocked seats](#list-blocked-seats) lists them.
       properties:
         key: {type: string, minLength: 8, maxLength: 128, description: 'Printable ASCII, and unique among the channels. Usher stores only its hash.'}
         seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`.'}
         sections: {type: array, items: {type: string}, description: 'Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there.'}
+        presale: {oneOf: [{$ref: '#/components/schemas/Presale'}, {type: 'null'}], description: 'In an update, its fields are merged, and `null` removes it.'}
+    Presale:
+      type: object
+      additionalProperties: false
+      description: 'Opens seats to a channel''s buyers before `onsale_at`. With a waiting room, they have their own lobby and draw. An event can have 8 presales. A time without an offset is in the event''s time zone.'
+      properties:
+        from: {type: string, description: 'The start. The channel''s key opens nothing before it. Required for a new presale.'}
+        until: {oneOf: [{type: string}, {type: 'null'}], description: 'The end. Defaults to `onsale_at`, from which the key opens the channel''s seats again.'}
+        all_seats: {type: boolean, description: 'The presale also has the seats of the general sale.'}
     Limits:
       type: object
       description: 'Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.'
@@ -1019,7 +1031,7 @@ components:
         max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished.'}
         new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds.'}
         session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'The length of a buyer''s session, from the first reservation.'}
-        first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 300, default: 120, description: 'How long an admitted buyer has to start the session.'}
+        first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 604800, default: 120, description: 'How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.'}
         lobby: {type: boolean, default: true, description: 'Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.'}
         tiers:
           type: object
@@ -1051,6 +1063,8 @@ components:
         series: {type: string}
         onsale_at: {type: string, format: date-time}
         offsale_at: {type: string, format: date-time, description: Absent if the sale has no end.}
+        presale_at: {type: string, format: date-time, description: 'When the first presale begins. Absent if none begins before `onsale_at`.'}
+        presales: {type: object, description: 'Keyed by channel. Only for keys, and for buyers whose token names the channel.', additionalProperties: {$ref: '#/components/schemas/Presale'}}
         hold_seconds: {type: integer, format: int64}
         prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
         ticket_types: {type: object, additionalProperties: {$ref: '#/components/schemas/Prices'}}
@@ -1065,6 +1079,7 @@ components:
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         has_vouchers: {type: boolean, description: 'True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.'}
         keep_after_decline: {type: boolean}
+        pair_companions: {type: boolean}
         cancel_on_dispute: {type: string, enum: [open, lost]}
         guest_checkout: {type: boolean}
         confirm_email: {type: boolean}

@@ -234,6 +234,7 @@ paths:
       - sold_whole
       - event_cancelled
       - orphan_seats
+      - companion_needs_accessible
       - not_on_sale
       - no_seating_plan
       - holds_exhausted
@@ -321,7 +322,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area, companion_needs_accessible]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -341,7 +342,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: ada, status: held, fencing_token: 7, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:03:20Z', version: 48}
-      x-errors: [unknown_hold]
+      x-errors: [unknown_hold, limit_exceeded]
     patch:
       operationId: changeHold
       tags: [Reservations]
@@ -390,7 +391,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, companion_needs_accessible, hold_not_accepted]
     delete:
       operationId: release
       tags: [Reservations]
@@ -458,7 +459,45 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: ada, status: held, fencing_token: 7, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:11:40Z', server_time: '2026-12-24T10:06:40Z', version: 52}
-      x-errors: [unknown_hold, hold_expired, not_extendable, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_hold, hold_expired, not_extendable, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, hold_not_accepted, limit_exceeded]
+  /v1/reservations/{hold_id}/accept:
+    post:
+      operationId: acceptHold
+      tags: [Reservations]
+      x-right: buy
+      summary: Accept a hold
+      description: |
+        Gives a buyer the hold that the waiting room has made for their [request](/docs/api/waiting-room#queuerequest), and starts their
+        session. The hold then lasts at least `hold_seconds`, and is like any other. Accepting it again changes nothing.
+
+        A waiting room knows only a hash of the holder. So until the hold is accepted, its `holder_id` is `usher-queue-` and the place's
+        `entrant`, it can only be read and released, and it ends with the admission. Accept it only when the buyer is present, so that
+        the seats of absent buyers go to the next in line.
+
+        These also accept it:
+
+        - any request with the buyer's token that names the hold, even a `GET`;
+        - any claim with the admission;
+        - a booking with `holder_id`.
+
+        For another holder, the response is `unknown_hold`. If the holder has got too many other seats meanwhile, it is
+        `limit_exceeded`, and the hold is released.
+      parameters:
+      - {$ref: '#/components/parameters/HoldID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AcceptRequest'}
+            example: {holder_id: ada}
+      responses:
+        '200':
+          description: The hold, with its holder and its new `expires_at`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Hold'}
+      x-errors: [unknown_hold, hold_expired, limit_exceeded, admission_expired, admission_replayed, guest_checkout_off, confirmation_required]
   /v1/reservations/{hold_id}/fence:
     get:
       operationId: fence
@@ -703,6 +742,11 @@ components:
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}
+    AcceptRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'The holder who has joined the queue. Optional only if a token or header identifies the holder.'}
     ExtendRequest:
       type: object
       additionalProperties: false

@@ -98,7 +98,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 12}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch, companion_needs_accessible]
     get:
       operationId: waitlist
       tags: [Waiting list]
@@ -306,6 +306,9 @@ components:
         quantity: {type: integer, format: int64, minimum: 1, maximum: 100, description: 'The number of seats or places. The party gets all of them or none.'}
         category: {type: string, description: 'A chart category. If omitted, any seats, or places in any area, are acceptable.'}
         adjacent: {type: boolean, default: true, description: 'If `false`, the seats do not have to be adjacent.'}
+        apart: {type: boolean, description: 'The opposite of `adjacent`, so that the `request` of a place in the waiting room can be sent as it is.'}
+        categories: {type: array, maxItems: 4, items: {type: string}, description: 'Instead of `category`: the acceptable categories, in order of preference.'}
+        max_price: {$ref: '#/components/schemas/Money', description: 'Rules out the categories in which a ticket may cost more, with its fees. It is compared once, when the party joins.'}
         accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be companion seats.}
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the event''s waiting room is `invited_only`, and the holder has not used an invitation yet.'}
@@ -330,6 +333,13 @@ components:
         holder_id: {type: string}
         quantity: {type: integer, format: int64}
         category: {type: string}
+        choices:
+          type: object
+          additionalProperties: false
+          description: 'Only for a party with several categories or a maximum price. `category` is then the first one.'
+          properties:
+            categories: {type: array, items: {type: string}, description: 'The acceptable categories that were within `max_price`.'}
+            max_price: {$ref: '#/components/schemas/Money'}
         apart: {type: boolean, description: 'The seats do not have to be adjacent.'}
         accessible: {type: integer, format: int64}
         companion: {type: integer, format: int64}

@@ -9,6 +9,9 @@ tags:
        [subscribes to it](/docs/api/live#subscribe-to-a-waiting-room-place),
     3. [holds seats](/docs/api/reservations#hold-seats), sending the `admission_token` in the `Admission-Token` header.
 
+    A buyer who joins with a [`request`](#queuerequest) can skip the third step. The admission holds the best seats that fit, and the
+    place has their `hold_id`. [Accept the hold](/docs/api/reservations#accept-a-hold) when the buyer is present, and book it.
+
     Anyone who has a queue ticket can get its admission token, so treat the ticket as a secret. These operations accept an
     `Idempotency-Key` but do not need one, because a holder has only one place and a session starts only once.
 
@@ -23,8 +26,12 @@ paths:
       summary: Join the queue
       description: |
         Gives the holder a place: in the lobby before the event's `onsale_at`, or at the end of the line after it. A holder who
-        already has a place keeps it, regardless of the request's other fields. A holder whose place is `left` or `expired` gets a
-        new one.
+        already has a place keeps it: only `request` and `email` replace the earlier ones, if they are given. A holder whose place is
+        `left` or `expired` gets a new one.
+
+        Each channel can have a line of its own, with its own lobby, draw and limits. It admits to the channel's seats, and to all
+        seats during a [presale](/docs/api/events#presale) with `all_seats`. `channel_key` or `channel` chooses it. Without them, a buyer
+        joins the earliest presale of their token's channels that has not ended, or else the general line. A holder can wait in both.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -52,7 +59,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Place'}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, no_waiting_room, not_on_sale, room_closed, room_full, invitation_required, invitation_invalid, invitation_used]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, no_waiting_room, not_on_sale, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, channel_key_refused, too_many_lines, claim_size, tickets_missing, companion_needs_accessible]
   /v1/queue/{ticket}:
     get:
       operationId: queue
@@ -83,13 +90,58 @@ paths:
       x-right: buy
       summary: Leave the queue
       description: |
-        Gives up the place or ends the admission, so that the next buyer is admitted. The buyer's holds are not released.
+        Gives up the place or ends the admission, so that the next buyer is admitted. The buyer's holds are not released, except
+        one that was made for a request and has not been accepted.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: 'The place was given up, by this request or an earlier one'}
       x-errors: [unknown_ticket]
+  /v1/queue/{ticket}/request:
+    put:
+      operationId: setRequest
+      tags: [Waiting room]
+      x-right: buy
+      summary: Set a request
+      description: |
+        Sets or replaces the request of a buyer in the lobby or in line, who keeps the place. It counts against the rate limit of joins.
+      parameters:
+      - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/CheckAnswer'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueueRequest'}
+            example: {quantity: 2}
+      responses:
+        '200':
+          description: The place, with the request
+          headers:
+            Usher-Check: {$ref: '#/components/headers/Check'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Place'}
+      x-errors: [check_required, unknown_ticket, not_waiting, claim_size, tickets_missing, companion_needs_accessible]
+    delete:
+      operationId: withdrawRequest
+      tags: [Waiting room]
+      x-right: buy
+      summary: Withdraw a request
+      description: |
+        The buyer keeps the place, and chooses seats after the admission. It counts against the rate limit of joins.
+      parameters:
+      - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      responses:
+        '200':
+          description: The place, without a request
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Place'}
+      x-errors: [unknown_ticket, not_waiting]
   /v1/admissions:
     post:
       operationId: verifyAdmission
@@ -126,6 +178,7 @@ paths:
       description: For operators. Returns how many people are waiting and shopping, and the current settings.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -143,8 +196,10 @@ paths:
       description: |
         For operators. Updates the settings given in the body, effective from the next admission.
         [Run an on-sale](/docs/guides/waiting-room#run-an-on-sale) explains when to change what.
+        A change without `line` also applies to the lines of channels, except for `pace`.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -158,6 +213,26 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Room'}
+      x-errors: [unknown_event, no_waiting_room]
+  /v1/events/{event_id}/room/demand:
+    get:
+      operationId: roomDemand
+      tags: [Waiting room]
+      x-right: read
+      summary: Read the requested tickets
+      description: |
+        For operators. Counts the requests of the people in the lobby and in line, by their first night, first category and party size.
+      parameters:
+      - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The counts
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RoomDemand'}
+              example: {people: 1200, requests: 900, tickets: 2200, items: [{quantity: 2, requests: 700}, {category: Stalls, quantity: 4, requests: 200}]}
       x-errors: [unknown_event, no_waiting_room]
   /v1/events/{event_id}/onsale:
     get:
@@ -329,6 +404,7 @@ paths:
         It is the same for everyone, is at most a second old, and can be cached for another second.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
       - {$ref: '#/components/parameters/IfNoneMatch'}
       responses:
         '200':
@@ -372,6 +448,7 @@ paths:
         start, and the rest once the draw is complete. From then on, the response can be cached for an hour.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -411,6 +488,7 @@ paths:
         incomplete.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/Line'}
       responses:
         '200':
           description: The list, with a header row
@@ -433,6 +511,11 @@ components:
       description: 'The event, or any event in a series that shares the waiting room.'
       schema: {$ref: '#/components/schemas/EventID'}
       example: metalist:2030-06-01
+    Line:
+      name: line
+      in: query
+      description: 'The `line_id` of a channel''s line, from a place or from the `lines` of the waiting room. Defaults to the general line.'
+      schema: {type: string}
     QueueTicket:
       name: ticket
       in: path
@@ -453,6 +536,41 @@ components:
           description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.'
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}
         return_url: {type: string, format: uri, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
+        request: {$ref: '#/components/schemas/QueueRequest'}
+        channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
+        channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it, and an API key must be allowed to run sales. `""` joins the general line, whatever the token names.'}
+        email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300.'}
+        language: {type: string, maxLength: 35, description: 'The language of that mail, such as `de` or `fr-CH`.'}
+    QueueRequest:
+      type: object
+      additionalProperties: false
+      description: 'The seats that the admission should hold, at the first of the buyer''s nights that has them. A request never affects the draw, the order or a price.'
+      required: [quantity]
+      properties:
+        quantity: {type: integer, format: int64, minimum: 1, maximum: 15, description: 'The number of seats or places. The party gets all of them or none.'}
+        adjacent: {type: boolean, description: 'If `false`, the seats do not have to be adjacent. By default they do. Responses have `apart` instead.'}
+        apart: {type: boolean, description: 'The opposite of `adjacent`.'}
+        accessible: {type: integer, format: int64, minimum: 0, maximum: 7, description: How many of the seats must be accessible.}
+        companion: {type: integer, format: int64, minimum: 0, maximum: 7, description: How many of the seats must be companion seats.}
+        categories: {type: array, maxItems: 4, items: {type: string}, description: 'The acceptable categories, in order of preference. Defaults to any.'}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'How many of the party are of each ticket type, for at most three types.'}
+        max_price: {$ref: '#/components/schemas/Money', description: 'Rules out the categories in which a ticket may cost more at the admission, with its fees. An amount above 262,142 is rounded down, and keeps at least five digits.'}
+    RoomDemand:
+      type: object
+      required: [people, requests, tickets, items]
+      properties:
+        people: {type: integer, format: int64, description: 'In the lobby and in line, with or without a request.'}
+        requests: {type: integer, format: int64}
+        tickets: {type: integer, format: int64, description: 'The sum of the requests'' quantities.'}
+        items: {type: array, items: {$ref: '#/components/schemas/RequestCount'}, description: 'Ordered by event, category and quantity.'}
+    RequestCount:
+      type: object
+      required: [quantity, requests]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The preferred night. Absent for buyers who take any.'}
+        category: {type: string, description: 'The preferred category. Absent for buyers who take any.'}
+        quantity: {type: integer, format: int64, description: The size of the party.}
+        requests: {type: integer, format: int64}
     Place:
       type: object
       description: |
@@ -466,11 +584,18 @@ components:
       required: [ticket, event_id, state, rate_per_minute, entrant, phase, server_time]
       properties:
         ticket: {type: string, description: 'The queue ticket, which the buyer must keep secret.'}
-        event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: the first preferred event that has seats left.'}
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
         reason: {type: string, enum: [booked, left, not_used, timed_out], description: Why the state is `left` or `expired`.}
         tier: {type: string, description: The buyer's lane. Absent for the general lane.}
+        channel: {type: string, description: 'The channel in whose line the buyer waits. Absent in the general line.'}
+        line_id: {type: string, description: 'With `channel`: pass it as `line` to read this line''s progress and draw. Anyone who has it can see the channel''s prices.'}
+        request: {$ref: '#/components/schemas/QueueRequest'}
+        hold_id: {type: string, description: 'While `admitted`: the hold that was made for the request, which must be [accepted](/docs/api/reservations#accept-a-hold). It follows a change of the hold, and stays if the hold ends.'}
+        no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale], description: 'While `admitted`: why nothing was held for the request. `limit` means the event''s limits or the invitation. The buyer can still choose seats.'}
+        types_dropped: {type: boolean, description: 'Some requested ticket types were not available, so those tickets have the standard price.'}
+        has_email: {type: boolean, description: 'The buyer has joined with an `email`.'}
         position: {type: integer, format: int64, description: 'The position in line, starting at 1. It can increase when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`.'}
         ahead: {type: integer, format: int64, description: 'The number of people ahead: `position` minus 1.'}
         eta_seconds:
@@ -483,7 +608,7 @@ components:
         rate_per_minute: {type: integer, format: int64, description: The number of admissions per minute.}
         entrant: {type: string, description: 'A keyed hash of the holder, as shown in the [list of entrants](/docs/api/waiting-room#list-the-entrants-of-the-draw).'}
         drawn_place: {type: integer, format: int64, description: 'The initial position within the tier, by draw or by arrival. It does not change when others leave.'}
-        opens_at: {type: string, format: date-time, description: 'The event''s `onsale_at`, if it has one.'}
+        opens_at: {type: string, format: date-time, description: 'When the line opens: at the event''s `onsale_at`, or at the start of the channel''s presale.'}
         phase: {type: string, enum: [before, drawing, line], description: 'The waiting room''s phase: before the opening, during the draw, or after it.'}
         paused: {type: boolean, description: 'Admissions are paused. Like all flags in this object, it is absent when false.'}
         paused_reason: {type: string, description: 'The operator''s message to buyers.'}
@@ -515,6 +640,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         entrant: {type: string, description: 'As in the [place](#place).'}
         tier: {type: string}
+        channel: {type: string, description: 'The channel whose presale has admitted the buyer. Outside its presale, an admission from a channel''s line gets `admission_foreign`.'}
         session_started: {type: boolean}
         expires_at: {type: string, format: date-time, description: 'When the session ends, or the deadline for starting it.'}
         server_time: {type: string, format: date-time}
@@ -523,7 +649,7 @@ components:
       description: '`in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.'
       required: [room_id, events, state, phase, max_active, new_per_minute, pace, pace_mode, session_seconds, first_use_seconds, joined, in_lobby, waiting, possible, admitted, in_shop, over, admitted_last_minute, gave_up_last_minute, rate_per_minute, epoch, key_no, version, server_time]
       properties:
-        room_id: {type: string, description: '`event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first.'}
+        room_id: {type: string, description: '`event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first. The id of a channel''s line begins with `channel/`.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: The events that share the waiting room.}
         state: {type: string, enum: [open, paused, closed, draining], description: 'See [`state`](#change-the-settings) in the settings for the meaning of each value.'}
         reason: {type: string, description: The message shown to buyers while the room is `paused` or `closed`.}
@@ -557,6 +683,18 @@ components:
         key_no: {type: integer, format: int64, description: 'The number of the [key](/docs/api/operations#read-the-keys-of-a-waiting-room) that currently signs tokens.'}
         version: {type: integer, format: int64, description: Increases with every change to the waiting room.}
         server_time: {type: string, format: date-time}
+        channel: {type: string, description: 'Only with `line`: the channel of that line.'}
+        line_id: {type: string}
+        lines: {type: array, items: {$ref: '#/components/schemas/ChannelLine'}, description: 'Only without `line`: the lines of channels. The other fields do not count their people.'}
+    ChannelLine:
+      type: object
+      required: [channel, line_id, waiting, inside]
+      properties:
+        channel: {type: string}
+        line_id: {type: string, description: 'The value for the `line` parameter.'}
+        opens_at: {type: string, format: date-time}
+        waiting: {type: integer, format: int64, description: In the lobby and in line.}
+        inside: {type: integer, format: int64, description: 'Admitted, or in their sessions.'}
     RoomChange:
       type: object
       additionalProperties: false
@@ -727,6 +865,8 @@ components:
         clock: {type: integer, format: int64, description: 'The clock by which [tiers](/docs/reference/waiting-room#tiers) share admissions.'}
         nights: {type: array, items: {$ref: '#/components/schemas/ProgressNight'}, description: 'The published events of the waiting room.'}
         lanes: {type: array, items: {$ref: '#/components/schemas/ProgressLane'}, description: 'The general lane, then the tiers by name.'}
+        line_id: {type: string, description: 'Absent for the general line.'}
+        requested: {type: array, items: {type: integer, format: int64}, description: 'Pairs of numbers, ascending: a position, and the tickets that are requested up to and including it, for any night. Absent until the draw is complete, and while nobody has a request.'}
     ProgressPace:
       type: object
       description: How fast the line moves.
@@ -743,8 +883,27 @@ components:
       required: [event_id]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        nothing_left: {type: boolean, description: 'Nothing is free on public sale at the moment.'}
+        nothing_left: {type: boolean, description: 'Nothing is free for this line at the moment.'}
         sale_over: {type: boolean, description: 'The sale has ended.'}
+        stock: {$ref: '#/components/schemas/ProgressStock'}
+    ProgressStock:
+      type: object
+      description: 'What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.'
+      required: [left, categories]
+      properties:
+        left: {type: integer, format: int64, description: 'Free seats and places. Held ones may come back.'}
+        currency: {type: string, description: Absent if nothing has a price.}
+        categories: {type: array, maxItems: 63, items: {$ref: '#/components/schemas/ProgressCategory'}}
+    ProgressCategory:
+      type: object
+      required: [name, left, price]
+      properties:
+        name: {type: string}
+        left: {type: integer, format: int64}
+        price: {type: integer, format: int64, description: 'The lowest price of an order of one ticket with all fees, in minor units.'}
+        max_price: {type: integer, format: int64, description: 'The highest, if it differs.'}
+        plus_tax: {type: boolean, description: A tax is added to these prices.}
+        ticket_type: {type: string, description: 'The preselected ticket type that has these prices. Absent for the standard price.'}
     ProgressLane:
       type: object
       required: [waiting, runs, fronts]

@@ -37,15 +37,27 @@ func revisionReply(b engine.Booking) Response {
 	}{response.Booking(b), b.Revision()})
 }
 
-func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
+type bookRequest struct {
+	engine.BookRequest
+	holderID string // whose hold it must be; "": anybody's
+}
+
+func holdToBook(c *Request, r bookRequest) error {
+	if r.holderID != "" {
+		if err := scope.CheckHolder(c.Caller.Identity, r.holderID); err != nil {
+			return err
+		}
+	}
+	return scope.HoldByID(c, r.HoldID)
+}
 
 // bookReader returns readBook, with an entry in the audit log if the payment method trusts the caller that the money was paid.
 // trusts may be nil.
-func bookReader(trusts func(method string) bool) func(*Request) engine.BookRequest {
+func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
 	if trusts == nil {
 		trusts = func(method string) bool { return method == "external" }
 	}
-	return func(c *Request) engine.BookRequest {
+	return func(c *Request) bookRequest {
 		r := readBook(c)
 		if trusts(r.PaymentMethod) {
 			c.Uses(dispatch.ExternalPayment)
@@ -54,7 +66,7 @@ func bookReader(trusts func(method string) bool) func(*Request) engine.BookReque
 	}
 }
 
-func readBook(c *Request) engine.BookRequest {
+func readBook(c *Request) bookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
@@ -63,7 +75,7 @@ func readBook(c *Request) engine.BookRequest {
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
-	return r
+	return bookRequest{r, body.OptionalText("holder_id")}
 }
 
 // booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then
@@ -74,8 +86,13 @@ type booked struct {
 	hold    any    // the hold; only its id if the hold could not be read
 }
 
-func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
-	b, err := a.Engine.Book(ctx, r)
+func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
+	if r.holderID != "" {
+		if err := a.acceptFor(ctx, r.holderID, r.HoldID); err != nil {
+			return booked{}, err
+		}
+	}
+	b, err := a.Engine.Book(ctx, r.BookRequest)
 	if errors.Is(err, engine.ErrPaymentPending) {
 		return booked{holdID: r.HoldID, hold: a.payingHold(ctx, r.HoldID, err)}, nil
 	}
@@ -87,6 +104,23 @@ func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
 	return booked{booking: response.Booking(b)}, nil
+}
+
+// acceptFor accepts a waiting room's hold for its holder. It writes nothing if the hold is theirs already, and returns ErrUnknownHold
+// for another holder's.
+func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
+	holderID, err := engine.CanonicalHolderID(holderID)
+	if err != nil {
+		return err
+	}
+	if h, err := a.Engine.HoldByID(ctx, holdID); err != nil || h.HolderID == holderID {
+		return err
+	}
+	if a.Backend.AcceptHold == nil {
+		return engine.ErrUnknownHold
+	}
+	_, err = a.Backend.AcceptHold(ctx, engine.AcceptRequest{HoldID: holdID, HolderID: holderID})
+	return err
 }
 
 // payingHold returns the hold, with the next step that the payment provider wants from the buyer's page. No other

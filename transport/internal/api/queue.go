@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -30,6 +31,8 @@ func (a *API) queueRoutes() []Route {
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
 		dispatch.Define("GET", PlacePath, QueuePermission, scope.None, readTicket, a.place, placeReply), // checkPlace checks the scope
 		dispatch.Define("DELETE", PlacePath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
+		dispatch.Define("PUT", PlacePath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, placeReply).If(a.Backend.SetRequest != nil),
+		dispatch.Define("DELETE", PlacePath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, placeReply).If(a.Backend.SetRequest != nil),
 		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, dispatch.OK).Unaudited(),
 	}
 }
@@ -51,6 +54,7 @@ func (p *placed) appendJSON(to []byte) []byte {
 type joinRequest struct {
 	engine.JoinRequest
 	returnURL string
+	guessed   func(error) // unless nil, it must be told the result of the join: see API.guess
 }
 
 // readJoin reads a request to join the queue. It needs no idempotency key: a holder who joins again keeps the same
@@ -63,12 +67,30 @@ func readJoin(c *Request) joinRequest {
 		r.Nights = body.Texts("nights")
 	}
 	r.returnURL = body.OptionalText("return_url")
+	if body.Has("request") {
+		r.Request = request.SeatRequest(body.Object("request"))
+	}
+	if r.Email, r.Language = body.TextOrEmpty("email"), body.TextOrEmpty("language"); r.Email != "" {
+		r.Language = guestLanguage(c, r.Language)
+	}
+	switch i := c.Caller.Identity; {
+	case body.Has("channel_key"):
+		r.ChannelKey = body.Text("channel_key")
+		if body.Has("channel") {
+			body.Refuse("channel", "cannot be given together with channel_key")
+		}
+	case body.Has("channel"):
+		r.Channel = body.TextOrEmpty("channel")
+	case i != nil:
+		r.Channels = i.Channels
+	}
 	return r
 }
 
 func joinInScope(c *Request, r joinRequest) error {
 	i := c.Caller.Identity
-	return cmp.Or(scope.CheckEvents(i, r.EventID), scope.CheckEvents(i, r.Nights...), scope.CheckHolder(i, r.HolderID), scope.CheckTier(i, r.Tier))
+	return cmp.Or(scope.CheckEvents(i, r.EventID), scope.CheckEvents(i, r.Nights...), scope.CheckHolder(i, r.HolderID),
+		scope.CheckTier(i, r.Tier), scope.CheckChannel(i, r.Channel))
 }
 
 func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
@@ -76,14 +98,24 @@ func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
 		return placed{}, err
 	}
 	p, err := a.Engine.Join(ctx, r.JoinRequest)
+	if r.guessed != nil {
+		r.guessed(err)
+	}
 	return placed{p, r.returnURL}, err
 }
 
-func (a *API) checkJoin(ctx context.Context, r *joinRequest) error {
+func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
 	}
-	return a.checkJoiner(ctx, botcheck.Join, r.HolderID, r.EventID)
+	action := botcheck.Join
+	if r.Request != nil { // it leads to a hold without a claim
+		action = a.anyBotCheck(ctx)
+	}
+	if err = a.checkJoiner(ctx, action, r.HolderID, r.EventID); err == nil && r.ChannelKey != "" {
+		r.guessed, err = a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{ChannelKey: r.ChannelKey})
+	}
+	return err
 }
 
 // checkJoiner applies the bot check and the rate limit of joins, which also limits the guessing of invitations.
@@ -134,6 +166,34 @@ func placeReply(p placed) Response { return dispatch.Rendered(http.StatusOK, "",
 func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing
 	return c.Path("ticket")
+}
+
+func readNewRequest(c *Request) engine.RequestChange {
+	return engine.RequestChange{Ticket: c.Path("ticket"), Request: request.SeatRequest(c.Body())}
+}
+
+func readWithdrawal(c *Request) engine.RequestChange {
+	return engine.RequestChange{Ticket: readLeave(c)}
+}
+
+// setRequest counts a change as a join, because it is a write that everybody in line can make. A request also needs the bot check of
+// holds.
+func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (placed, error) {
+	caller := engine.CallerFrom(ctx)
+	if r.Request != nil && a.People.Asks(caller, botcheck.Hold) {
+		p, err := a.Engine.QueuePlace(ctx, r.Ticket)
+		if err == nil {
+			err = a.People.Check(ctx, botcheck.Hold, caller.Holder, p.EventID)
+		}
+		if err != nil {
+			return placed{}, err
+		}
+	}
+	if err := a.Limiter.Join(caller); err != nil {
+		return placed{}, err
+	}
+	p, err := a.Backend.SetRequest(ctx, r)
+	return placed{Place: p}, err
 }
 
 // readAdmission reads an admission to verify. It needs no idempotency key: a session begins only once.

@@ -34,6 +34,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	type pending struct {
 		index     int
 		returnURL string
+		guessed   func(error)
 	}
 	sent, callers, rs := make([]pending, 0, len(all)), make([]context.Context, 0, len(all)), make([]engine.JoinRequest, 0, len(all))
 	public := a.isPublicHere(ctx, eventID)
@@ -50,9 +51,12 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 			respond(i, Response{}, err)
 			continue
 		}
-		sent, callers, rs = append(sent, pending{i, r.returnURL}), append(callers, c.Context()), append(rs, r.JoinRequest)
+		sent, callers, rs = append(sent, pending{i, r.returnURL, r.guessed}), append(callers, c.Context()), append(rs, r.JoinRequest)
 	}
 	a.Backend.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
+		if sent[k].guessed != nil {
+			sent[k].guessed(err)
+		}
 		var res Response
 		if err == nil {
 			res = joinReply(placed{p, sent[k].returnURL})
@@ -69,7 +73,7 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 
 // readQuickJoin decodes and checks a join for a published event in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
-	solution, challenged := request.First(c.Header.Values(botcheck.Header)), a.People.Asks(c.Caller, botcheck.Join)
+	solution, challenged := request.First(c.Header.Values(botcheck.Header)), a.People.Asks(c.Caller, botcheck.Join) || a.People.Asks(c.Caller, botcheck.Hold)
 	if challenged && !botcheck.IsQuick(solution) {
 		return r, ErrNotAsync
 	}
@@ -85,7 +89,8 @@ func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	if challenged {
 		ctx = botcheck.With(ctx, solution, c.ResponseHeader())
 	}
-	return r, a.checkJoin(ctx, &r)
+	err := a.checkJoin(ctx, &r)
+	return r, err
 }
 
 // forReturnURL returns a context in which checkReturn does not wait.

@@ -29,6 +29,7 @@ func (a *API) reservationRoutes() []Route {
 		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent),
 		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Backend.CancelPayment), dispatch.NoContent).If(a.Backend.CancelPayment != nil),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
+		dispatch.Define("POST", path+"/accept", access.Buy, scope.Hold, readAccept, a.Backend.AcceptHold, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
 	}
 }
@@ -246,6 +247,11 @@ func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, 
 		h.Items = inItems(h)
 	}
 	return h, err
+}
+
+// readAccept needs no idempotency key: accepting twice changes nothing.
+func readAccept(c *Request) engine.AcceptRequest {
+	return engine.AcceptRequest{HoldID: c.Path("hold_id"), HolderID: c.Claimant()}
 }
 
 func readHoldOnly(c *Request) string { return c.Path("hold_id") }

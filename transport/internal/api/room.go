@@ -24,20 +24,32 @@ import (
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	routes := []Route{
-		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), a.Engine.Room, roomReply),
+		dispatch.Define("GET", path, access.Read, scope.Event, readLine, a.Engine.Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
-		dispatch.Define("GET", path+"/draw", access.See, scope.None, dispatch.ReadID("event_id"), a.Engine.DrawOf, drawReply),
-		dispatch.Define("GET", path+"/entrants", access.See, scope.None, dispatch.ReadEventOnly, a.entrants, dispatch.AsIs).Long(),
+		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Backend.RoomDemand, dispatch.OK),
+		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.DrawOf, drawReply),
+		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK).If(a.Backend.OnSale != nil),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.SaleSummary, dispatch.OK).Costly(),
 	}
 	if read := a.Backend.Progress; read != nil {
-		routes = append(routes, a.cached(path+"/progress", func(c *Request) *response.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
+		routes = append(routes, a.cached(path+"/progress", func(c *Request) *response.Wanted { return a.wantProgress(read, c.Path("event_id"), c.Line()) }))
 	}
 	if read := a.Backend.DrawChunk; read != nil {
 		routes = append(routes, drawChunkRoute(read))
 	}
 	return routes
+}
+
+// readLine reads a request about one line of a waiting room, and returns the event's id.
+func readLine(c *Request) string {
+	c.Consistency()
+	return readLineOnly(c)
+}
+
+func readLineOnly(c *Request) string {
+	c.Line()
+	return c.Path("event_id")
 }
 
 func readSummaryQuery(c *Request) onsale.SummaryQuery {
@@ -74,6 +86,7 @@ type roomChange struct {
 // readRoomChange reads which settings to change. Retrying a request changes nothing, except that rotate_key makes
 // another key.
 func readRoomChange(c *Request) roomChange {
+	c.Line()
 	body := c.Body()
 	change := engine.RoomChange{
 		MaxActive:    body.OptionalCount("max_active", request.MaxRoom),
@@ -164,18 +177,18 @@ func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 type progressReader = func(ctx context.Context, eventID string) (*progress.Document, error)
 
 // wantProgress asks for the progress document of a waiting room. The engine gives all callers the same one for a second.
-func (a *API) wantProgress(read progressReader, eventID string) *response.Wanted {
+func (a *API) wantProgress(read progressReader, eventID, lineID string) *response.Wanted {
 	latest := func(ctx context.Context) (*progress.Document, response.State, error) {
-		d, err := read(ctx, eventID)
+		d, err := read(engine.WithLine(ctx, lineID), eventID)
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		// Either can advance without the other, and neither decreases.
+		// Either can advance without the other, and neither decreases. The time also covers the stock, which has no version.
 		at, err := a.withStale(ctx, eventID, response.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
 		return d, at, err
 	}
 	return &response.Wanted{
-		Name:    "progress " + eventID,
+		Name:    fmt.Sprintf("progress %q %q", eventID, lineID),
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
 		Caching: "public, max-age=1",

@@ -33,11 +33,11 @@ func waitInScope(c *Request, r engine.WaitRequest) error {
 func readWait(c *Request) engine.WaitRequest {
 	body := c.Body()
 	r := engine.WaitRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
-	r.Quantity = int(body.Integer("quantity", 1, engine.MaxParty))
-	r.Category = body.OptionalText("category")
-	r.Apart = !body.Flag("adjacent", true)
-	r.Accessible = int(body.OptionalInteger("accessible", 0, engine.MaxParty))
-	r.Companion = int(body.OptionalInteger("companion", 0, engine.MaxParty))
+	party := request.Party(body, engine.MaxParty)
+	r.Quantity, r.Apart, r.Accessible, r.Companion = party.Quantity, party.Apart, party.Accessible, party.Companion
+	if r.Category = body.OptionalText("category"); len(party.Categories) > 0 || party.MaxPrice != nil {
+		r.Choices = &engine.WaitChoices{Categories: party.Categories, MaxPrice: party.MaxPrice}
+	}
 	r.Invitation = body.TextOrEmpty("invitation")
 	r.Email, r.Language = body.TextOrEmpty("email"), guestLanguage(c, body.TextOrEmpty("language"))
 	r.IdempotencyKey = c.IdempotencyKey()

@@ -72,11 +72,14 @@ type Optional struct {
 	Quote         func(context.Context, engine.QuoteRequest) (engine.Quote, error)
 	ChangeHold    func(context.Context, engine.HoldChange) (engine.Hold, error)
 	CancelPayment func(ctx context.Context, holdID string) error
+	AcceptHold    func(context.Context, engine.AcceptRequest) (engine.Hold, error)
 	WatchHolders  func(eventID string) *engine.HolderWatcher
 
 	// Waiting rooms
 	Progress           func(ctx context.Context, eventID string) (*progress.Document, error)
 	DrawChunk          func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
+	SetRequest         func(context.Context, engine.RequestChange) (engine.Place, error)
+	RoomDemand         func(ctx context.Context, eventID string) (onsale.Requests, error)
 	OnSale             func(ctx context.Context, eventID string) (engine.OnSale, error)
 	SaleSummary        func(context.Context, onsale.SummaryQuery) (onsale.Summary, error)
 	Invite             func(context.Context, engine.InviteRequest) (engine.Invited, error)

@@ -195,6 +195,11 @@ func (o *Optional) bind(from any) {
 		o.CancelPayment = has.CancelPayment
 	}
 	if has, ok := from.(interface {
+		AcceptHold(context.Context, engine.AcceptRequest) (engine.Hold, error)
+	}); ok {
+		o.AcceptHold = has.AcceptHold
+	}
+	if has, ok := from.(interface {
 		WatchHolders(eventID string) *engine.HolderWatcher
 	}); ok {
 		o.WatchHolders = has.WatchHolders
@@ -208,6 +213,16 @@ func (o *Optional) bind(from any) {
 		DrawChunk(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
 	}); ok {
 		o.DrawChunk = has.DrawChunk
+	}
+	if has, ok := from.(interface {
+		SetRequest(context.Context, engine.RequestChange) (engine.Place, error)
+	}); ok {
+		o.SetRequest = has.SetRequest
+	}
+	if has, ok := from.(interface {
+		RoomDemand(ctx context.Context, eventID string) (onsale.Requests, error)
+	}); ok {
+		o.RoomDemand = has.RoomDemand
 	}
 	if has, ok := from.(interface {
 		OnSale(ctx context.Context, eventID string) (engine.OnSale, error)

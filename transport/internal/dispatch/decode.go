@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/content"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -27,6 +28,13 @@ func (r *Request) Query() *request.Query {
 // Consistency makes the engine read at the level that ?consistency= names.
 func (r *Request) Consistency() {
 	r.ctx, _ = r.Query().Consistency(r.ctx)
+}
+
+// Line makes the engine use the waiting room's line that ?line= names, and returns its id. "" is the general line.
+func (r *Request) Line() string {
+	id := r.Query().TextOrEmpty("line")
+	r.ctx = engine.WithLine(r.ctx, id)
+	return id
 }
 
 // Body returns the body, one JSON object of at most [request.MaxBody] bytes.

@@ -36,6 +36,8 @@ func withExtra(p *Problem) *Problem {
 		p.Title, p.Extra = "The ticket was lost in a restore", map[string]any{"lost": true}
 	case errors.Is(err, engine.ErrOtherCluster):
 		p.Title = "This node has yielded to another cluster"
+	case errors.Is(err, engine.ErrHoldNotAccepted):
+		p.Detail += ": send holder_id to POST /v1/reservations/{hold_id}/accept, or with the booking"
 	case errors.As(err, &checkedIn):
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):

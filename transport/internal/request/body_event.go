@@ -10,7 +10,7 @@ const (
 	maxPerHolder   = 1000       // seats
 	MaxRoom        = 10_000_000 // buyers in a waiting room
 	maxSession     = 86_400     // seconds
-	maxFirstUse    = 300        // seconds
+	maxFirstUse    = 604_800    // seconds
 )
 
 // EventSpec reads the settings of an event.
@@ -35,6 +35,7 @@ func EventSpec(body *Fields) engine.EventSpec {
 	}
 	spec.PriceSettings = readPriceSettings(body)
 	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
+	spec.PairCompanions = body.Flag("pair_companions", false)
 	spec.CancelOnDispute = Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
 	spec.GuestCheckout, spec.ConfirmEmail = body.Flag("guest_checkout", false), body.Flag("confirm_email", false)
 	spec.MailTo = Choice(body, "mail_to", engine.MailToGuests, engine.MailToEveryone, engine.MailToNobody)
@@ -76,6 +77,11 @@ func readChannel(body *Fields) engine.Channel {
 	}
 	if body.Has("sections") {
 		c.Sections = body.Texts("sections")
+	}
+	if body.Has("presale") {
+		p := body.Object("presale")
+		c.Presale = &engine.Presale{From: p.Text("from"), Until: p.OptionalText("until"), AllSeats: p.Flag("all_seats", false)}
+		_ = p.Done()
 	}
 	return c
 }

@@ -14,7 +14,7 @@ import (
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
 var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at hold_seconds prices
 	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute checkout
-	guest_checkout confirm_email mail_to strategy orphans limits channels waiting_room`)
+	guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)
 
 // EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
 type EventDocument map[string]any
@@ -92,7 +92,23 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		all[name] = changed[name]
 	}
 	*spec = engine.EventSpec{}
-	return json.Unmarshal(all.Text(), spec)
+	if err := json.Unmarshal(all.Text(), spec); err != nil {
+		return err
+	}
+	d.removePresales(spec)
+	return nil
+}
+
+// removePresales gives the zero presale to the channels whose presale is null. The engine keeps one that is only left out.
+func (d EventDocument) removePresales(spec *engine.EventSpec) {
+	channels, _ := d["channels"].(map[string]any)
+	for name, c := range spec.Channels {
+		patch, _ := channels[name].(map[string]any)
+		if value, named := patch["presale"]; named && value == nil {
+			c.Presale = new(engine.Presale)
+			spec.Channels[name] = c
+		}
+	}
 }
 
 // merge applies a patch as in RFC 7396, section 2. It modifies target, which may be nil, but not patch. Its work is linear in

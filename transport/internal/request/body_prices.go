@@ -162,14 +162,18 @@ func readSeat(seat *Fields) engine.TicketRequest {
 
 // OfferTickets reads the ticket types and the voucher of a party of a waiting list.
 func OfferTickets(body *Fields) engine.OfferTickets {
-	t := engine.OfferTickets{Voucher: body.OptionalText("voucher")}
+	return engine.OfferTickets{Voucher: body.OptionalText("voucher"), Types: readTypeCounts(body)}
+}
+
+// readTypeCounts reads how many of a party are of each ticket type; nil: none has a type.
+func readTypeCounts(body *Fields) (counts map[string]int) {
 	for _, one := range readTicketTypes(body, "") {
-		if t.Types == nil {
-			t.Types = make(map[string]int)
+		if counts == nil {
+			counts = make(map[string]int)
 		}
-		t.Types[one.Type] += one.Count
+		counts[one.Type] += one.Count
 	}
-	return t
+	return counts
 }
 
 // readTicketTypes reads how many places of an area, of the best seats, or of either, are of which ticket type.

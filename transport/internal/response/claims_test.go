@@ -82,6 +82,14 @@ func fill(v reflect.Value, random *rand.Rand, text string) {
 		for i := range n {
 			fill(v.Index(i), random, text)
 		}
+	case kind == reflect.Map:
+		v.Set(reflect.MakeMap(v.Type()))
+		for range random.IntN(4) {
+			key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+			fill(key, random, text)
+			fill(value, random, text)
+			v.SetMapIndex(key, value)
+		}
 	case kind == reflect.String:
 		v.SetString([]string{"a", "b,", "A-11", text[:random.IntN(len(text)+1)]}[random.IntN(4)])
 	case kind == reflect.Bool:

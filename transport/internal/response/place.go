@@ -1,6 +1,9 @@
 package response
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/usherhq/usher/engine"
 )
 
@@ -8,16 +11,19 @@ import (
 func AppendPlace(to []byte, p *engine.Place) []byte {
 	to = AppendString(to, `{"ticket":`, p.Ticket)
 	to = AppendString(to, `,"event_id":`, p.EventID)
-	if len(p.Events) > 0 {
-		to = append(to, `,"events":[`...)
-		for _, id := range p.Events {
-			to = append(AppendString(to, "", id), ',')
-		}
-		to = CloseList(to)
-	}
+	to = optionalTexts(to, `,"events":[`, p.Events)
 	to = AppendString(to, `,"state":`, string(p.State))
 	to = optionalText(to, `,"reason":`, p.Reason)
 	to = optionalText(to, `,"tier":`, p.Tier)
+	to = optionalText(to, `,"channel":`, p.Channel)
+	to = optionalText(to, `,"line_id":`, p.LineID)
+	if p.Request != nil {
+		to = appendRequest(to, p.Request)
+	}
+	to = optionalText(to, `,"hold_id":`, p.HoldID)
+	to = optionalText(to, `,"no_hold_reason":`, string(p.NoHold))
+	to = optionalFlag(to, `,"types_dropped":`, p.TypesDropped)
+	to = optionalFlag(to, `,"has_email":`, p.HasEmail)
 	if p.Position != nil {
 		to = AppendInt(to, `,"position":`, *p.Position)
 	}
@@ -29,9 +35,7 @@ func AppendPlace(to []byte, p *engine.Place) []byte {
 	}
 	to = AppendInt(to, `,"rate_per_minute":`, p.RatePerMinute)
 	to = AppendString(to, `,"entrant":`, p.Entrant)
-	if p.Drawn != 0 {
-		to = AppendInt(to, `,"drawn_place":`, p.Drawn)
-	}
+	to = optionalCount(to, `,"drawn_place":`, p.Drawn)
 	if p.OpensAt != nil {
 		to = appendTime(to, `,"opens_at":`, *p.OpensAt)
 	}
@@ -41,9 +45,7 @@ func AppendPlace(to []byte, p *engine.Place) []byte {
 	to = optionalText(to, `,"message":`, p.Message)
 	to = optionalFlag(to, `,"nothing_left":`, p.NothingLeft)
 	to = optionalFlag(to, `,"sale_over":`, p.SaleOver)
-	if p.InLobby != 0 {
-		to = AppendInt(to, `,"in_lobby":`, p.InLobby)
-	}
+	to = optionalCount(to, `,"in_lobby":`, p.InLobby)
 	to = optionalText(to, `,"epoch":`, p.Epoch)
 	to = optionalText(to, `,"admission_token":`, p.AdmissionToken)
 	if p.ExpiresAt != nil {
@@ -51,6 +53,43 @@ func AppendPlace(to []byte, p *engine.Place) []byte {
 	}
 	to = optionalFlag(to, `,"session_started":`, p.SessionStarted)
 	return append(appendTime(to, `,"server_time":`, p.ServerTime), '}')
+}
+
+func appendRequest(to []byte, r *engine.SeatRequest) []byte {
+	to = AppendInt(to, `,"request":{"quantity":`, r.Quantity)
+	to = optionalFlag(to, `,"apart":`, r.Apart)
+	to = optionalCount(to, `,"accessible":`, r.Accessible)
+	to = optionalCount(to, `,"companion":`, r.Companion)
+	to = optionalTexts(to, `,"categories":[`, r.Categories)
+	if len(r.Types) > 0 {
+		prefix := `,"ticket_types":{`
+		for _, name := range slices.Sorted(maps.Keys(r.Types)) {
+			to, prefix = AppendInt(AppendString(to, prefix, name), ":", r.Types[name]), ","
+		}
+		to = append(to, '}')
+	}
+	if m := r.MaxPrice; m != nil {
+		to = append(AppendString(AppendInt(to, `,"max_price":{"amount":`, m.Amount), `,"currency":`, m.Currency), '}')
+	}
+	return append(to, '}')
+}
+
+func optionalCount(to []byte, prefix string, n int) []byte {
+	if n == 0 {
+		return to
+	}
+	return AppendInt(to, prefix, n)
+}
+
+// optionalTexts needs a prefix that opens the list.
+func optionalTexts(to []byte, prefix string, list []string) []byte {
+	if len(list) == 0 {
+		return to
+	}
+	for _, text := range list {
+		to, prefix = AppendString(to, prefix, text), ","
+	}
+	return append(to, ']')
 }
 
 func optionalText(to []byte, prefix, text string) []byte {

@@ -3,6 +3,7 @@ package scope
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -70,6 +71,14 @@ func Tier(i *access.Identity, named string) string {
 func CheckTier(i *access.Identity, tier string) error {
 	if i != nil && i.Role == access.Buyer && tier != i.Tier {
 		return fmt.Errorf("%w: the token does not name the tier %q", engine.ErrForbidden, tier)
+	}
+	return nil
+}
+
+// CheckChannel returns ErrForbidden unless the caller may use a channel without its key: its token names it, or it may sell at the counter.
+func CheckChannel(i *access.Identity, channel string) error {
+	if channel != "" && i != nil && !i.May(access.Run) && !slices.Contains(i.Channels, channel) {
+		return fmt.Errorf("%w: the credentials do not name the channel %q: send its channel_key instead", engine.ErrForbidden, channel)
 	}
 	return nil
 }

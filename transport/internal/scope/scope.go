@@ -39,8 +39,8 @@ func checkChart(r *dispatch.Request) error {
 // Hold checks {hold_id}.
 func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("hold_id")) }
 
-// HoldByID returns ErrUnknownHold if a hold is out of scope. Its holder and events never change, so the check cannot race
-// with the call that follows.
+// HoldByID returns ErrUnknownHold if a hold is out of scope. Its events never change, and its holder only when a waiting room's hold is
+// accepted, which this read does for its buyer. So the check cannot race with the call that follows.
 func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
@@ -85,7 +85,11 @@ func QueueTicket[In any](r *dispatch.Request, _ In) error {
 	if !r.Caller.Identity.Limited() {
 		return nil
 	}
-	p, err := r.Backend.Engine.QueuePlace(r.Context(), r.Path("ticket"))
+	return checkQueueTicket(r, r.Path("ticket"))
+}
+
+func checkQueueTicket(r *dispatch.Request, ticket string) error {
+	p, err := r.Backend.Engine.QueuePlace(r.Context(), ticket)
 	if err == nil && !r.Caller.Identity.Reaches(p.EventID) {
 		return engine.ErrUnknownTicket
 	}

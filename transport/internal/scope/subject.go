@@ -38,6 +38,7 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		return err
 	},
 	"entry_id": func(r *dispatch.Request, _ string) error { return WaitlistEntry(r, struct{}{}) },
+	"ticket":   checkQueueTicket,
 }
 
 // Subject returns an error if what the request's path names does not exist, or is out of scope. The pipeline calls it before

@@ -1,0 +1,36 @@
+package request
+
+import "github.com/usherhq/usher/engine"
+
+// SeatRequest reads an object that says what a buyer in a waiting room wants.
+func SeatRequest(body *Fields) *engine.SeatRequest {
+	r := Party(body, engine.MaxRequestQuantity)
+	r.Types = readTypeCounts(body)
+	_ = body.Done() // the whole body's Done returns this error too
+	return &r
+}
+
+// Party reads the criteria that waiting rooms and waiting lists share, without the ticket types. Responses have apart in the place of
+// adjacent, so both are accepted.
+func Party(body *Fields, maxQuantity int64) engine.SeatRequest {
+	r := engine.SeatRequest{
+		Quantity:   int(body.Integer("quantity", 1, maxQuantity)),
+		Accessible: int(body.OptionalInteger("accessible", 0, maxQuantity)),
+		Companion:  int(body.OptionalInteger("companion", 0, maxQuantity)),
+	}
+	both := body.Has("adjacent") && body.Has("apart")
+	adjacent := body.Flag("adjacent", true)
+	if r.Apart = body.Flag("apart", !adjacent); both && r.Apart == adjacent {
+		body.Refuse("apart", "contradicts adjacent: give only one of them")
+	}
+	if body.Has("categories") {
+		body.AtMost("categories", engine.MaxRequestCategories)
+		r.Categories = body.Texts("categories")
+	}
+	if body.Has("max_price") {
+		price := body.Object("max_price")
+		r.MaxPrice = new(Money(price))
+		_ = price.Done()
+	}
+	return r
+}
