@@ -590,6 +590,14 @@ const (
 	PayoutRequestWithCash PayoutRequestWith = "cash"
 )
 
+// Defines values for PlaceNoHoldReason.
+const (
+	PlaceNoHoldReasonLimit        PlaceNoHoldReason = "limit"
+	PlaceNoHoldReasonNoSeats      PlaceNoHoldReason = "no_seats"
+	PlaceNoHoldReasonNotOnSale    PlaceNoHoldReason = "not_on_sale"
+	PlaceNoHoldReasonTooExpensive PlaceNoHoldReason = "too_expensive"
+)
+
 // Defines values for PlacePhase.
 const (
 	PlacePhaseBefore  PlacePhase = "before"
@@ -938,6 +946,12 @@ const (
 	VenueReportParamsByVoucher       VenueReportParamsBy = "voucher"
 )
 
+// AcceptRequest defines model for AcceptRequest.
+type AcceptRequest struct {
+	// HolderID The holder who has joined the queue. Optional only if a token or header identifies the holder.
+	HolderID string `json:"holder_id,omitzero"`
+}
+
 // AddVouchersResult defines model for AddVouchersResult.
 type AddVouchersResult struct {
 	// Added How many are new.
@@ -1272,6 +1286,9 @@ type BookRequest struct {
 	FencingTokens FencingTokens `json:"fencing_tokens,omitzero"`
 	HoldID        string        `json:"hold_id"`
 
+	// HolderID Books the hold only if it is this holder's. A hold from the waiting room is accepted first, and stays accepted if the booking fails.
+	HolderID string `json:"holder_id,omitzero"`
+
 	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
 	Language string `json:"language,omitzero"`
 
@@ -1593,18 +1610,37 @@ type ChangeVenueWebhookRequest struct {
 	URL string `json:"url,omitzero"`
 }
 
-// Channel Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
-// `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+// Channel Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids`,
+// `sections` or a presale with `all_seats`.
+// In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
 // seats. Blocked seats lists them.
 type Channel struct {
 	// Key Printable ASCII, and unique among the channels. Usher stores only its hash.
 	Key string `json:"key,omitzero"`
+
+	// Presale In an update, its fields are merged, and `null` removes it.
+	Presale nullable.Nullable[Presale] `json:"presale,omitempty"`
 
 	// SeatIDs Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 
 	// Sections Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there.
 	Sections []string `json:"sections,omitzero"`
+}
+
+// ChannelLine defines model for ChannelLine.
+type ChannelLine struct {
+	Channel string `json:"channel"`
+
+	// Inside Admitted, or in their sessions.
+	Inside int64 `json:"inside"`
+
+	// LineID The value for the `line` parameter.
+	LineID  string    `json:"line_id"`
+	OpensAt time.Time `json:"opens_at,omitzero"`
+
+	// Waiting In the lobby and in line.
+	Waiting int64 `json:"waiting"`
 }
 
 // ChannelPrices defines model for ChannelPrices.
@@ -2614,9 +2650,16 @@ type Event struct {
 	Name   string      `json:"name,omitzero"`
 
 	// OffsaleAt Absent if the sale has no end.
-	OffsaleAt time.Time    `json:"offsale_at,omitzero"`
-	OnsaleAt  time.Time    `json:"onsale_at,omitzero"`
-	Orphans   EventOrphans `json:"orphans,omitzero"`
+	OffsaleAt      time.Time    `json:"offsale_at,omitzero"`
+	OnsaleAt       time.Time    `json:"onsale_at,omitzero"`
+	Orphans        EventOrphans `json:"orphans,omitzero"`
+	PairCompanions bool         `json:"pair_companions,omitzero"`
+
+	// PresaleAt When the first presale begins. Absent if none begins before `onsale_at`.
+	PresaleAt time.Time `json:"presale_at,omitzero"`
+
+	// Presales Keyed by channel. Only for keys, and for buyers whose token names the channel.
+	Presales map[string]Presale `json:"presales,omitzero"`
 
 	// Prices Keyed by category.
 	Prices map[string]Money `json:"prices,omitzero"`
@@ -2754,6 +2797,7 @@ type EventChange struct {
 	OffsaleAt        nullable.Nullable[string]             `json:"offsale_at,omitempty"`
 	OnsaleAt         nullable.Nullable[string]             `json:"onsale_at,omitempty"`
 	Orphans          nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
+	PairCompanions   nullable.Nullable[bool]               `json:"pair_companions,omitempty"`
 
 	// Prices Only the listed categories are changed.
 	Prices         nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
@@ -2921,6 +2965,9 @@ type EventSpec struct {
 
 	// Orphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 	Orphans EventSpecOrphans `json:"orphans,omitzero"`
+
+	// PairCompanions Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.
+	PairCompanions bool `json:"pair_companions,omitzero"`
 
 	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.
 	Prices map[string]Money `json:"prices,omitzero"`
@@ -3883,14 +3930,29 @@ type ItemRequest struct {
 
 // JoinRequest defines model for JoinRequest.
 type JoinRequest struct {
+	// Channel Joins the line of the channel with this name. A buyer's token must name it, and an API key must be allowed to run sales. `""` joins the general line, whatever the token names.
+	Channel string `json:"channel,omitzero"`
+
+	// ChannelKey Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.
+	ChannelKey string `json:"channel_key,omitzero"`
+
+	// Email Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300.
+	Email string `json:"email,omitzero"`
+
 	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id.
 	HolderID string `json:"holder_id,omitzero"`
 
 	// Invitation The buyer's invitation code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.
 	Invitation string `json:"invitation,omitzero"`
 
+	// Language The language of that mail, such as `de` or `fr-CH`.
+	Language string `json:"language,omitzero"`
+
 	// Nights For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.
 	Nights []EventID `json:"nights,omitzero"`
+
+	// Request The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
+	Request *QueueRequest `json:"request,omitempty"`
 
 	// ReturnURL Where to redirect the buyer on admission. It must match the event's `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.
 	ReturnURL string `json:"return_url,omitzero"`
@@ -4575,6 +4637,9 @@ type Place struct {
 	// Ahead The number of people ahead: `position` minus 1.
 	Ahead *int64 `json:"ahead,omitempty"`
 
+	// Channel The channel in whose line the buyer waits. Absent in the general line.
+	Channel string `json:"channel,omitzero"`
+
 	// DrawnPlace The initial position within the tier, by draw or by arrival. It does not change when others leave.
 	DrawnPlace *int64 `json:"drawn_place,omitempty"`
 
@@ -4587,7 +4652,7 @@ type Place struct {
 	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
 	EtaSeconds *PlaceEtaSeconds `json:"eta_seconds,omitempty"`
 
-	// EventID The event to buy for: the first preferred event that has seats left.
+	// EventID The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.
 	EventID EventID `json:"event_id"`
 
 	// Events For a series waiting room: all the events that the buyer wants.
@@ -4596,16 +4661,28 @@ type Place struct {
 	// ExpiresAt While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
+	// HasEmail The buyer has joined with an `email`.
+	HasEmail bool `json:"has_email,omitzero"`
+
+	// HoldID While `admitted`: the hold that was made for the request, which must be accepted. It follows a change of the hold, and stays if the hold ends.
+	HoldID string `json:"hold_id,omitzero"`
+
 	// InLobby The number of people in the lobby. Only in state `lobby`.
 	InLobby *int64 `json:"in_lobby,omitempty"`
+
+	// LineID With `channel`: pass it as `line` to read this line's progress and draw. Anyone who has it can see the channel's prices.
+	LineID string `json:"line_id,omitzero"`
 
 	// Message The message to everybody who waits, as plain text. Only in the states `lobby` and `waiting`.
 	Message string `json:"message,omitzero"`
 
+	// NoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+	NoHoldReason PlaceNoHoldReason `json:"no_hold_reason,omitzero"`
+
 	// NothingLeft The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.
 	NothingLeft bool `json:"nothing_left,omitzero"`
 
-	// OpensAt The event's `onsale_at`, if it has one.
+	// OpensAt When the line opens: at the event's `onsale_at`, or at the start of the channel's presale.
 	OpensAt time.Time `json:"opens_at,omitzero"`
 
 	// Paused Admissions are paused. Like all flags in this object, it is absent when false.
@@ -4629,6 +4706,9 @@ type Place struct {
 	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query.
 	RedirectURL string `json:"redirect_url,omitzero"`
 
+	// Request The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
+	Request *QueueRequest `json:"request,omitempty"`
+
 	// SaleOver The sale has ended for all requested events, so nobody else is admitted for them.
 	SaleOver   bool      `json:"sale_over,omitzero"`
 	ServerTime time.Time `json:"server_time"`
@@ -4642,6 +4722,9 @@ type Place struct {
 
 	// Tier The buyer's lane. Absent for the general lane.
 	Tier string `json:"tier,omitzero"`
+
+	// TypesDropped Some requested ticket types were not available, so those tickets have the standard price.
+	TypesDropped bool `json:"types_dropped,omitzero"`
 }
 
 // PlaceEtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
@@ -4649,6 +4732,9 @@ type PlaceEtaSeconds struct {
 	High int64 `json:"high"`
 	Low  int64 `json:"low"`
 }
+
+// PlaceNoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+type PlaceNoHoldReason string
 
 // PlacePhase The waiting room's phase: before the opening, during the draw, or after it.
 type PlacePhase string
@@ -4663,6 +4749,18 @@ type PlaceState string
 type Point struct {
 	X float64 `json:"x"`
 	Y float64 `json:"y"`
+}
+
+// Presale Opens seats to a channel's buyers before `onsale_at`. With a waiting room, they have their own lobby and draw. An event can have 8 presales. A time without an offset is in the event's time zone.
+type Presale struct {
+	// AllSeats The presale also has the seats of the general sale.
+	AllSeats bool `json:"all_seats,omitzero"`
+
+	// From The start. The channel's key opens nothing before it. Required for a new presale.
+	From string `json:"from,omitzero"`
+
+	// Until The end. Defaults to `onsale_at`, from which the key opens the channel's seats again.
+	Until nullable.Nullable[string] `json:"until,omitempty"`
 }
 
 // Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
@@ -4962,6 +5060,9 @@ type Progress struct {
 	// Lanes The general lane, then the tiers by name.
 	Lanes []ProgressLane `json:"lanes"`
 
+	// LineID Absent for the general line.
+	LineID string `json:"line_id,omitzero"`
+
 	// Message The message to everybody who waits, as plain text.
 	Message string `json:"message,omitzero"`
 
@@ -4992,6 +5093,9 @@ type Progress struct {
 	// RatePerMinute Admissions per minute.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
+	// Requested Pairs of numbers, ascending: a position, and the tickets that are requested up to and including it, for any night. Absent until the draw is complete, and while nobody has a request.
+	Requested []int64 `json:"requested,omitzero"`
+
 	// ServerTime When the document was made. It advances even if nothing changes.
 	ServerTime time.Time `json:"server_time"`
 
@@ -5003,6 +5107,24 @@ type Progress struct {
 
 	// Waiting The number of people in line.
 	Waiting int64 `json:"waiting"`
+}
+
+// ProgressCategory defines model for ProgressCategory.
+type ProgressCategory struct {
+	Left int64 `json:"left"`
+
+	// MaxPrice The highest, if it differs.
+	MaxPrice *int64 `json:"max_price,omitempty"`
+	Name     string `json:"name"`
+
+	// PlusTax A tax is added to these prices.
+	PlusTax bool `json:"plus_tax,omitzero"`
+
+	// Price The lowest price of an order of one ticket with all fees, in minor units.
+	Price int64 `json:"price"`
+
+	// TicketType The preselected ticket type that has these prices. Absent for the standard price.
+	TicketType string `json:"ticket_type,omitzero"`
 }
 
 // ProgressLane defines model for ProgressLane.
@@ -5040,11 +5162,14 @@ type ProgressNight struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// NothingLeft Nothing is free on public sale at the moment.
+	// NothingLeft Nothing is free for this line at the moment.
 	NothingLeft bool `json:"nothing_left,omitzero"`
 
 	// SaleOver The sale has ended.
 	SaleOver bool `json:"sale_over,omitzero"`
+
+	// Stock What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.
+	Stock *ProgressStock `json:"stock,omitempty"`
 }
 
 // ProgressPace How fast the line moves.
@@ -5066,6 +5191,44 @@ type ProgressPace struct {
 
 	// Steady The rate was measured for a whole minute.
 	Steady bool `json:"steady,omitzero"`
+}
+
+// ProgressStock What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.
+type ProgressStock struct {
+	Categories []ProgressCategory `json:"categories"`
+
+	// Currency Absent if nothing has a price.
+	Currency string `json:"currency,omitzero"`
+
+	// Left Free seats and places. Held ones may come back.
+	Left int64 `json:"left"`
+}
+
+// QueueRequest The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
+type QueueRequest struct {
+	// Accessible How many of the seats must be accessible.
+	Accessible *int64 `json:"accessible,omitempty"`
+
+	// Adjacent If `false`, the seats do not have to be adjacent. By default they do. Responses have `apart` instead.
+	Adjacent bool `json:"adjacent,omitzero"`
+
+	// Apart The opposite of `adjacent`.
+	Apart bool `json:"apart,omitzero"`
+
+	// Categories The acceptable categories, in order of preference. Defaults to any.
+	Categories []string `json:"categories,omitzero"`
+
+	// Companion How many of the seats must be companion seats.
+	Companion *int64 `json:"companion,omitempty"`
+
+	// MaxPrice Rules out the categories in which a ticket may cost more at the admission, with its fees. An amount above 262,142 is rounded down, and keeps at least five digits.
+	MaxPrice *Money `json:"max_price,omitempty"`
+
+	// Quantity The number of seats or places. The party gets all of them or none.
+	Quantity int64 `json:"quantity"`
+
+	// TicketTypes How many of the party are of each ticket type, for at most three types.
+	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
 // QuotaChange defines model for QuotaChange.
@@ -5282,6 +5445,19 @@ type ReportTotal struct {
 	Tickets int64 `json:"tickets"`
 }
 
+// RequestCount defines model for RequestCount.
+type RequestCount struct {
+	// Category The preferred category. Absent for buyers who take any.
+	Category string `json:"category,omitzero"`
+
+	// EventID The preferred night. Absent for buyers who take any.
+	EventID EventID `json:"event_id,omitzero"`
+
+	// Quantity The size of the party.
+	Quantity int64 `json:"quantity"`
+	Requests int64 `json:"requests"`
+}
+
 // Resale defines model for Resale.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
@@ -5336,6 +5512,9 @@ type Room struct {
 	Admitted           int64 `json:"admitted"`
 	AdmittedLastMinute int64 `json:"admitted_last_minute"`
 
+	// Channel Only with `line`: the channel of that line.
+	Channel string `json:"channel,omitzero"`
+
 	// Epoch Changes when the server is restored from a backup.
 	Epoch string `json:"epoch"`
 
@@ -5357,8 +5536,12 @@ type Room struct {
 	Joined int64 `json:"joined"`
 
 	// KeyNo The number of the key that currently signs tokens.
-	KeyNo     int64 `json:"key_no"`
-	MaxActive int64 `json:"max_active"`
+	KeyNo  int64  `json:"key_no"`
+	LineID string `json:"line_id,omitzero"`
+
+	// Lines Only without `line`: the lines of channels. The other fields do not count their people.
+	Lines     []ChannelLine `json:"lines,omitzero"`
+	MaxActive int64         `json:"max_active"`
 
 	// Message The message to everybody who waits, in any state.
 	Message      string    `json:"message,omitzero"`
@@ -5384,7 +5567,7 @@ type Room struct {
 	// Reason The message shown to buyers while the room is `paused` or `closed`.
 	Reason string `json:"reason,omitzero"`
 
-	// RoomID `event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first.
+	// RoomID `event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first. The id of a channel's line begins with `channel/`.
 	RoomID         string    `json:"room_id"`
 	ServerTime     time.Time `json:"server_time"`
 	SessionSeconds int64     `json:"session_seconds"`
@@ -5441,6 +5624,19 @@ type RoomChange struct {
 
 // RoomChangeState `paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.
 type RoomChangeState string
+
+// RoomDemand defines model for RoomDemand.
+type RoomDemand struct {
+	// Items Ordered by event, category and quantity.
+	Items []RequestCount `json:"items"`
+
+	// People In the lobby and in line, with or without a request.
+	People   int64 `json:"people"`
+	Requests int64 `json:"requests"`
+
+	// Tickets The sum of the requests' quantities.
+	Tickets int64 `json:"tickets"`
+}
 
 // RotateVenueWebhookSecretRequest defines model for RotateVenueWebhookSecretRequest.
 type RotateVenueWebhookSecretRequest struct {
@@ -6279,6 +6475,9 @@ type VenueWebhooksResult struct {
 
 // VerifiedAdmission defines model for VerifiedAdmission.
 type VerifiedAdmission struct {
+	// Channel The channel whose presale has admitted the buyer. Outside its presale, an admission from a channel's line gets `admission_foreign`.
+	Channel string `json:"channel,omitzero"`
+
 	// Entrant As in the place.
 	Entrant string `json:"entrant"`
 
@@ -6377,6 +6576,12 @@ type WaitRequest struct {
 	// Adjacent If `false`, the seats do not have to be adjacent.
 	Adjacent *bool `json:"adjacent,omitempty"`
 
+	// Apart The opposite of `adjacent`, so that the `request` of a place in the waiting room can be sent as it is.
+	Apart bool `json:"apart,omitzero"`
+
+	// Categories Instead of `category`: the acceptable categories, in order of preference.
+	Categories []string `json:"categories,omitzero"`
+
 	// Category A chart category. If omitted, any seats, or places in any area, are acceptable.
 	Category string `json:"category,omitzero"`
 
@@ -6395,6 +6600,9 @@ type WaitRequest struct {
 	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
 	Language string `json:"language,omitzero"`
 
+	// MaxPrice Rules out the categories in which a ticket may cost more, with its fees. It is compared once, when the party joins.
+	MaxPrice *Money `json:"max_price,omitempty"`
+
 	// Quantity The number of seats or places. The party gets all of them or none.
 	Quantity int64 `json:"quantity"`
 
@@ -6411,7 +6619,7 @@ type WaitStatus string
 // WaitingRoom Admits buyers a few at a time; see how it works. It opens at the event's `onsale_at`, or
 // immediately if that is not set.
 type WaitingRoom struct {
-	// FirstUseSeconds How long an admitted buyer has to start the session.
+	// FirstUseSeconds How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.
 	FirstUseSeconds int64 `json:"first_use_seconds,omitzero"`
 
 	// InvitedOnly Only people with an invitation code may join.
@@ -6459,9 +6667,12 @@ type WaitlistEntry struct {
 	Apart     bool   `json:"apart,omitzero"`
 	BookingID string `json:"booking_id,omitzero"`
 	Category  string `json:"category,omitzero"`
-	Companion *int64 `json:"companion,omitempty"`
-	Email     string `json:"email,omitzero"`
-	EntryID   string `json:"entry_id"`
+
+	// Choices Only for a party with several categories or a maximum price. `category` is then the first one.
+	Choices   *WaitlistEntryChoices `json:"choices,omitempty"`
+	Companion *int64                `json:"companion,omitempty"`
+	Email     string                `json:"email,omitzero"`
+	EntryID   string                `json:"entry_id"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
@@ -6476,6 +6687,13 @@ type WaitlistEntry struct {
 	Pricing  *WaitlistEntryPricing `json:"pricing,omitempty"`
 	Quantity int64                 `json:"quantity"`
 	Status   WaitStatus            `json:"status"`
+}
+
+// WaitlistEntryChoices Only for a party with several categories or a maximum price. `category` is then the first one.
+type WaitlistEntryChoices struct {
+	// Categories The acceptable categories that were within `max_price`.
+	Categories []string `json:"categories,omitzero"`
+	MaxPrice   *Money   `json:"max_price,omitempty"`
 }
 
 // WaitlistEntryPricingVoucher `pending` until the offer is made. The code is not shown.
@@ -7043,14 +7261,41 @@ type EventReportParamsBy string
 
 // RoomParams defines parameters for Room.
 type RoomParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// SetRoomParams defines parameters for SetRoom.
+type SetRoomParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
+}
+
+// RoomDemandParams defines parameters for RoomDemand.
+type RoomDemandParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
+
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // DrawParams defines parameters for Draw.
 type DrawParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
+
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// EntrantsParams defines parameters for Entrants.
+type EntrantsParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
 }
 
 // InvitationsParams defines parameters for Invitations.
@@ -7075,6 +7320,12 @@ type InviteParams struct {
 
 	// Sheet The sheet of a workbook to read.
 	Sheet string `form:"sheet" json:"sheet,omitzero"`
+}
+
+// ProgressParams defines parameters for Progress.
+type ProgressParams struct {
+	// Line The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line.
+	Line string `form:"line" json:"line,omitzero"`
 }
 
 // CheckSaleParams defines parameters for CheckSale.
@@ -8080,9 +8331,20 @@ func (c *Client) Room(ctx context.Context, eventID string, options ...Option) (*
 func (p RoomParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetRoom calls PATCH /v1/events/{event_id}/room: change the settings.
+// It takes [SetRoomParams] as an option.
 func (c *Client) SetRoom(ctx context.Context, eventID string, body RoomChange, options ...Option) (*Room, error) {
 	return answer[Room](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/room", ids: []string{eventID}, keyed: true, body: body}, options)
 }
+
+func (p SetRoomParams) apply(c *call) error { return c.addQuery(p) }
+
+// RoomDemand calls GET /v1/events/{event_id}/room/demand: read the requested tickets.
+// It takes [RoomDemandParams] as an option.
+func (c *Client) RoomDemand(ctx context.Context, eventID string, options ...Option) (*RoomDemand, error) {
+	return answer[RoomDemand](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/demand", ids: []string{eventID}}, options)
+}
+
+func (p RoomDemandParams) apply(c *call) error { return c.addQuery(p) }
 
 // Draw calls GET /v1/events/{event_id}/room/draw: read the draw.
 // It takes [DrawParams] as an option.
@@ -8099,10 +8361,13 @@ func (c *Client) DrawChunk(ctx context.Context, eventID string, drawID string, c
 }
 
 // Entrants calls GET /v1/events/{event_id}/room/entrants: list the entrants of the draw.
+// It takes [EntrantsParams] as an option.
 // The caller closes the body.
 func (c *Client) Entrants(ctx context.Context, eventID string, options ...Option) (*http.Response, error) {
 	return download(ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/entrants", ids: []string{eventID}}, options)
 }
+
+func (p EntrantsParams) apply(c *call) error { return c.addQuery(p) }
 
 // Invitations calls GET /v1/events/{event_id}/room/invitations: list the invitations.
 // It takes [InvitationsParams] as an option.
@@ -8131,9 +8396,12 @@ func (c *Client) WithdrawInvitation(ctx context.Context, eventID string, code st
 }
 
 // Progress calls GET /v1/events/{event_id}/room/progress: read the progress of the line.
+// It takes [ProgressParams] as an option.
 func (c *Client) Progress(ctx context.Context, eventID string, options ...Option) (*Progress, error) {
 	return answer[Progress](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/progress", ids: []string{eventID}}, options)
 }
+
+func (p ProgressParams) apply(c *call) error { return c.addQuery(p) }
 
 // CheckSale calls GET /v1/events/{event_id}/sale-check: check that buyers can buy.
 // It takes [CheckSaleParams] as an option.
@@ -8295,6 +8563,16 @@ func (c *Client) Queue(ctx context.Context, ticket string, options ...Option) (*
 
 func (p QueueParams) apply(c *call) error { return c.addQuery(p) }
 
+// WithdrawRequest calls DELETE /v1/queue/{ticket}/request: withdraw a request.
+func (c *Client) WithdrawRequest(ctx context.Context, ticket string, options ...Option) (*Place, error) {
+	return answer[Place](ctx, c, call{method: "DELETE", path: "/v1/queue/{ticket}/request", ids: []string{ticket}, keyed: true}, options)
+}
+
+// SetRequest calls PUT /v1/queue/{ticket}/request: set a request.
+func (c *Client) SetRequest(ctx context.Context, ticket string, body QueueRequest, options ...Option) (*Place, error) {
+	return answer[Place](ctx, c, call{method: "PUT", path: "/v1/queue/{ticket}/request", ids: []string{ticket}, keyed: true, body: body}, options)
+}
+
 // Quote calls POST /v1/quotes: price a selection.
 func (c *Client) Quote(ctx context.Context, body QuoteRequest, options ...Option) (*Quote, error) {
 	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/quotes", body: body}, options)
@@ -8332,6 +8610,11 @@ func (p ReservationParams) apply(c *call) error { return c.addQuery(p) }
 // ChangeHold calls PATCH /v1/reservations/{hold_id}: change a hold.
 func (c *Client) ChangeHold(ctx context.Context, holdID string, body HoldChange, options ...Option) (*Hold, error) {
 	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: body}, options)
+}
+
+// AcceptHold calls POST /v1/reservations/{hold_id}/accept: accept a hold.
+func (c *Client) AcceptHold(ctx context.Context, holdID string, body AcceptRequest, options ...Option) (*Hold, error) {
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/accept", ids: []string{holdID}, keyed: true, body: body}, options)
 }
 
 // Extend calls POST /v1/reservations/{hold_id}/extend: extend a hold.
