@@ -16,6 +16,7 @@ const WRONG = {
   events: [['wembley', /query is the string "wembley"/]],
   event: [[{ event_id: 'e' }, /eventId is an object with event_id.*must be an event_id/]],
   createEvent: [['e', /event is the string/]],
+  channel: [['e', 'secret', /proof is the string/]],
   seats: [[undefined, /eventId/]],
   seatList: [['e', 'north', /o is the string "north"/]],
   block: [['e', 'A-1', /seatIds is the string "A-1".*array/], ['e', ['A-1'], 5, /reason is 5/]],
