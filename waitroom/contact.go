@@ -98,9 +98,11 @@ func (r *Room) setContact(n uint32, c *Contact) {
 	}
 }
 
-// announced is set in the subject of an announcement, which must differ from those about the parties of a waiting list. Below it are
-// the room's index in Rooms.Family, and the ticket.
+// announced is set in a TicketSubject, which must differ from the numbers of a waiting list's parties.
 const announced = 1 << 31
+
+// TicketSubject numbers ticket n among those of all rooms of an event. line is its room's index in Rooms.Family.
+func TicketSubject(line int, n uint32) uint32 { return announced + uint32(line)*maxTickets + n - 1 }
 
 // announce reports the admission of ticket n, if it has a contact. The event is that of its offer, or its first one in a set.
 func (r *Room) announce(now int64, n uint32, set uint16) {
@@ -112,11 +114,11 @@ func (r *Room) announce(now int64, n uint32, set uint16) {
 		events = []uint32{o.Event}
 	}
 	if len(events) > 0 {
-		r.rooms.seller.Announce(now, events[0], announced+uint32(slices.Index(r.rooms.Family(events[0]), r.no))*maxTickets+n-1)
+		r.rooms.seller.Announce(now, events[0], TicketSubject(slices.Index(r.rooms.Family(events[0]), r.no), n))
 	}
 }
 
-// Announced returns the ticket that Seller.Announce was called for; false if it is gone. Read-only.
+// Announced returns the ticket of a TicketSubject, as Seller.Announce gets it; false if it is gone. Read-only.
 func (rs *Rooms) Announced(event, about uint32) (Pass, bool) {
 	family, at, n := rs.Family(event), int(about&^announced/maxTickets), about%maxTickets+1
 	if about < announced || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
@@ -124,3 +126,23 @@ func (rs *Rooms) Announced(event, about uint32) (Pass, bool) {
 	}
 	return Pass{family[at], n}, true
 }
+
+// EraseContact removes the contact of a TicketSubject, if it has one. The ticket keeps its place.
+func (rs *Rooms) EraseContact(now int64, event, subject uint32) {
+	if pass, ok := rs.Announced(event, subject); ok && rs.Room(pass.Room).Contact(pass.Ticket) != nil {
+		(&SetContact{Pass: pass}).apply(rs, now)
+	}
+}
+
+// LastContact returns a ticket after which none has a contact; 0: none has.
+func (r *Room) LastContact() uint32 {
+	for i := len(r.pages); i > 0; i-- {
+		if c := r.pages[i-1].contacts; c != nil && *c != [ticketsInPage]*Contact{} {
+			return min(uint32(i)<<ticketShift, r.tickets)
+		}
+	}
+	return 0
+}
+
+// WantedEvents returns the events that ticket n, which must exist, waits for.
+func (r *Room) WantedEvents(n uint32) []uint32 { return r.wantedEvents(n, 1<<MaxNights-1) }

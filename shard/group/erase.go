@@ -2,6 +2,7 @@ package group
 
 import (
 	"encoding/hex"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -35,8 +36,9 @@ const (
 	EraseBooking        EraseKind = 2 // with its order, except for the reference
 	EraseReference      EraseKind = 3 // as EraseBooking, and the pseudonym replaces the reference too
 	EraseParty          EraseKind = 4
-	EraseInvitation     EraseKind = 5 // of the event's waiting room
-	EraseInvitationCode EraseKind = 6 // withdraws the invitation
+	EraseInvitation     EraseKind = 5  // of the event's waiting room
+	EraseInvitationCode EraseKind = 6  // withdraws the invitation
+	EraseContact        EraseKind = 10 // of a queue ticket; Number is a waitroom.TicketSubject
 
 	// For the last three, Number is a checkout. Checkouts are numbered per group, so Erase.Event does not matter.
 
@@ -72,8 +74,16 @@ func (c *Erase) Fields(f *fields.Fields) {
 		fields.Fixed8(f, &it.Kind)
 		fields.Fixed32(f, &it.Number)
 		f.Array(it.Holder[:])
-		f.Require(EraseHold <= it.Kind && it.Kind <= EraseOptions, "the kind of record to erase is unknown")
+		f.Require(EraseHold <= it.Kind && it.Kind <= EraseContact, "the kind of record to erase is unknown")
 	})
+}
+
+// MinVersion returns the cluster version that the kinds of the items need.
+func (c *Erase) MinVersion() uint32 {
+	if slices.ContainsFunc(c.Items, func(it EraseItem) bool { return it.Kind == EraseContact }) {
+		return shard.RequestsVersion
+	}
+	return 0
 }
 
 // Work implements [opcode.Costly].
@@ -88,6 +98,8 @@ func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 			g.Office.EraseUnpaidOrder(it.Number, it.Kind == EraseUnpaidDetails)
 		case EraseOptions:
 			g.State.DropOptions(it.Number)
+		case EraseContact: // the room of a series outlives a deleted event
+			g.Rooms.EraseContact(now, c.Event, it.Number)
 		default:
 			if live {
 				g.eraseInEvent(now, c.Event, it)
