@@ -458,6 +458,34 @@ paths:
               schema: {$ref: '#/components/schemas/BlockResult'}
               example: {event_id: 'metalist:2030-05-01:19:30', changed: 2, version: 32}
       x-errors: [unknown_event, unknown_seat, unknown_area, seats_unavailable, idempotency_mismatch]
+  /v1/events/{event_id}/channel:
+    post:
+      operationId: channelAccess
+      tags: [Events]
+      x-right: buy
+      summary: Look up a buyer's channel
+      description: |
+        Tells a buyer which seats their channel has, and when its presale runs. It changes nothing, and needs no admission. Wrong keys
+        count against the same rate limit as in claims.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/CheckAnswer'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ChannelRequest'}
+            example: {channel_key: open sesame}
+      responses:
+        '200':
+          description: The channel
+          headers:
+            Usher-Check: {$ref: '#/components/headers/Check'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChannelAccess'}
+              example: {channel: fan-club, presale: {from: '2030-02-27T10:00:00Z'}, seat_ids: [west-1-1-1, west-1-1-2]}
+      x-errors: [check_required, guest_checkout_off, confirmation_required, channel_key_refused, unknown_event]
   /v1/events/{event_id}/blocks:
     get:
       operationId: blocks
@@ -1002,6 +1030,27 @@ components:
         seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`.'}
         sections: {type: array, items: {type: string}, description: 'Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there.'}
         presale: {oneOf: [{$ref: '#/components/schemas/Presale'}, {type: 'null'}], description: 'In an update, its fields are merged, and `null` removes it.'}
+    ChannelRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        channel_key: {type: string, minLength: 1, description: 'Without it, the channels of the buyer''s token count: the one with the earliest presale that has not ended, or else the first that the event has.'}
+    ChannelAccess:
+      type: object
+      required: [channel, seat_ids]
+      properties:
+        channel: {type: string}
+        presale: {$ref: '#/components/schemas/Presale'}
+        seat_ids: {type: array, items: {type: string}, description: 'All its seats, in any status. The seat map shows the free ones as blocked.'}
+        areas:
+          type: array
+          description: Its free places.
+          items:
+            type: object
+            required: [area_id, quantity]
+            properties:
+              area_id: {type: string}
+              quantity: {type: integer, format: int64}
     Presale:
       type: object
       additionalProperties: false

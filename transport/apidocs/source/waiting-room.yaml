@@ -538,7 +538,7 @@ components:
         return_url: {type: string, format: uri, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
         request: {$ref: '#/components/schemas/QueueRequest'}
         channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
-        channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it, and an API key must be allowed to run sales. `""` joins the general line, whatever the token names.'}
+        channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.'}
         email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300.'}
         language: {type: string, maxLength: 35, description: 'The language of that mail, such as `de` or `fr-CH`.'}
     QueueRequest:
@@ -548,7 +548,7 @@ components:
       required: [quantity]
       properties:
         quantity: {type: integer, format: int64, minimum: 1, maximum: 15, description: 'The number of seats or places. The party gets all of them or none.'}
-        adjacent: {type: boolean, description: 'If `false`, the seats do not have to be adjacent. By default they do. Responses have `apart` instead.'}
+        adjacent: {type: boolean, default: true, description: 'If `false`, the seats do not have to be adjacent. Responses have `apart` instead.'}
         apart: {type: boolean, description: 'The opposite of `adjacent`.'}
         accessible: {type: integer, format: int64, minimum: 0, maximum: 7, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 7, description: How many of the seats must be companion seats.}

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"context"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
@@ -10,11 +12,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// blockRoutes returns the operators' routes for seats that are not on general sale.
+// blockRoutes returns the routes for seats that are not on general sale.
 func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Costly().If(a.Backend.ChannelAccess != nil),
 	}
 }
 
@@ -54,4 +57,27 @@ func readBlock(c *Request) engine.BlockRequest {
 func blockList(list engine.BlockList) Response {
 	list.Items = response.NeverNull(list.Items)
 	return dispatch.OK(list)
+}
+
+// readChannel takes the key from the body, because URLs are logged.
+func readChannel(c *Request) engine.ChannelRequest {
+	r := engine.ChannelRequest{EventID: c.Path("event_id"), ChannelKey: c.Body().OptionalText("channel_key")}
+	if i := c.Caller.Identity; i != nil {
+		r.Channels = i.Channels
+	}
+	return r
+}
+
+// channelAccess has the bot check and the limit on guesses of joins and claims, so that it is no cheaper way to try keys.
+func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found engine.ChannelAccess, err error) {
+	if r.ChannelKey != "" {
+		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, r.EventID); err != nil {
+			return found, err
+		}
+	}
+	err = a.countGuess(ctx, "", r.ChannelKey, func() (err error) {
+		found, err = a.Backend.ChannelAccess(ctx, r)
+		return err
+	})
+	return found, err
 }

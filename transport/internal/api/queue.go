@@ -109,7 +109,7 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 		return err
 	}
 	action := botcheck.Join
-	if r.Request != nil { // it leads to a hold without a claim
+	if r.Request != nil || r.ChannelKey != "" { // otherwise these would hold seats and try keys without the check of claims
 		action = a.anyBotCheck(ctx)
 	}
 	if err = a.checkJoiner(ctx, action, r.HolderID, r.EventID); err == nil && r.ChannelKey != "" {
@@ -183,7 +183,7 @@ func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (placed, e
 	if r.Request != nil && a.People.Asks(caller, botcheck.Hold) {
 		p, err := a.Engine.QueuePlace(ctx, r.Ticket)
 		if err == nil {
-			err = a.People.Check(ctx, botcheck.Hold, caller.Holder, p.EventID)
+			err = a.People.Check(ctx, botcheck.Hold, cmp.Or(caller.Holder, r.Ticket), p.EventID)
 		}
 		if err != nil {
 			return placed{}, err

@@ -51,6 +51,7 @@ type Optional struct {
 	EventRevision       func(ctx context.Context, eventID string) (engine.EventRevision, error)
 	LimitedTypes        func(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
 	Published           func(ctx context.Context, eventID string) (bool, error)
+	ChannelAccess       func(context.Context, engine.ChannelRequest) (engine.ChannelAccess, error)
 
 	// Mail
 	SendsMail      func() bool

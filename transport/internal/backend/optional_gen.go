@@ -121,6 +121,11 @@ func (o *Optional) bind(from any) {
 	}); ok {
 		o.Published = has.Published
 	}
+	if has, ok := from.(interface {
+		ChannelAccess(context.Context, engine.ChannelRequest) (engine.ChannelAccess, error)
+	}); ok {
+		o.ChannelAccess = has.ChannelAccess
+	}
 	if has, ok := from.(interface{ SendsMail() bool }); ok {
 		o.SendsMail = has.SendsMail
 	}

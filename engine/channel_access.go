@@ -1,0 +1,77 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// ChannelRequest names a channel by its key, or else by the channels that a buyer belongs to.
+type ChannelRequest struct {
+	EventID, ChannelKey string
+	// Channels are as in JoinRequest. Without a presale, the first one that the event has counts.
+	Channels []string
+}
+
+// ChannelAccess is what a channel's buyers need to choose seats.
+type ChannelAccess struct {
+	Channel string        `json:"channel"`
+	Presale *Presale      `json:"presale,omitempty"` // nil: none
+	SeatIDs []string      `json:"seat_ids"`          // in any status; a seat map shows the free ones as blocked. Never nil
+	Areas   []AreaRequest `json:"areas,omitempty"`   // its free places
+}
+
+// ChannelAccess returns what a channel opens, and when. Errors: ErrUnknownEvent, ErrUnknownChannel, and read errors.
+func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a ChannelAccess, _ error) {
+	e := instanceOf(eng)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+	if err == nil {
+		err = cmp.Or(e.catalog.CheckVisible(ctx, ref), checkGuestCaller(ctx, ref))
+	}
+	if err != nil {
+		return a, err
+	}
+	var seats []uint32
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		ev, names := v.Inventory(), append([]string{v.Settings.NextPresale(r.Channels, v.Now)}, r.Channels...)
+		if r.ChannelKey != "" {
+			names = []string{ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))}
+		}
+		i := slices.IndexFunc(names, func(name string) bool { return ev.KeyOf(name) != [16]byte{} })
+		if i < 0 {
+			return ErrUnknownChannel
+		}
+		ref, a.Channel = v.Event, names[i]
+		seats, a.Areas = placesKeptFor(v, a.Channel)
+		return nil
+	}); err != nil {
+		return ChannelAccess{}, err
+	}
+	if p, has := ref.Settings.Presales[a.Channel]; has {
+		a.Presale = &p
+	}
+	a.SeatIDs = append([]string{}, ref.SeatIDs(seats)...)
+	return a, nil
+}
+
+// placesKeptFor returns a channel's seats in chart order, and its free places.
+func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequest) {
+	ev := v.Inventory()
+	for place := range uint32(v.Chart.Shown().Len()) {
+		if seat := v.Chart.Number(place); ev.KeptFor(seat) == channel {
+			seats = append(seats, seat)
+		}
+	}
+	reach, _ := ev.ReachOf(v.Now, ev.KeyOf(channel), true)
+	for no, area := range v.Chart.Areas() {
+		if free := ev.PlacesIn(uint32(no), inventory.Reach{Channel: reach.Channel, Only: true}); free > 0 {
+			areas = append(areas, AreaRequest{AreaID: area.AreaID, Quantity: int(free)})
+		}
+	}
+	return seats, areas
+}
