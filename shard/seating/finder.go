@@ -118,7 +118,11 @@ func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
 		return f.plan.findBestInPlaces(q, f.free, o, s)
 	}
 	f.taken = f.taken[:0]
-	if !f.takeGroup(c, s) && (!q.Apart || !f.takePieces(c, s)) {
+	switch {
+	case f.takeGroup(c, s):
+	case q.Apart && !f.rankPieces(c, s):
+		return f.plan.findBestInPlaces(q, f.free, o, s)
+	case !q.Apart || !f.takePieces(c, s):
 		return nil, false
 	}
 	f.plan.toNumbers(f.taken)
@@ -150,6 +154,18 @@ func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
 	}
 	for place := first; place < first+uint32(c.size); place++ {
 		f.taken = append(f.taken, place)
+	}
+	return true
+}
+
+// rankPieces reports whether takePieces has the rankings that it may need, and otherwise builds one more. An offer may search 64 times,
+// and building all of them at once would make it several times as long.
+func (f *Finder) rankPieces(c criteria, s *Buffers) bool {
+	for size := uint16(1); f.plan.Seats() > smallPlan && size <= c.size-c.accessible-c.companion; size++ {
+		if piece := f.plan.piece(c, size, 0, 0); f.byCriteria[piece] == nil {
+			f.ranking(piece, s).best(f.plan, f.free)
+			return false
+		}
 	}
 	return true
 }

@@ -57,7 +57,8 @@ func (h *slowHouse) newOrphans(seats ...int) (list []int) {
 func (h *slowHouse) isGroup(q *Best, seats []int, accessible, companion int) bool {
 	for k, i := range seats {
 		s := &h.spec.Seats[i]
-		if !h.free[i] || q.Category > 0 && s.Category != q.Category-1 || q.Section > 0 && s.Section != q.Section-1 {
+		if !h.free[i] || q.Category > 0 && s.Category != q.Category-1 || q.Section > 0 && s.Section != q.Section-1 ||
+			q.Category == 0 && q.Among != 0 && q.Among>>s.Category&1 == 0 {
 			return false
 		}
 		if k > 0 && !h.beside(i-1, q.AcrossAisle) {
@@ -235,6 +236,8 @@ func randomBest(r *rand.Rand, s *PlanSpec) *Best {
 	}
 	if r.IntN(2) == 0 {
 		q.Category = uint16(r.IntN(int(s.Categories) + 1))
+	} else if r.IntN(3) == 0 {
+		q.Among = r.Uint64N(8)
 	}
 	if r.IntN(3) == 0 {
 		q.Section = uint16(r.IntN(int(s.Sections) + 1))

@@ -50,6 +50,7 @@ type Plan struct {
 	areas                []PlanArea
 	numbers              *numbering // nil: a seat's number is its place, which is its index in the chart
 	whole                []Run      // rows that are sold whole, by the places of their seats, ascending
+	inWhole              SeatSet    // their seats; nil: there are none
 
 	positions []point
 	category  []uint16
@@ -157,7 +158,7 @@ func (p *Plan) build() *Plan {
 		}
 	}
 	p.accessible, p.companion = counted(accessible), counted(companion)
-	p.inCategory, p.inSection = newClassSets(p.category), newClassSets(p.section)
+	p.inCategory, p.inSection, p.inWhole = newClassSets(p.category), newClassSets(p.section), p.wholeSeats()
 	return p
 }
 

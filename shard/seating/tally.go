@@ -61,3 +61,6 @@ func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
 	}
 	return counts
 }
+
+// CategoryWords returns how many words a search with Best.Among may read: 64 seats have one for each category among them.
+func (p *Plan) CategoryWords() int { return len(p.inCategory) }

@@ -59,22 +59,36 @@ func (p *Plan) wholeWith(place uint32) (Run, bool) {
 
 // removeWhole removes the rows that are sold whole from free, except entirely free rows with exactly size seats; 0 removes all.
 func (p *Plan) removeWhole(free SeatSet, size uint32) {
-	for _, row := range p.whole {
-		if row.Seats == size && free.countIn(row.First, row.First+row.Seats) == size {
-			continue
+	if size == 0 {
+		for w, seats := range p.inWhole {
+			free[w] &^= seats
 		}
-		for place := row.First; place < row.First+row.Seats; place++ {
-			free.Remove(place)
+		return
+	}
+	for _, row := range p.whole {
+		from, to := row.First, row.First+row.Seats
+		keep := row.Seats == size
+		for at := from; keep && at < to; at = at&^63 + 64 {
+			keep = bitsUpTo(at, to)&^free[at>>6] == 0
+		}
+		for at := from; !keep && at < to; at = at&^63 + 64 {
+			free[at>>6] &^= bitsUpTo(at, to)
 		}
 	}
 }
 
-// countIn returns how many of the seats from ≤ seat < to are in the set.
-func (m SeatSet) countIn(from, to uint32) (n uint32) {
-	for seat := from; seat < to; seat++ {
-		if m.Has(seat) {
-			n++
+// bitsUpTo returns the seats from ≤ seat < to that are in the word of from.
+func bitsUpTo(from, to uint32) uint64 { return (1<<(to-from) - 1) << (from & 63) }
+
+// wholeSeats returns Plan.inWhole.
+func (p *Plan) wholeSeats() (set SeatSet) {
+	if p.HasWhole() {
+		set = NewSeatSet(p.Seats())
+	}
+	for _, row := range p.whole {
+		for place := range row.Seats {
+			set.Add(row.First + place)
 		}
 	}
-	return n
+	return set
 }
