@@ -24,6 +24,8 @@ type notifications struct {
 	list   []inventory.FeedEntry // ascending by Seq; old places stay until there are many. Snapshots share it: it only grows, or is replaced
 	newest map[subject]uint64    // Seq of the subject's newest notification; derived
 	sum    uint64                // of the newest ones
+
+	admitted map[uint32]bool // the events with an inventory.NewsAdmitted; derived
 }
 
 // Notify appends a notification to the feed, replacing an older one about the same subject. about is the number of the
@@ -40,7 +42,7 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 	s.changes.add(0) // 0: the feed has changed, not a checkout
 }
 
-// ForgetOffers removes all notifications about an event's waiting list from the feed. The event must have a
+// ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed. The event must have a
 // notification of its own.
 func (s *State) ForgetOffers(event uint32) {
 	w := &s.feed.notifications
@@ -55,11 +57,18 @@ func (s *State) ForgetOffers(event uint32) {
 		}
 	}
 	w.list = kept
+	delete(w.admitted, event)
 }
+
+// HasAdmissionNews reports whether the feed has an inventory.NewsAdmitted of an event. Read-only.
+func (s *State) HasAdmissionNews(event uint32) bool { return s.feed.notifications.admitted[event] }
 
 func (w *notifications) add(f inventory.FeedEntry) {
 	if w.newest == nil {
-		w.newest = make(map[subject]uint64)
+		w.newest, w.admitted = make(map[subject]uint64), make(map[uint32]bool)
+	}
+	if f.Kind == inventory.NewsAdmitted {
+		w.admitted[f.Event] = true
 	}
 	if was := w.newest[subjectOf(&f)]; was != 0 {
 		w.sum -= notificationSum(&w.after(was - 1)[0])

@@ -46,6 +46,8 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	if o.slot(event) != (slot{}) {
 		o.seats.ForgetOffers(event)
 		o.dropFile(event)
+	} else if o.seats.HasAdmissionNews(event) {
+		o.seats.ForgetOffers(event)
 	}
 	o.seats.DropCharts(o.unused(charts)...)
 	o.changed = append(o.changed, event)

@@ -33,10 +33,10 @@ func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 }
 
 // publishEnded notifies the feed that an event has ended or was cancelled. It removes the offers to the event's waiting
-// list from the feed: they are obsolete, and would stay in memory.
+// list, and its admissions, from the feed: they are obsolete, and would stay in memory.
 func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
 	o.seats.Notify(now, event, kind, 0)
-	if len(o.read(event).waitlist.byHold) > 0 {
+	if len(o.read(event).waitlist.byHold) > 0 || o.seats.HasAdmissionNews(event) {
 		o.seats.ForgetOffers(event)
 	}
 }
