@@ -73,11 +73,19 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.Due() > now {
 		return e
 	}
-	e = s.own(e.No())
-	var swept inventory.Outcome
-	e.Sweep(now, int(never), &swept)
+	s.Sweep(now, e.No(), int(never))
+	return s.at(e.No())
+}
+
+// Sweep is Expire for one event. It returns how much of the limit it has used.
+func (s *State) Sweep(now int64, event uint32, limit int) int {
+	if limit <= 0 || s.EventDue(event) > now {
+		return 0
+	}
+	e := s.own(event)
+	done := e.Sweep(now, limit, new(inventory.Outcome))
 	s.endDependents(now, e)
-	return e
+	return done
 }
 
 // lifeOf returns a hold's maximum lifetime, which limits ordinary extensions and a payment's grace period. For a hold over

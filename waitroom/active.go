@@ -126,6 +126,16 @@ func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 // dueBy reports whether a deadline has passed at now.
 func (t *activeTable) dueBy(now int64) bool { return len(t.deadlines) > 0 && t.deadlines[0].at <= now }
 
+// firstOverdue returns the record with the earliest deadline if that has passed, or else nil. It drops the outdated deadlines before it.
+func (t *activeTable) firstOverdue(now int64) *active {
+	for ; t.dueBy(now); t.deadlines.popFirst() {
+		if a := t.get(t.deadlines[0].ticket); a != nil && a.deadline == t.deadlines[0].at {
+			return a
+		}
+	}
+	return nil
+}
+
 // EachAdmission calls fn for each admission that is not over, in no order. The deadline, in unix ms, is
 // when the session must have begun or, if started, when it ends. It may have passed already, if no
 // command has ended the admission yet.

@@ -37,12 +37,10 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		if !ok {
 			break // the next place is not drawn yet
 		}
-		asks := r.lanes[lane].quantity(slot) > 0
-		if asks && rs.worked >= budget {
+		if r.lanes[lane].quantity(slot) > 0 && rs.worked >= budget {
 			break // nobody overtakes it, and the room stays due
 		}
-		if r.admitTicket(now, lane, slot, left); asks && r.eventsWithSeats(now) != left {
-			left = r.eventsWithSeats(now)
+		if left = r.admitTicket(now, lane, slot, left); left != p.left {
 			p, n = r.pick(left), min(n, done+1+r.countPossible(left))
 		}
 	}
@@ -55,7 +53,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	return done
 }
 
-func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint16) {
+// admitTicket returns what remains of left, the set of events with seats.
+func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint16) uint16 {
 	l := &r.lanes[lane]
 	n := l.ticket(slot)
 	r.advanceClock(lane)
@@ -65,9 +64,10 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint16) {
 	r.countSet(t.nights.Set(), -1)
 	r.sum += r.active.put(r.rooms.gen, n, now+r.cfg.FirstUse)
 	if t.quantity() > 0 {
-		r.offer(now, n, left)
+		left = r.offer(now, n, left)
 	}
 	r.announce(now, n, left)
+	return left
 }
 
 // due reports whether Step would change anything at now.
@@ -88,7 +88,7 @@ func (r *Room) nextDue(now int64) int64 {
 	if len(r.active.deadlines) > 0 {
 		next = min(next, r.active.deadlines[0].at)
 	}
-	for i := 0; r.channel != "" && i < len(r.events); i++ {
+	for i := 0; r.channel != "" && r.states[Waiting] > 0 && i < len(r.events); i++ {
 		next = min(next, r.supply(r.events[i], now).ChangesAt)
 	}
 	admits := r.phase != Before && r.state != Paused && r.state != Closed && r.countInside() < r.cfg.MaxActive

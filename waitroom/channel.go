@@ -79,7 +79,7 @@ func (r *Room) openingOf(channel string, now int64) int64 {
 	for _, e := range r.events {
 		first = min(first, r.rooms.seller.Supply(e, channel, now).OpensAt)
 	}
-	return first
+	return max(first, 0) // a Config has no time before 1970
 }
 
 // FollowChannels moves the openings of the channels' rooms after a change of an event. A room that has opened stays open.
@@ -137,6 +137,9 @@ func (r *Room) supply(event uint32, now int64) Supply {
 func (r *Room) checkFamily() error {
 	if r.channel == "" {
 		return nil
+	}
+	if no, known := r.rooms.ForChannel(r.events[0], r.channel); known && no != r.no || !known && len(r.rooms.Family(r.events[0])) > MaxChannelRooms {
+		return fmt.Errorf("channel %q has two rooms, or there are too many", r.channel)
 	}
 	if r.generalNo < r.no {
 		if g := r.general(); g.channel == "" && slices.Equal(g.events, r.events) && g.secret == r.secret && g.cfg.Invited == r.cfg.Invited {

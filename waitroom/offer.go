@@ -2,6 +2,7 @@ package waitroom
 
 import (
 	"crypto/sha256"
+	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
 )
@@ -72,9 +73,12 @@ func (o *Offer) read(f *frame.Reader) {
 	}
 }
 
-// offerWork is the budget of all offers in one log entry, in units of roughly a microsecond. One offer may exceed it. It decides where
-// admissions are interrupted, so a change needs a new cluster version.
-const offerWork = 6000
+// Work is counted in units of roughly a microsecond. These numbers decide where admissions are interrupted, so a change needs a new
+// cluster version.
+const (
+	offerWork   = 4000 // budget of all offers in one log entry; one offer may exceed it
+	releaseWork = 4    // cost of ending a pending offer
+)
 
 // BeginEntry must be called before the first command of each log entry.
 func (rs *Rooms) BeginEntry() { rs.worked = 0 }
@@ -89,8 +93,8 @@ func (r *Room) wantedEvents(n uint32, left uint16) (events []uint32) {
 	return events
 }
 
-// offer makes the offer to ticket n, which has just been admitted.
-func (r *Room) offer(now int64, n uint32, left uint16) {
+// offer makes the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
+func (r *Room) offer(now int64, n uint32, left uint16) uint16 {
 	request, id := r.request(n), r.ticket(n).id
 	o, work := r.rooms.seller.Offer(now, &Turn{
 		Request: request.Unpack(), Names: r.names, Events: r.wantedEvents(n, left), Channel: r.channel, Entrant: id, Key: &r.entrantKey,
@@ -100,7 +104,11 @@ func (r *Room) offer(now int64, n uint32, left uint16) {
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.offer = o })
 	if o.Hold != 0 {
 		r.rooms.NoteHold(Pass{r.no, n}, o.Event, o.Hold)
+		if !r.hasSeats(o.Event, now) {
+			left &^= 1 << slices.Index(r.events, o.Event)
+		}
 	}
+	return left
 }
 
 // PendingOffer returns the offer of an admission; false if it has none that is pending. Read-only.

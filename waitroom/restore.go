@@ -68,7 +68,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		r.lanes[i].schedule = schedule{f.U64(), f.U64()}
 	}
 	if f.More() {
-		if err := fields.Read(f.Str(maxFrame), &r.extras); err != nil || r.channel == "" && !r.takesRequests {
+		if err := readTrimmed(f.Str(maxFrame), &r.extras); err != nil || r.channel == "" && !r.takesRequests {
 			f.Fail("the channel and the names of room %s are empty or corrupt: %v", r.id, err)
 		}
 	}
@@ -232,19 +232,33 @@ func (r *Room) readTickets(f *frame.Reader) {
 
 // readRequests reads what may follow the tickets of a page: their requests, and then their contacts.
 func (r *Room) readRequests(f *frame.Reader, p *ticketPage, used uint32) {
+	empty := f.More() // the last list, which is written only if it has something
 	for i, more := uint32(0), f.More(); more && i < used; i++ {
 		var q PackedRequest
 		copy(q[:], f.Take(len(q)))
 		p.setRequest(i, &q)
+		empty = empty && q.Quantity() == 0
 	}
 	for i, more := uint32(0), f.More(); more && i < used; i++ {
 		var c Contact
-		if err := fields.Read(f.Str(maxContact), &c); err != nil {
+		if err := readTrimmed(f.Str(maxContact), &c); err != nil {
 			f.Fail("a contact in room %s: %v", r.id, err)
 		} else if c != (Contact{}) {
 			p.setContact(i, &c)
 		}
+		empty = p.contacts == nil
 	}
+	if empty {
+		f.Fail("room %s has an empty list of requests or contacts", r.id)
+	}
+}
+
+// readTrimmed is fields.Read for data that must be as fields.Append writes it, since equal rooms have equal snapshots.
+func readTrimmed(data []byte, v fields.Value) error {
+	if len(data) > 0 && data[len(data)-1] == 0 {
+		return fields.ErrCorrupt
+	}
+	return fields.Read(data, v)
 }
 
 func (r *Room) readActive(f *frame.Reader) {

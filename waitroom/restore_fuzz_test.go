@@ -45,6 +45,7 @@ func survives(t *testing.T, b []byte) {
 	if again := freeze(t, rs); !bytes.Equal(again, b[:min(len(again), len(b))]) {
 		t.Fatal("accepted, but written otherwise")
 	}
+	rs.SetSeller(inv)
 	use(t, rs)
 }
 

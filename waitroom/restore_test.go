@@ -33,6 +33,7 @@ func small(t testing.TB) []byte {
 	}
 	rs.NoteHold(Pass{1, 2}, 1, 77)
 	addInvited(t, rs)
+	addRequests(t, rs)
 	r := rs.Room(0)
 	r.openIfDue(10)
 	r.listEntrants(10)

@@ -155,9 +155,16 @@ func (r *Room) SaleOver(n Nights, now int64) bool { return !n.within(r.onSale(no
 // eventsWithSeats returns the set of events with something left.
 func (r *Room) eventsWithSeats(now int64) (set uint16) {
 	for i, e := range r.events {
-		if r.channel == "" && r.rooms.inv.Left(e, now) || r.channel != "" && r.supply(e, now).Left {
+		if r.hasSeats(e, now) {
 			set |= 1 << i
 		}
 	}
 	return set
+}
+
+func (r *Room) hasSeats(event uint32, now int64) bool {
+	if r.channel == "" {
+		return r.rooms.inv.Left(event, now)
+	}
+	return r.supply(event, now).Left
 }

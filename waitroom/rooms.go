@@ -167,7 +167,19 @@ func (rs *Rooms) EventDue(event uint32, now int64) int64 {
 // piece, and admits tickets. In each room it ends at most limit sessions and admits at most limit
 // tickets. more reports whether there is more to do at once.
 func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
+	rs.DropOutdated(now, false)
 	return rs.step(now, limit, 1)
+}
+
+// DropOutdated prepares a step. An outdated deadline makes its room due, but only on replicas that were not restored since, and
+// so they would share the step's work differently. Rooms without requests keep theirs unless all is set, so that logs from before
+// cluster version 17 apply as they did.
+func (rs *Rooms) DropOutdated(now int64, all bool) {
+	for r := range rs.inMemory() {
+		if all || r.takesRequests {
+			r.active.firstOverdue(now)
+		}
+	}
 }
 
 // roomsInStep is how many rooms can use their whole limit in StepShared.
@@ -176,7 +188,8 @@ const roomsInStep = 4
 // StepShared is Step with a bound on the total work, however many rooms there are. The rooms with a draw share the work that one
 // would do in Step, and the rooms that are due share roomsInStep times the limit.
 func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
-	due, draws := 0, uint32(0)
+	rs.DropOutdated(now, false)
+	due, asked, draws := 0, 0, uint32(0)
 	for r := range rs.inMemory() {
 		if !r.due(now) {
 			continue
@@ -184,11 +197,14 @@ func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 		if due++; r.phase != Line {
 			draws++
 		}
+		if r.demand.requests > 0 {
+			asked++
+		}
 	}
 	if due > roomsInStep {
 		limit = (limit*roomsInStep + due - 1) / due
 	}
-	rs.sharing = due
+	rs.sharing = asked
 	defer func() { rs.sharing = 0 }()
 	return rs.step(now, limit, draws)
 }

@@ -189,11 +189,14 @@ func (r *Room) endOverdue(now int64, n uint32) {
 // expire ends at most limit admissions whose deadlines have passed. Outdated deadlines do not count
 // against limit, because a replica restored from a snapshot has none.
 func (r *Room) expire(now int64, limit int) {
-	for limit > 0 && r.active.dueBy(now) {
-		next := r.active.deadlines.popFirst()
-		if a := r.active.get(next.ticket); a != nil && a.deadline == next.at {
-			r.endOverdue(now, next.ticket)
-			limit--
+	for ; limit > 0; limit-- {
+		a := r.active.firstOverdue(now)
+		if a == nil || a.offer.Pending && r.rooms.worked >= offerWork {
+			return
 		}
+		if a.offer.Pending {
+			r.rooms.worked += releaseWork
+		}
+		r.endOverdue(now, r.active.deadlines.popFirst().ticket)
 	}
 }

@@ -45,6 +45,7 @@ func everyCommand() []Envelope {
 	ruled.Plan, ruled.Rules = [32]byte{1}, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
+	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005, Request: waitroom.PackedRequest{1, 2, 9: 3}}
 	footprint := directory.EventFootprint{ID: "a:1", Placement: [16]byte{1}, Footprint: directory.Footprint{
 		Version: 2, Seats: 3, Settings: 4, Charts: []directory.ChartUse{{ChartID: "a", Sum: [32]byte{5}, Plan: [32]byte{6}, Changed: true}}, Archived: true,
 	}}
@@ -198,6 +199,16 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.RemoveStaff{ID: "stf_a"}},
 		{Cmd: &directory.PutStaffLink{Session: directory.Session{ID: "ses_a", Name: "ada", Role: "door", Venues: []string{"o2"}, Subject: "stf_a", Link: true, Expires: 1}, Revision: 2}},
 		{Cmd: &directory.PutErasure{ID: [16]byte{1}, Kind: directory.OfEmail, Subject: [16]byte{2}, Guest: [32]byte{3}, Venues: directory.Scope{"a"}, Until: []int64{4}}},
+		{Cmd: &waitroom.AllowRequests{Room: 1, Names: waitroom.Names{Categories: []uint64{2, 1 << 63}, Types: []uint64{3}}}},
+		{Cmd: &waitroom.SetRequest{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Request: asking.Request}},
+		{Cmd: &waitroom.SetContact{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Contact: waitroom.Contact{Holder: "ada", Email: "a@example.org", Language: "de"}}},
+		{Cmd: &waitroom.OpenChannel{Event: 1, Channel: "fans"}},
+		{Cmd: &waitroom.Join{Room: 1, Requests: true, Entrants: []waitroom.Entrant{asking, {ID: [16]byte{6}}}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Requests: true, Guests: []waitroom.Guest{{Entrant: asking, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &group.Accept{Event: 1, Hold: 2, Holder: []byte("ada")}},
+		{Cmd: &group.IndexHolders{Room: 1}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), ByLine: true}},
+		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 1}}}},
 	}
 }
 
@@ -417,6 +428,20 @@ func TestLongestInvitedJoins(t *testing.T) {
 	invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: "one more"})
 	if fits(&invites) {
 		t.Error("too many invitations fit")
+	}
+}
+
+func TestLimitsOfRequests(t *testing.T) {
+	for more := range 2 {
+		lists := []inventory.OfferList{{Prices: make([]int64, inventory.MaxOfferPrices)}, {Prices: make([]int64, more)}}
+		for _, c := range []Command{
+			&waitroom.Join{Requests: true, Entrants: make([]waitroom.Entrant, waitroom.MaxJoinRequests+more)},
+			&boxoffice.LimitHolds{Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{Lists: lists}}},
+		} {
+			if _, err := readEntry(entryOf(Envelope{Cmd: c})); fits(&Envelope{Cmd: c}) != (more == 0) || (err == nil) != (more == 0) {
+				t.Errorf("%T with %d above its limit: %v", c, more, err)
+			}
+		}
 	}
 }
 

@@ -65,6 +65,17 @@ var encodings = []struct {
 	{&ChangeEvent{Limits: inventory.HoldLimits{Life: 1, BuyerSeats: 2}, DropOverrides: true, Vouchers: []Voucher{{Code: "A"}}}, strings.Repeat("00", 58) + "0102" + "01" + "01020000000141"},
 	{&ChangeEvent{Limits: inventory.HoldLimits{Types: &inventory.TypeLimits{{Name: "e", From: 1, Until: 2, Tickets: 3}}}}, strings.Repeat("00", 62) + "010165020403"},
 	{&LimitHolds{Limits: inventory.HoldLimits{Types: &inventory.TypeLimits{{Name: "e", Tickets: 3}}}}, "00000000" + "010165000003"},
+	{&LimitHolds{Limits: inventory.HoldLimits{
+		Presales: &[]inventory.Presale{{Channel: "c", From: 1, Until: 2, AllSeats: true}},
+		Offers: &inventory.OfferRules{
+			HoldSeconds: 3, Min: 4, Max: 5, Hidden: true, Paired: true, Categories: []inventory.NamedCategory{{Name: 6, Number: 7}}, Types: []string{"t"},
+			Lists: []inventory.OfferList{{Channel: 8, Hidden: 9, Prices: []int64{10}}},
+		},
+	}}, "0000000000" + "010163020401" + "010304050101" + "010607" + "010174" + "0108090114"},
+	{&ChangeEvent{Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 3}}}, strings.Repeat("00", 64) + "0103"},
+	{&ChangeChart{Offers: &inventory.OfferRules{HoldSeconds: 3}}, strings.Repeat("00", 169) + "0103"},
+	{&ChangeHold{ByLine: true}, strings.Repeat("00", 86) + "01"},
+	{&JoinWaitlist{Wish: Wish{Fallbacks: [3]uint32{1, 2, 3}, Among: 4}, MaxPrice: new(int64(5))}, strings.Repeat("00", 76) + "01020304010a"},
 	{&ChangeTickets{Tax: "[]"}, strings.Repeat("00", 72) + "025b5d"},
 	{&ChangeHold{Terms: EventTerms{HoldTerms: HoldTerms{Counter: &CounterSale{}}}}, strings.Repeat("00", 85) + "01"},
 	{&SetPartyTerms{Terms: Terms{Events: []EventTerms{{HoldTerms: HoldTerms{Counter: &CounterSale{Waived: []string{"f"}}}}}}}, strings.Repeat("00", 50) + "01" + strings.Repeat("00", 13) + "01010166"},

@@ -25,6 +25,7 @@ type Office struct {
 	changed []uint32 // events whose settings changed since TakeChanged
 	taken   uint64   // how many TakeChanged has returned
 	worked  int      // work spent on waiting lists since BeginEntry, see entryWork
+	swept   int      // what BeforeQueueOffers has ended or forgotten since BeginEntry
 	scratch inventory.Scratch
 }
 

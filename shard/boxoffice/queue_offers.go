@@ -1,15 +1,33 @@
 package boxoffice
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ErrTooExpensive means that every category of a QueueOffer costs more than its MaxPrice. No command returns it.
-var ErrTooExpensive = errors.New("usher: the wanted categories cost more than the maximum price")
+// lotsInWork is how many lots an offer scans per unit of entryWork, in all its passes.
+const lotsInWork = 64
+
+// BeforeQueueOffers ends the expired holds of some events, and serves their waiting lists, as far as the budgets of the log entry allow.
+// It reports whether that is complete. If not, a call in the next entry gets further.
+func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
+	o.After(now) // the command may have sold seats, which count against the caps of ticket types
+	for _, event := range events {
+		if o.seats.Archived(event) || o.seats.Event(event).SaleOver(now) {
+			continue
+		}
+		if o.swept += o.seats.Sweep(now, event, shard.ExpireLimit-o.swept); o.swept >= shard.ExpireLimit {
+			return false
+		}
+	}
+	offering := func(event uint32) bool { return o.BeforeClaim(now, event) != nil }
+	if slices.ContainsFunc(events, offering) && o.worked < entryWork {
+		o.continueRounds(now) // the leader proposes a Step only after many entries for the rooms
+	}
+	return !slices.ContainsFunc(events, offering)
+}
 
 // QueueOffer is an offer for the request of a buyer whom a waiting room admits. It finds its seats as the waiting list does.
 type QueueOffer struct {
@@ -23,20 +41,21 @@ type QueueOffer struct {
 	TTL        int64 // ms
 
 	// The results.
-	Hold      uint32
-	TypesLost bool // as in Party
-	Work      int  // in the unit of entryWork
+	Hold         uint32
+	TypesLost    bool // as in Party
+	TooExpensive bool // there is no hold because every category costs more than MaxPrice
+	Work         int  // in the unit of entryWork
 }
 
-// OfferToQueue makes a hold with inventory.HoldPending. The errors are those of a claim, and ErrTooExpensive.
+// OfferToQueue makes a hold with inventory.HoldPending. The errors are those of a claim.
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	e := o.seats.Event(q.Event)
 	if o.refuseTypes(now, q.Event, q.Types, nil, true, new(inventory.Outcome)) != nil {
 		q.Types, q.TypesLost = o.availableTypes(now, q.Event, q.Types), true
 	}
 	wish, ok := q.Wish(e.HoldLimits().Offers, e.Plan().Categories())
-	if !ok {
-		return ErrTooExpensive
+	if q.TooExpensive = !ok; !ok {
+		return inventory.ErrSeatsUnavailable
 	}
 	key, byLine := e.KeyOf(q.Channel), q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -46,7 +65,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 			Items: []inventory.Item{it}, Admitted: true, Buyer: true, ByLine: byLine, Holder: q.Holder, TTL: offerTTL(now, e, q.TTL),
 		}, out)
 	})
-	if err != nil {
+	if q.Work += e.LotCount() / lotsInWork; err != nil {
 		return err
 	}
 	o.seats.Own(q.Event).MarkPending(q.Hold)

@@ -81,7 +81,7 @@ func (w *waitlist) setRound(gen uint64, r round) {
 func (w *waitlist) interrupted() bool { return w.round().State == roundInterrupted }
 
 // BeginEntry must be called before the first command of each log entry.
-func (o *Office) BeginEntry() { o.worked = 0 }
+func (o *Office) BeginEntry() { o.worked, o.swept = 0, 0 }
 
 // isolated reports whether the group follows the rules of shard.IsolationVersion.
 func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVersion }

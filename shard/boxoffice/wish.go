@@ -102,12 +102,13 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 // items returns the claims that would meet the criteria, the best one first. For each category these are its seats, then places in
 // its first area with enough of them. It leaves out what cannot succeed.
 func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []inventory.Item) {
+	places := e.PlacesByArea(reach)
 	for _, choice := range w.choices() {
 		if e.SeatsIn(reach) >= w.Quantity {
 			items = append(items, inventory.Item{Event: e.No(), Best: w.bestIn(choice)})
 		}
 		for i := 0; i < e.Areas() && w.Accessible+w.Companion == 0; i++ {
-			if w.accepts(choice, uint32(e.Plan().Areas()[i].Category)+1) && e.PlacesIn(uint32(i), reach) >= w.Quantity {
+			if places[i] >= w.Quantity && w.accepts(choice, uint32(e.Plan().Areas()[i].Category)+1) {
 				items = append(items, inventory.Item{Event: e.No(), Seats: []uint32{inventory.AreaCode(uint32(i), w.Quantity)}})
 				break
 			}
@@ -161,6 +162,9 @@ func (w *Wish) work(e *inventory.Event, it *inventory.Item) int {
 	search := 0
 	if it.Best != nil {
 		search = 1 + int(e.Seats())/seatsInWork
+		if w.Among != 0 {
+			search += e.Plan().CategoryWords() / talliedInWork
+		}
 	}
 	if w.Apart {
 		search *= 2 + int(w.Quantity)/piecesInSearch

@@ -18,7 +18,7 @@ type Result struct {
 // Applies reports whether a shard group can apply c.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *Erase, *Filler:
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *IndexHolders, *Erase, *Filler:
 		return true
 	}
 	return false
@@ -68,6 +68,9 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	case *Accept:
 		out.Reset(now)
 		out.Err = g.accept(now, c, &out.Result)
+	case *IndexHolders:
+		out.Reset(now)
+		out.More = g.indexHolders(c.Room, holdersInStep)
 	case *Erase:
 		g.erase(now, c, &out.Result)
 	case *Filler:

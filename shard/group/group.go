@@ -7,6 +7,7 @@
 package group
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/usherhq/usher/shard"
@@ -71,7 +72,7 @@ func (g *Group) Check() error {
 	if err := g.Office.Check(); err != nil {
 		return err
 	}
-	return g.checkEvents()
+	return cmp.Or(g.checkEvents(), g.checkOffers())
 }
 
 // checkEvents returns an error if a room belongs to an event that the group does not have.

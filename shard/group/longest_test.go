@@ -14,6 +14,12 @@ import (
 // TestLongestCommandDoesNotGrow runs jobs at two sizes, and compares what their longest commands do.
 func TestLongestCommandDoesNotGrow(t *testing.T) {
 	offers := func(r *run) int64 { return int64(r.State.Event(0).LastHold()) }
+	changes := func(r *run) (n int64) {
+		for event := range uint32(r.State.Events()) {
+			n += int64(r.State.Event(event).Version())
+		}
+		return n
+	}
 	for _, c := range []struct {
 		job   string
 		n     int
@@ -23,7 +29,10 @@ func TestLongestCommandDoesNotGrow(t *testing.T) {
 		{"waitlist/many_criteria", 10_000, allocations},
 		{"resale/repeated", 3_000, allocatedBytes},
 		{"block/with_reasons", 20_000, allocatedBytes},
-		{"expiry/single_seats", 2_000, func(r *run) int64 { return int64(r.State.Event(0).Version()) }},
+		{"expiry/single_seats", 2_000, changes},
+		{"requests/usual", 20_000, offers},
+		{"requests/lapses", 40_000, changes},
+		{"requests/after_outage", 4_000, changes},
 	} {
 		t.Run(c.job, func(t *testing.T) {
 			small, large := measure(t, jobs[c.job], c.n, c.meter), measure(t, jobs[c.job], 10*c.n, c.meter)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 
@@ -25,33 +26,6 @@ func PendingHolder(entrant [16]byte) []byte {
 	return hex.AppendEncode([]byte(pendingPrefix), entrant[:])
 }
 
-// seatsByEntrant returns the seats and places of an event's holders by their ids in its waiting rooms, including pending offers.
-func seatsByEntrant(e *inventory.Event, key waitroom.EntrantKey) map[[16]byte]uint32 {
-	return e.CountByHash(func(holder []byte) (id [16]byte) {
-		if digits, ok := bytes.CutPrefix(holder, []byte(pendingPrefix)); ok && len(digits) == 2*len(id) {
-			if _, err := hex.Decode(id[:], digits); err == nil {
-				return id
-			}
-		}
-		return waitroom.HashHolder(&key, holder)
-	})
-}
-
-// prepareOffers builds the indexes for offers after a restore, so that no command has to.
-func (g *Group) prepareOffers() {
-	for no := range uint32(g.Rooms.Len()) {
-		if _, archived := g.Rooms.Archived(no); archived {
-			continue
-		}
-		info := g.Rooms.Room(no).Info(g.Now())
-		for _, event := range info.Events {
-			if info.TakesRequests && !(seatsView{g.State}).Over(event, g.Now()) {
-				seatsByEntrant(g.State.Event(event), waitroom.NewEntrantKey(info.Secret))
-			}
-		}
-	}
-}
-
 // seller implements waitroom.Seller.
 type seller struct {
 	seatsView
@@ -66,23 +40,23 @@ func (s seller) Supply(event uint32, channel string, now int64) waitroom.Supply 
 }
 
 func (s seller) BeforeOffers(now int64, events []uint32) bool {
-	s.office.After(now) // the command may have sold seats, which count against the caps of ticket types
-	for _, event := range events {
-		if !s.Over(event, now) {
-			s.state.EndExpired(now, event)
-		}
-	}
-	return !slices.ContainsFunc(events, func(event uint32) bool { return s.office.BeforeClaim(now, event) != nil })
+	return s.office.BeforeQueueOffers(now, events)
 }
 
-// eventWork is the cost of preparing an offer at one event, in the unit of boxoffice.QueueOffer.Work.
-const eventWork = 4
+// The costs of preparing an offer at one event, in the unit of boxoffice.QueueOffer.Work.
+const (
+	eventWork = 4
+	typesWork = 12 // of looking up a request's ticket types and their prices
+)
 
 func (s seller) Offer(now int64, t *waitroom.Turn) (o waitroom.Offer, work int) {
 	o.Miss = waitroom.MissNotOnSale
 	for _, event := range t.Events {
 		q := boxoffice.QueueOffer{Event: event, Channel: t.Channel, Holder: PendingHolder(t.Entrant), TTL: t.TTL}
 		miss := s.offerAt(now, t, &q)
+		if t.Request.Types[0].Count > 0 {
+			work += typesWork
+		}
 		if work += eventWork + q.Work; miss == 0 {
 			return waitroom.Offer{Event: event, Hold: q.Hold, Pending: true, TypesLost: q.TypesLost}, work
 		}
@@ -106,7 +80,7 @@ func (s seller) offerAt(now int64, t *waitroom.Turn, q *boxoffice.QueueOffer) wa
 	switch err := s.office.OfferToQueue(now, q); {
 	case err == nil:
 		return 0
-	case err == boxoffice.ErrTooExpensive:
+	case q.TooExpensive:
 		return waitroom.MissPrice
 	case errors.Is(err, inventory.ErrLimitExceeded):
 		return waitroom.MissLimit
@@ -122,7 +96,7 @@ func withinLimits(e *inventory.Event, rules *inventory.OfferRules, t *waitroom.T
 	if t.MaxSeats > 0 {
 		limit = min(limit, t.MaxSeats)
 	}
-	return limit == 0 || seatsByEntrant(e, *t.Key)[t.Entrant]+quantity <= limit
+	return limit == 0 || e.SeatsByHash(entrantOf(*t.Key), t.Entrant)+quantity <= limit
 }
 
 // setCriteria converts a request to the numbers and names of one event. It returns false if the event has none of its categories.
@@ -159,7 +133,9 @@ func (s seller) EndOffer(now int64, o waitroom.Offer) {
 }
 
 func (s seller) Announce(now int64, event, about uint32) {
-	s.state.Notify(now, event, inventory.NewsAdmitted, about)
+	if !s.Over(event, now) { // a contact can come after the event of its offer was cancelled or deleted
+		s.state.Notify(now, event, inventory.NewsAdmitted, about)
+	}
 }
 
 // Accept gives a hold that a waiting room has offered to its holder, and begins the holder's session. It is idempotent.
@@ -224,4 +200,36 @@ func (g *Group) acceptWithClaim(now int64, e *Envelope, o waitroom.Offer) {
 	if g.accept(now, &c, new(shard.Result)) != nil && !(seatsView{g.State}).Held(o.Event, o.Hold) {
 		g.Rooms.SettleOffer(e.Admission, 0, 0) // so that the leader can reject its later claims from memory
 	}
+}
+
+// checkOffers verifies that each pending hold is the pending offer of one admission, which will end it, and that no other hold is. An
+// offer stays pending if its hold is released or expires.
+func (g *Group) checkOffers() (err error) {
+	offered := make(map[[2]uint32]bool)
+	for no := range uint32(g.Rooms.Len()) {
+		if _, archived := g.Rooms.Archived(no); archived {
+			continue
+		}
+		g.Rooms.Room(no).EachAdmission(func(ticket uint32, _ int64, _ bool) {
+			o, pending := g.Rooms.PendingOffer(waitroom.Pass{Room: no, Ticket: ticket})
+			hold := [2]uint32{o.Event, o.Hold}
+			if int(o.Event) >= g.State.Events() || offered[hold] {
+				err = fmt.Errorf("ticket %d of room %d has the offer %+v", ticket, no, o)
+			} else if pending {
+				offered[hold] = true
+			}
+		})
+	}
+	for event := range uint32(g.State.Events()) {
+		if g.State.Archived(event) {
+			continue
+		}
+		e := g.State.Event(event)
+		for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {
+			if h, _ := e.Hold(n); h.Pending() != offered[[2]uint32{event, n}] {
+				return fmt.Errorf("hold %d of event %d is pending either there (%t) or in a waiting room, but not in both", n, event, h.Pending())
+			}
+		}
+	}
+	return err
 }

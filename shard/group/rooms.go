@@ -56,7 +56,10 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 		}
 		out.Event = open.Event
 		g.Rooms.ReuseNight(now, open, g.State.Deleted)
-		defer g.followPresales(now, open.Event)
+		defer g.followEvent(now, open.Event)
+	}
+	if _, ok := c.(*waitroom.Admit); ok && g.State.Version() >= shard.RequestsVersion {
+		g.Rooms.DropOutdated(now, true)
 	}
 	r := g.Rooms.Apply(now, c)
 	out.Err, out.Number, out.Count, out.More, out.Expires, out.Joined = r.Err, r.Room, r.Count, r.More, r.Expires, r.Joined
@@ -111,15 +114,19 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
 		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))
 	}
-	g.followPresales(now, change.Event)
+	g.followEvent(now, change.Event)
 }
 
-// followPresales gives each presale of an event its room, so that the draw's commitment is public before anybody joins.
-func (g *Group) followPresales(now int64, event uint32) {
+// followEvent updates the rooms of a new or changed event. Each presale gets its room at once, so that
+// the draw's commitment is public before anybody joins.
+func (g *Group) followEvent(now int64, event uint32) {
 	for _, p := range g.State.Event(event).Presales() {
 		g.Rooms.Apply(now, &waitroom.OpenChannel{Event: event, Channel: p.Channel}) // if it fails, the first join reports why
 	}
 	g.Rooms.FollowChannels(now, event)
+	for _, no := range g.Rooms.Family(event) {
+		g.keepIndexed(no)
+	}
 }
 
 // changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
@@ -164,7 +171,7 @@ func (g *Group) enter(now int64, e *Envelope, out *shard.Result) bool {
 			return false
 		}
 	}
-	if o, pending := g.Rooms.PendingOffer(e.Admission); pending {
+	if o, pending := g.Rooms.PendingOffer(e.Admission); pending && e.ClaimedItems() > 0 { // otherwise the session was not checked
 		g.acceptWithClaim(now, e, o)
 	}
 	return true

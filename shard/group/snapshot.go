@@ -2,6 +2,7 @@ package group
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -71,10 +72,12 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	}
 	next := join(s, rooms, office)
 	next.revoked = revoked
-	if err := next.checkEvents(); err != nil {
+	if err := cmp.Or(next.checkEvents(), next.checkOffers()); err != nil {
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
-	next.prepareOffers()
+	for no := range uint32(rooms.Len()) {
+		next.keepIndexed(no)
+	}
 	*g = next
 	return nil
 }

@@ -246,6 +246,23 @@ func (e *Event) PlacesIn(no uint32, r Reach) (places uint32) {
 	return places
 }
 
+// PlacesByArea is PlacesIn for all areas, with one pass over the lots. Read-only.
+func (e *Event) PlacesByArea(r Reach) []uint32 {
+	places := make([]uint32, len(e.areas))
+	for i := 0; !r.Only && i < len(places); i++ {
+		places[i] = e.areas[i].free()
+	}
+	for i := 0; r.Channel != 0 && i < len(e.lots.list); i++ {
+		if lot := &e.lots.list[i]; lot.Channel == e.channels[r.Channel-1].name {
+			places[lot.Area] += lot.Free
+		}
+	}
+	return places
+}
+
+// LotCount returns the number of lots in all areas.
+func (e *Event) LotCount() int { return len(e.lots.list) }
+
 // channelPlaces returns the free places that an area keeps for a channel.
 func (e *Event) channelPlaces(no uint32, channel uint8) uint32 {
 	if c := &e.channels[channel-1]; !c.ended() {

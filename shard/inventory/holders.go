@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"bytes"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard/table"
@@ -15,9 +16,10 @@ type holderCounts struct {
 	text  []byte        // their ids. A string for each would cost an allocation, and work in every garbage collection
 	gaps  int           // bytes of text that belong to nobody
 
-	// The same counts by a hash of the holder; nil until CountByHash is called.
+	// The counts of list[:hashed] by a hash of the holder; nil until HashHolders is called.
 	byHash map[[16]byte]uint32
 	hash   func(holder []byte) [16]byte
+	hashed uint32
 }
 
 type holderCount struct {
@@ -48,20 +50,27 @@ func (h *holderCounts) add(holder []byte, n int) {
 	if n == 0 {
 		return
 	}
-	if h.byHash != nil {
-		id := h.hash(holder)
-		if h.byHash[id] += uint32(n); h.byHash[id] == 0 {
-			delete(h.byHash, id)
-		}
-	}
 	hash := hashHolder(holder)
 	s := h.find(holder, hash)
+	if s == nil && h.byHash != nil && int(h.hashed) == len(h.list) {
+		h.hashed++
+		h.addHashed(holder, uint32(n))
+	} else if s != nil && s.record < h.hashed {
+		h.addHashed(holder, uint32(n))
+	}
 	if s == nil {
 		h.index.add(hash, uint32(len(h.list)))
 		h.list = table.Append(h.list, holderCount{len(h.text), uint32(len(holder)), uint32(n)})
 		h.text = table.Append(h.text, holder...)
 	} else if h.list[s.record].seats += uint32(n); h.list[s.record].seats == 0 {
 		h.remove(s.record)
+	}
+}
+
+func (h *holderCounts) addHashed(holder []byte, n uint32) {
+	id := h.hash(holder)
+	if h.byHash[id] += n; h.byHash[id] == 0 {
+		delete(h.byHash, id)
 	}
 }
 
@@ -73,7 +82,10 @@ func (h *holderCounts) remove(i uint32) {
 		h.index.find(hashHolder(h.holder(h.list[last])), func(record uint32) bool { return record == last }).record = i
 	}
 	h.list[i] = h.list[last]
-	h.list = h.list[:last]
+	if i < h.hashed && h.hashed <= last {
+		h.addHashed(h.holder(h.list[i]), h.list[i].seats)
+	}
+	h.list, h.hashed = h.list[:last], min(h.hashed, last)
 	clear(gone) // the holder may have been erased
 	if h.gaps += len(gone); h.gaps > len(h.text)/2 {
 		h.closeGaps()
@@ -106,20 +118,26 @@ func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 // HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
 func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
 
-// CountByHash returns HolderSeats for all holders, by their hashes. The first call takes about 0.3 µs for each holder, and from then on
-// the event keeps the counts up to date. So it counts as a write, and hash must always be the same. Callers must not change the result.
-func (e *Event) CountByHash(hash func(holder []byte) [16]byte) map[[16]byte]uint32 {
+// HashHolders prepares SeatsByHash for up to limit more holders, at about 0.6 µs each, and returns for how many. Once it has had all, the
+// event keeps the counts up to date. So it counts as a write, and hash must always be the same.
+func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done int) {
 	h := e.holders
 	if h == nil {
-		return nil
+		return 0
 	}
 	if h.byHash == nil {
-		h.byHash, h.hash = make(map[[16]byte]uint32, len(h.list)), hash
-		for _, c := range h.list {
-			h.byHash[hash(h.holder(c))] += c.seats
-		}
+		h.byHash, h.hash = make(map[[16]byte]uint32), hash
 	}
-	return h.byHash
+	for ; done < limit && int(h.hashed) < len(h.list); done, h.hashed = done+1, h.hashed+1 {
+		h.addHashed(h.holder(h.list[h.hashed]), h.list[h.hashed].seats)
+	}
+	return done
+}
+
+// SeatsByHash adds up HolderSeats for the holders whose hash is id. It first completes HashHolders. The event must have Rules.PerHolder.
+func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
+	e.HashHolders(hash, math.MaxInt)
+	return e.holders.byHash[id]
 }
 
 // countHolders recounts the seats and places of each holder from the holds and bookings; nil if there is no limit.

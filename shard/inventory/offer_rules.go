@@ -70,10 +70,12 @@ func ListOfferRules(f *fields.Fields, rules **OfferRules) {
 		f.U32(&c.Number)
 	})
 	fields.List(f, &r.Types, MaxOfferTypes, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
+	prices := 0
 	fields.List(f, &r.Lists, 1+MaxChannels, func(f *fields.Fields, l *OfferList) {
 		f.U64(&l.Channel)
 		f.U32(&l.Hidden)
-		fields.List(f, &l.Prices, MaxOfferPrices, (*fields.Fields).I64)
+		fields.List(f, &l.Prices, max(MaxOfferPrices-prices, 0), (*fields.Fields).I64)
+		prices += len(l.Prices)
 	})
 }
 
@@ -143,7 +145,11 @@ func (e *Event) Accept(now int64, n uint32, t *Terms, out *Outcome) error {
 	e.SetHoldHolder(n, t.Holder)
 	e.setFlag(n, HoldPending, false)
 	if r := e.limits.Offers; r != nil {
-		e.SetExpiry(n, max(h.Expires, min(now+1000*int64(r.HoldSeconds), e.limits.HoldLife().End(h.HeldAt, false))))
+		until := now + 1000*int64(r.HoldSeconds)
+		if !IsLong(h.Expires - h.HeldAt) { // a ballot's offer may be older than any Life
+			until = min(until, e.limits.HoldLife().End(h.HeldAt, false))
+		}
+		e.SetExpiry(n, max(h.Expires, until))
 	}
 	return nil
 }

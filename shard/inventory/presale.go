@@ -75,8 +75,8 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 		return ChannelSale{Over: true, OpensAt: never, ChangesAt: never}
 	}
 	p, own := e.presaleOf(no), e.allottedTo(no)
-	for _, lot := range e.lots.list {
-		if lot.Channel == channel && !lot.Ended {
+	for i := 0; own.free == 0 && i < len(e.lots.list); i++ {
+		if lot := &e.lots.list[i]; lot.Channel == channel && !lot.Ended {
 			own.all, own.free = own.all+lot.Free+lot.Taken, own.free+lot.Free
 		}
 	}
@@ -129,8 +129,8 @@ func (e *Event) recountAllotted() *[MaxChannels + 1]allotment {
 // LeftByCategory returns the free seats and places within a reach, by category from 0. The event must have a plan. Read-only.
 func (e *Event) LeftByCategory(r Reach) []uint32 {
 	left := e.plan.CountByCategory(e.FreeIn(nil, r))
-	for i, a := range e.plan.Areas() {
-		left[a.Category] += e.PlacesIn(uint32(i), r)
+	for i, places := range e.PlacesByArea(r) {
+		left[e.plan.Areas()[i].Category] += places
 	}
 	return left
 }
