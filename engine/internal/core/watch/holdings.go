@@ -15,6 +15,7 @@ import (
 //
 //   - for all new holders together, one scan of the event's active holds and its bookings;
 //   - the holds, bookings and parties that are new since the last poll, and the bookings that the feed has had since;
+//   - the holds that a waiting room has offered, until they are accepted;
 //   - the active holds of followed holders, and their entries if the waiting list has changed.
 //
 // A holder who has nothing costs nothing. No step holds the group's lock for more than records.ScanAtOnce records.
@@ -62,6 +63,8 @@ type Tracker struct {
 	at    position // up to which new records have been scanned
 	seq   uint64   // up to which the feed has been read
 	list  uint64   // the waiting list's stamp when the entries were last compared
+
+	pending []uint32 // ascending: the scanned holds that get their holder only when they are accepted
 }
 
 // Follow makes the next poll report a holder, and later ones report changes. holder must be canonical.
@@ -118,7 +121,7 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 		*t = Tracker{} // or the next poll would read all that has happened meanwhile
 		return nil, nil
 	}
-	for _, step := range []func(context.Context, *catalog.Event) error{t.begin, t.scanForNewcomers, t.scanNewRecords, t.readFeed, t.compareHolds, t.compareEntries} {
+	for _, step := range []func(context.Context, *catalog.Event) error{t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries} {
 		if err := step(ctx, ref); err != nil {
 			return nil, err
 		}

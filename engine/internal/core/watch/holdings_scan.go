@@ -75,10 +75,10 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 			at.hold = ev.LastHold()
 			break
 		}
-		h, _ := ev.Hold(at.hold)
-		if f := among[string(h.Holder())]; f != nil {
-			f.holds, _ = f.add(f.holds, at.hold)
-			t.dirty[f] = struct{}{}
+		if h, _ := ev.Hold(at.hold); !h.Pending() {
+			t.noteHold(among[string(h.Holder())], at.hold)
+		} else if i, found := slices.BinarySearch(t.pending, at.hold); !found {
+			t.pending = slices.Insert(t.pending, i, at.hold)
 		}
 	}
 	for ; at.booking < ev.Bookings() && budget > 0; budget-- {
@@ -92,6 +92,38 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 		}
 	}
 	return budget <= 0
+}
+
+// noteHold gives a hold to a follower, which may be nil.
+func (t *Tracker) noteHold(f *follower, n uint32) {
+	if f != nil {
+		f.holds, _ = f.add(f.holds, n)
+		t.dirty[f] = struct{}{}
+	}
+}
+
+// findAccepted gives the holds that are no longer pending to their holders.
+func (t *Tracker) findAccepted(ctx context.Context, ref *catalog.Event) error {
+	if len(t.pending) == 0 {
+		return nil
+	}
+	kept, left := t.pending[:0], t.pending
+	err := inSteps(ctx, ref, func(v txn.View) bool {
+		step := min(len(left), records.ScanAtOnce)
+		for _, n := range left[:step] {
+			switch h, ok := v.Inventory().Hold(n); {
+			case !ok || h.State() != inventory.HoldHeld:
+			case h.Pending():
+				kept = append(kept, n)
+			default:
+				t.noteHold(t.followers[string(h.Holder())], n)
+			}
+		}
+		left = left[step:]
+		return len(left) > 0
+	})
+	t.pending = append(kept, left...)
+	return err
 }
 
 // noteBooking gives a booking to its holder, if that is among the followers. The record of an extra payment is no booking.
