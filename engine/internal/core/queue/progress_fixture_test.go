@@ -26,11 +26,27 @@ type sale struct {
 	soldOut, over [saleNights]bool
 	joined        uint32
 	last          Report
+	asking        bool // four in five who join have a request
 }
 
 func (s *sale) Left(e uint32, _ int64) bool { return !s.soldOut[e] && !s.over[e] }
 func (s *sale) Over(e uint32, _ int64) bool { return s.over[e] }
 func (s *sale) Held(_, _ uint32) bool       { return false }
+
+// noSeats is a seller that finds nothing for any request.
+type noSeats struct{ waitroom.Seller }
+
+func (noSeats) BeforeOffers(int64, []uint32) bool { return true }
+
+func (noSeats) Offer(int64, *waitroom.Turn) (waitroom.Offer, int) {
+	return waitroom.Offer{Miss: waitroom.MissSeats}, 0
+}
+
+func (s *sale) takeRequests() {
+	s.asking = true
+	s.rooms.SetSeller(noSeats{})
+	orPanic(0, s.rooms.Apply(s.now, &waitroom.AllowRequests{}).Err)
+}
 
 func orPanic[T any](v T, err error) T {
 	if err != nil {
@@ -59,6 +75,9 @@ func (s *sale) join(people int, choosy bool) {
 	for i := range list {
 		s.joined++
 		e := &list[i]
+		if s.asking {
+			e.Request = (&waitroom.Request{Quantity: uint8(s.joined % 5)}).Pack()
+		}
 		binary.LittleEndian.PutUint64(e.ID[:], s.rng.Uint64())
 		binary.LittleEndian.PutUint64(e.ID[8:], s.rng.Uint64())
 		if e.Lane = uint8(s.rng.IntN(len(s.tiers))); choosy {

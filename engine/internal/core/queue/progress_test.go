@@ -108,6 +108,7 @@ func TestProgressDuringALongDraw(t *testing.T) {
 // TestProgressVectors keeps the vectors for clients in other languages equal to what package progress computes.
 func TestProgressVectors(t *testing.T) {
 	s := newSale(1, 300, waitroom.Tier{Name: "gold", General: 3, Lane: 1}, waitroom.Tier{Name: "vip", General: 2, Lane: 3})
+	s.takeRequests()
 	var vectors [][]byte
 	note := func(name string) {
 		s.compare(t)
@@ -158,6 +159,7 @@ func (s *sale) vector(name string) []byte {
 		c := map[string]any{
 			"drawn_place": k.Drawn, "events": k.Events, "position": d.Position(k), "eta_seconds": d.ETA(k), "passed": d.Passed(k),
 			"near": d.IsNear(k), "event_id": night.EventID, "nothing_left": night.NothingLeft, "sale_over": night.SaleOver,
+			"requested_ahead": d.RequestedAhead(k),
 		}
 		if k.Tier != "" {
 			c["tier"] = k.Tier
