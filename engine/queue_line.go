@@ -87,6 +87,9 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 	return state, int(at)
 }
 
+// Stamp changes when Place.Request or Place.HasEmail of ticket n does. It takes constant time.
+func (v *LineView) Stamp(n uint32) uint64 { return v.room.Stamp(n) }
+
 // LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 	e := instanceOf(eng)

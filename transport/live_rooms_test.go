@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/testutil"
 )
 
 // withRoom gives the test event a waiting room that admits one holder at a time.
@@ -84,8 +86,14 @@ func TestATicketIsFollowed(t *testing.T) {
 // TestAPlaceIsToldInFull checks what a place in a series has besides its position.
 func TestAPlaceIsToldInFull(t *testing.T) {
 	h := newServer(t, withRoom, withFaults)
-	h.editPlaces(func(p *engine.Place) { p.Events, p.Tier, p.SaleOver = []string{testEventID}, "gold", true })
-	h.dial(live.ProtocolJSON).follow(1, "ticket", h.queueUp(1)[0]).count("events", 1).field("tier", "gold").field("sale_over", true)
+	request := testutil.Filled[*engine.SeatRequest]()
+	request.MaxPrice.Currency = "EUR"
+	h.editPlaces(func(p *engine.Place) {
+		p.Events, p.Tier, p.SaleOver = []string{testEventID}, "gold", true
+		p.Request, p.NoHold, p.TypesDropped = request, engine.NoHoldSeats, true
+	})
+	h.dial(live.ProtocolJSON).follow(1, "ticket", h.queueUp(1)[0]).count("events", 1).has(string(must(json.Marshal(request)))).
+		fields(fields{"tier": "gold", "sale_over": true, "no_hold_reason": "no_seats", "types_dropped": true})
 }
 
 // TestOnlyTheTicketsFollowerGetsItsToken checks that the other clients in a waiting room are sent only frames about their

@@ -26,8 +26,20 @@ func (r *Room) noteChange(n uint32) {
 	c.list = append(c.list, ticketChange{r.version, n})
 }
 
-// ChangedSince returns the tickets whose state, wanted events or admission token have changed since a version of the room, perhaps
-// with repeats. Joining and getting a place in the draw do not count. ok is false if the version is too old.
+// Stamp changes when the request of ticket n changes, or it gets or loses a Contact. It is 0 without both, and for an unknown ticket.
+func (r *Room) Stamp(n uint32) uint64 {
+	if !r.hasTicket(n) {
+		return 0
+	}
+	request := r.request(n)
+	if r.Contact(n) != nil {
+		return ^requestSum(n, &request)
+	}
+	return requestSum(n, &request)
+}
+
+// ChangedSince returns the tickets whose state, wanted events, Stamp, offer or admission token have changed since a version of the room,
+// perhaps with repeats. Joining and getting a place in the draw do not count. ok is false if the version is too old.
 func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
 	if version < r.changes.floor {
 		return nil, false

@@ -375,7 +375,7 @@ components:
       examples: [{name: holder, payload: {id: 7, subscribe: {event_id: 'metalist:2030-05-01:19:30', topic: holder, holder_id: ada}}}]
     subscribeHold:
       title: Subscribe to a hold
-      summary: 'The server responds with a `hold` frame, and sends another whenever the `status`, `expires_at` or `payment` changes, even after the hold has ended.'
+      summary: 'The server responds with a `hold` frame, and sends another whenever the `status`, `expires_at` or `payment` changes, even after the hold has ended. With a buyer''s token, subscribing accepts a hold that a waiting room has made for them.'
       payload:
         type: object
         additionalProperties: false
@@ -731,7 +731,7 @@ components:
       description: |
         | change | is sent |
         |---|---|
-        | a state change, an admission, a pause or resumption, a milestone | within a second |
+        | a state change, an admission, a pause or resumption, a milestone, a changed `request` or `hold_id` | within a second |
         | a new position | on every change for the first 100; every second up to 1,000; every 5 s up to 10,000; every 15 s beyond |
         | a new estimate or pace | every 15 s |
 
@@ -746,7 +746,7 @@ components:
       examples: [{name: near, payload: {queue: {ticket: tick_9x2m, event_id: 'hall:2030-05-01', state: waiting, position: 100, ahead: 99, milestone: next_100, rate_per_minute: 600, entrant: 5f0c, phase: line, server_time: '2026-12-24T10:00:00Z'}}}]
     lobby:
       title: The lobby
-      summary: 'Sent at most every 2 s, and less often if more than 1,000 people follow the lobby on one server. It is a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
+      summary: 'Sent at most every 2 s, and less often if more than 1,000 people follow the lobby on one server. It is a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id` and `line_id`, and leaves their other fields unchanged.'
       payload:
         type: object
         required: [queue]
@@ -756,6 +756,7 @@ components:
             required: [event_id, state, phase, rate_per_minute, server_time]
             properties:
               event_id: {type: string}
+              line_id: {type: string, description: 'As in the places of a channel''s line. Absent for the general line.'}
               state: {type: string, const: lobby}
               phase: {type: string, enum: [before, drawing, line]}
               opens_at: {type: string, format: date-time}
@@ -768,7 +769,7 @@ components:
       examples: [{name: lobby, payload: {queue: {event_id: 'hall:2030-05-01', state: lobby, phase: before, opens_at: '2026-12-24T10:30:00Z', in_lobby: 48211, rate_per_minute: 0, server_time: '2026-12-24T10:00:00Z'}}}]
     announcement:
       title: A message to the line
-      summary: 'Sent as a single shared frame when the [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait) changes. It replaces `message` in the places of all tickets of its `event_id` that are `waiting`. The lobby gets the message in its own frame.'
+      summary: 'Sent as a single shared frame when the [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait) changes. It replaces `message` in the places of all tickets of its `event_id` and `line_id` that are `waiting`. The lobby gets the message in its own frame.'
       payload:
         type: object
         required: [announcement]
@@ -778,6 +779,7 @@ components:
             required: [event_id, message, server_time]
             properties:
               event_id: {type: string}
+              line_id: {type: string, description: 'As in the places of a channel''s line. Absent for the general line.'}
               message: {type: string, description: 'Plain text. Empty if the message was withdrawn.'}
               server_time: {type: string, format: date-time}
       examples: [{name: announcement, payload: {announcement: {event_id: 'hall:2030-05-01', message: The stalls are sold out., server_time: '2026-12-24T10:00:00Z'}}}]

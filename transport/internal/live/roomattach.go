@@ -56,6 +56,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err != nil {
 		return err
 	}
+	var stamp uint64                                                  // read before the place, so that a change in between is sent
+	_ = line.View(func(v backend.LineView) { stamp = stampOf(v, n) }) // after an error, the place may be sent twice
 	p, err := line.Place(engine.WithConsistency(ctx, engine.Local), n)
 	if err == nil && !scope.Of(ctx).Reaches(p.EventID) {
 		err = engine.ErrUnknownTicket
@@ -65,7 +67,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 	c.unsubscribe(req.key())
-	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, first: commonFactsOf(p)}
+	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, stamp: stamp, first: commonFactsOf(p)}
 	f.noteSent(p)
 	s := &sub{conn: c, id: req.id, ticket: f}
 	c.subs[req.key()] = s

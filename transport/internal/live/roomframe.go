@@ -14,6 +14,7 @@ type (
 	// lobbyBody is sent to everyone in an event's lobby. It is a place without the fields that belong to one ticket.
 	lobbyBody struct {
 		EventID       string            `json:"event_id"`
+		LineID        string            `json:"line_id,omitempty"`
 		State         engine.QueueState `json:"state"`
 		Phase         string            `json:"phase"`
 		OpensAt       *time.Time        `json:"opens_at,omitempty"`
@@ -31,6 +32,7 @@ type (
 	}
 	announcementBody struct {
 		EventID    string    `json:"event_id"`
+		LineID     string    `json:"line_id,omitempty"`
 		Message    string    `json:"message"` // empty: it was withdrawn
 		ServerTime time.Time `json:"server_time"`
 	}
@@ -62,12 +64,12 @@ func queueFrame(id *uint64, p engine.Place, milestone string) frame {
 
 func lobbyFrame(p engine.Place) frame {
 	p = response.Place(p)
-	return jsonFrame("queue", lobbyMessage{lobbyBody{p.EventID, p.State, p.Phase, p.OpensAt, p.InLobby, p.RatePerMinute,
+	return jsonFrame("queue", lobbyMessage{lobbyBody{p.EventID, p.LineID, p.State, p.Phase, p.OpensAt, p.InLobby, p.RatePerMinute,
 		p.Paused, p.PausedReason, p.Message, p.ServerTime}})
 }
 
 func announcementFrame(eventID string, p engine.Place) frame {
-	return jsonFrame("announcement", announcementMessage{announcementBody{eventID, p.Message, p.ServerTime.UTC()}})
+	return jsonFrame("announcement", announcementMessage{announcementBody{eventID, p.LineID, p.Message, p.ServerTime.UTC()}})
 }
 
 func goneFrame(f *ticketFollow) frame {

@@ -23,6 +23,15 @@ type ticketStatus struct {
 	sub      *sub
 	state    engine.QueueState
 	position int
+	stamp    uint64
+}
+
+// stampOf returns [engine.LineView.Stamp], or 0 for a view without that method.
+func stampOf(v backend.LineView, n uint32) uint64 {
+	if s, ok := v.(interface{ Stamp(n uint32) uint64 }); ok {
+		return s.Stamp(n)
+	}
+	return 0
 }
 
 // advance is one tick: it polls the waiting room and sends what has changed.
@@ -130,7 +139,7 @@ func (h *roomHub) checkNext(n int) (int, error) {
 			}
 			s := h.subs[h.next]
 			state, position := v.At(s.ticket.n)
-			h.statuses = append(h.statuses, ticketStatus{s, state, position})
+			h.statuses = append(h.statuses, ticketStatus{s, state, position, stampOf(v, s.ticket.n)})
 			h.next++
 		}
 	})
@@ -144,6 +153,9 @@ func (h *roomHub) checkNext(n int) (int, error) {
 func (h *roomHub) update(l ticketStatus) (read bool, err error) {
 	f := l.sub.ticket
 	v := f.compare(l.state, l.position, h.factsRevision(f), h.version, h.tick)
+	if l.stamp != f.stamp && l.state != engine.QueueAdmitted {
+		v = sendNow
+	}
 	switch v {
 	case nothingNew:
 		return false, nil
@@ -161,7 +173,7 @@ func (h *roomHub) update(l ticketStatus) (read bool, err error) {
 	}
 	quiet := v == maybeStarted && !f.differs(p)
 	milestone := f.noteSent(p)
-	f.tick, f.version, f.factsRevision = h.tick, h.version, h.factsRevision(f)
+	f.tick, f.version, f.factsRevision, f.stamp = h.tick, h.version, h.factsRevision(f), l.stamp
 	if !quiet {
 		h.send(l.sub, queueFrame(nil, p, milestone))
 	}

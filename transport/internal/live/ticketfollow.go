@@ -48,6 +48,8 @@ type ticketFollow struct {
 	sessionStarted bool
 	expires        time.Time
 	token          string
+	holdID         string
+	stamp          uint64      // see stampOf
 	crossedSoFar   int         // how many milestones the client has reached
 	tick           uint64      // the hub's tick of the last frame
 	version        uint64      // the waiting room's version at the last frame
@@ -61,7 +63,7 @@ type verdict uint8
 const (
 	nothingNew   verdict = iota // the client has everything
 	later                       // something is new, but not due yet
-	maybeStarted                // admitted: the session may have begun or been prolonged
+	maybeStarted                // admitted: the session may have begun or been prolonged, or its hold been replaced
 	sendNow
 )
 
@@ -122,7 +124,7 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 		}
 		f.crossedSoFar = near
 	}
-	f.eventID, f.state, f.position = p.EventID, p.State, position
+	f.eventID, f.state, f.position, f.holdID = p.EventID, p.State, position, p.HoldID
 	f.sessionStarted, f.token, f.expires = p.SessionStarted, p.AdmissionToken, time.Time{}
 	if p.ExpiresAt != nil {
 		f.expires = *p.ExpiresAt
@@ -132,7 +134,7 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 
 // differs reports whether p has something that an admitted client was not sent yet.
 func (f *ticketFollow) differs(p engine.Place) bool {
-	return p.State != f.state || p.SessionStarted != f.sessionStarted || p.AdmissionToken != f.token ||
+	return p.State != f.state || p.SessionStarted != f.sessionStarted || p.AdmissionToken != f.token || p.HoldID != f.holdID ||
 		p.ExpiresAt != nil && !p.ExpiresAt.Equal(f.expires)
 }
 

@@ -3,6 +3,8 @@ package link
 import (
 	"encoding/binary"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -110,6 +112,23 @@ func (c *Packer) Texts(v *[]string) {
 	}
 	for i := range *v {
 		c.Text(&(*v)[i])
+	}
+}
+
+// Counts writes or reads numbers by name, in the order of the names. An empty map is read as nil.
+func (c *Packer) Counts(v *map[string]int) {
+	var names []string
+	if len(*v) > 0 {
+		names = slices.Sorted(maps.Keys(*v))
+	}
+	if c.Texts(&names); c.Reading && len(names) > 0 {
+		*v = map[string]int{}
+	}
+	for _, name := range names {
+		n := (*v)[name]
+		if PackNumber(c, &n); c.Reading {
+			(*v)[name] = n
+		}
 	}
 }
 

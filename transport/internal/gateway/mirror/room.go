@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"hash/maphash"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -150,6 +151,16 @@ func (v roomView) At(n uint32) (engine.QueueState, int) {
 	default:
 		return f.state, 0
 	}
+}
+
+var stampSeed = maphash.MakeSeed()
+
+// Stamp is like [engine.LineView.Stamp].
+func (v roomView) Stamp(n uint32) uint64 {
+	if f := v.r.followers[n]; f != nil && f.wish != "" {
+		return maphash.String(stampSeed, f.wish)
+	}
+	return 0
 }
 
 // Admitted is [engine.LineView.Admitted] for the followed tickets.

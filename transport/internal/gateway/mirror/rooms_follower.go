@@ -5,12 +5,16 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
 // origin says which history of a waiting room something was read from. Versions of different epochs cannot be compared.
 type origin struct{ epoch, basis unique.Handle[string] }
 
 func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), unique.Make(basis)} }
+
+// lineName is empty for the general line.
+type lineName struct{ channel, id string }
 
 // urgency says whether a place must be fetched again.
 type urgency uint8
@@ -34,6 +38,8 @@ type ticketFollower struct {
 	state   engine.QueueState
 	entrant string
 	place   progress.Ticket
+	line    unique.Handle[lineName]
+	wish    string // as wishFields packs it: a request's own lists and map would double a follower's size
 	origin  origin
 	version uint64 // of the waiting room; the place is at least as new
 	needs   uint64 // a place older than this version is of no use; >= version
@@ -48,6 +54,11 @@ func (f *ticketFollower) set(found *FoundPlace) {
 	f.number, f.fetched, f.state, f.entrant, f.place = found.Number, p, p.State, p.Entrant, p.ProgressTicket()
 	f.origin, f.version, f.needs, f.due = originOf(found.Epoch, found.Basis), found.Version, found.Version, current
 	f.series, f.nothingLeft, f.saleOver = len(p.Events) > 0, p.NothingLeft, p.SaleOver
+	var wish link.Packer
+	if p.Request != nil || p.HasEmail {
+		wishFields(&wish, p)
+	}
+	f.line, f.wish = unique.Make(lineName{p.Channel, p.LineID}), string(wish.Data)
 }
 
 func (f *ticketFollower) queues() bool {
@@ -74,6 +85,10 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.place.Tier, Drawn: f.place.Drawn,
 		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
 		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
+		Channel: f.line.Value().channel, LineID: f.line.Value().id,
+	}
+	if f.wish != "" {
+		wishFields(link.Unpacker([]byte(f.wish)), &p)
 	}
 	if f.state == engine.QueueLobby {
 		p.Epoch = f.origin.epoch.Value()

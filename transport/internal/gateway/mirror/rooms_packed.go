@@ -1,6 +1,9 @@
 package mirror
 
-import "github.com/usherhq/usher/transport/internal/gateway/link"
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+)
 
 // pack moves Places into Packed: a string of bytes for each ticket, which is empty for nil.
 func (r *PlacesResponse) pack(tickets []string) {
@@ -71,5 +74,28 @@ func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
 	}
 	if link.PackPresent(c, &p.ExpiresAt) {
 		c.Time(p.ExpiresAt)
+	}
+	c.TextLike(&p.Channel, like.Channel)
+	c.TextLike(&p.LineID, like.LineID)
+	c.Text(&p.HoldID, (*string)(&p.NoHold))
+	c.Flags(&p.TypesDropped)
+	wishFields(c, p)
+}
+
+// wishFields encodes or decodes what a holder can change while waiting. Equal values have equal bytes.
+func wishFields(c *link.Packer, p *engine.Place) {
+	if c.Flags(&p.HasEmail); !link.PackPresent(c, &p.Request) {
+		return
+	}
+	r := p.Request
+	link.PackNumber(c, &r.Quantity)
+	link.PackNumber(c, &r.Accessible)
+	link.PackNumber(c, &r.Companion)
+	c.Flags(&r.Apart)
+	c.Texts(&r.Categories)
+	c.Counts(&r.Types)
+	if link.PackPresent(c, &r.MaxPrice) {
+		link.PackNumber(c, &r.MaxPrice.Amount)
+		c.Text(&r.MaxPrice.Currency)
 	}
 }

@@ -99,7 +99,7 @@ func TestAFollowerTakesLittleMemory(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	withRoomWorld(t, func(w *roomWorld) {
-		tickets := w.queueUp(5000)
+		tickets := w.join(5000, engine.JoinRequest{Request: &engine.SeatRequest{Quantity: 2, Categories: []string{"seated"}, MaxPrice: &engine.Money{Amount: 9900, Currency: "EUR"}}})
 		before := heap()
 		for some := range slices.Chunk(tickets, 50) {
 			w.follow(some...)
