@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/proptest/process"
 )
@@ -31,25 +32,12 @@ func TestClusterHalfUpgraded(t *testing.T) {
 		c.must(old, process.Post("/v1/events", newEvent(day, "")))
 	}
 	booking := c.sellAtBoth(0, old, old)
-	upgraded.Stop(t)
-	upgraded.Binary = process.Binary(t)
-	upgraded.Start(t)
-	c.WaitReady(upgraded)
-	c.makeLeader(upgraded)
+	c.beginUpgrade(upgraded)
 
 	c.sellAtBoth(1, old, upgraded)
 	c.sellAtBoth(2, upgraded, old)
 	calls := c.newCalls(upgraded, booking)
-	var waiting sync.WaitGroup // each call waits some seconds for the other nodes
-	for _, w := range calls {
-		waiting.Go(func() {
-			a, err := upgraded.Public().Do(w)
-			if err != nil || a.Status != http.StatusServiceUnavailable || field(a, "code") != "starting" || field(a, "outcome") != "not_applied" {
-				t.Errorf("%s %s %s beside released nodes: %d %.300s, %v", w.Method, w.Path, w.Body, a.Status, a.Body, err)
-			}
-		})
-	}
-	waiting.Wait()
+	c.checkTooEarly(upgraded, calls...)
 	// These look new, but the log needs nothing new for them.
 	c.must(upgraded, process.Post("/v1/reservations", claimOf(process.Events[0], `"seats":[{"seat_id":"9-0"}]`)))
 	c.must(upgraded, process.Post("/v1/reservations", claimOf(process.Events[0], `"best":{"quantity":1,"ticket_types":{}}`)))
@@ -78,17 +66,88 @@ func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
 	upgraded, old := c.Nodes[0], c.Nodes[1]
 	c.must(old, process.PutChart(process.Rows, process.Seats, func(row int) string { return []string{"seat", "box"}[row%2] }))
 	c.must(old, process.CreateEvent(process.Events[0], `,"prices":{"seat":{"amount":2500,"currency":"EUR"},"box":{"amount":4000,"currency":"EUR"}}`))
-	upgraded.Stop(t)
-	upgraded.Binary = process.Binary(t)
-	upgraded.Start(t)
-	c.WaitReady(upgraded)
-	c.makeLeader(upgraded)
+	c.beginUpgrade(upgraded)
 
 	tickets := slices.Concat(c.changeAtBoth(0, old, upgraded), c.changeAtBoth(2, upgraded, old))
 	c.finishUpgrade(released, upgraded)
 	for _, ticket := range tickets {
 		c.must(old, process.Post("/v1/checkins", `{"ticket":"`+ticket+`"}`))
 	}
+}
+
+// TestClusterHalfUpgradedWaitingRoom has a waiting room of the last release without requests and presales. It takes them after the
+// upgrade, also from those who have joined before.
+func TestClusterHalfUpgradedWaitingRoom(t *testing.T) {
+	t.Parallel()
+	released, event := releasedBinary(t, "17667fe9"), "/v1/events/"+process.Events[0]
+	c := newCluster(t, process.Config{Binary: released})
+	upgraded, old := c.Nodes[0], c.Nodes[1]
+	patch := func(body string) process.Request {
+		return process.Request{Method: http.MethodPatch, Path: event, Body: body}
+	}
+	join := func(fields string) process.Request { return process.Post(event+"/queue", "{"+fields+"}") }
+	in := func(d time.Duration) string { return time.Now().Add(d).Format(`"` + time.RFC3339 + `"`) }
+	c.must(old, process.Hall(nil)[0])
+	c.must(old, process.Post("/v1/events", newEvent(1, `,"onsale_at":`+in(time.Hour)+`,"waiting_room":{"max_active":10,"new_per_minute":600},
+		"limits":{"per_holder":4},"channels":{"fans":{"key":"fans-only","seat_ids":["0-0","0-1"]}}`)))
+	ada := field(c.must(old, join(`"holder_id":"ada"`)), "ticket")
+	c.beginUpgrade(upgraded)
+
+	c.must(upgraded, join(`"holder_id":"ben"`))
+	c.must(upgraded, patch(`{"prices":{"seat":{"amount":2000,"currency":"EUR"}}}`))
+	c.must(upgraded, process.Post("/v1/events", newEvent(2, `,"waiting_room":{"max_active":10,"new_per_minute":600}`)))
+	fan := join(`"holder_id":"fan","channel_key":"fans-only","request":{"quantity":2}`)
+	calls := []process.Request{
+		{Method: http.MethodPut, Path: "/v1/queue/" + ada + "/request", Body: `{"quantity":2,"max_price":{"amount":2000,"currency":"EUR"}}`},
+		join(`"holder_id":"cy","request":{"quantity":1}`),
+		patch(`{"channels":{"fans":{"presale":{"from":` + in(0) + `}}}}`),
+		patch(`{"pair_companions":true}`),
+		process.Post("/v1/events", newEvent(3, `,"waiting_room":{"max_active":10,"new_per_minute":600,"first_use_seconds":86400}`)),
+		fan,
+	}
+	c.checkTooEarly(upgraded, calls...)
+	c.finishUpgrade(released, upgraded)
+	for _, w := range calls {
+		c.must(old, w)
+	}
+	buy := func(holder, ticket string) {
+		var hold string
+		c.Eventually(func() error {
+			place := c.answered(old, process.Request{Method: http.MethodGet, Path: "/v1/queue/" + ticket})
+			if hold = field(place, "hold_id"); hold == "" {
+				return fmt.Errorf("%s has no hold: %s", holder, place.Body)
+			}
+			return nil
+		})
+		c.must(old, process.Post("/v1/reservations/"+hold+"/accept", `{"holder_id":"`+holder+`"}`))
+		c.must(old, process.Post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"}}`))
+	}
+	buy("fan", field(c.must(old, fan), "ticket"))
+	c.must(old, patch(`{"onsale_at":`+in(0)+`}`))
+	buy("ada", ada)
+}
+
+// beginUpgrade restarts a node with this source, and makes it the leader.
+func (c *cluster) beginUpgrade(upgraded *process.Node) {
+	upgraded.Stop(c.T)
+	upgraded.Binary = process.Binary(c.T)
+	upgraded.Start(c.T)
+	c.WaitReady(upgraded)
+	c.makeLeader(upgraded)
+}
+
+// checkTooEarly checks that calls are rejected without effect, because not all nodes are upgraded.
+func (c *cluster) checkTooEarly(upgraded *process.Node, calls ...process.Request) {
+	var waiting sync.WaitGroup // each call waits some seconds for the other nodes
+	for _, w := range calls {
+		waiting.Go(func() {
+			a, err := upgraded.Public().Do(w)
+			if err != nil || a.Status != http.StatusServiceUnavailable || field(a, "code") != "starting" || field(a, "outcome") != "not_applied" {
+				c.T.Errorf("%s %s %s beside released nodes: %d %.300s, %v", w.Method, w.Path, w.Body, a.Status, a.Body, err)
+			}
+		})
+	}
+	waiting.Wait()
 }
 
 // finishUpgrade checks that both releases have made the same state, and restarts all nodes with this source.

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
-const [client, node, base, event_id, secret, token] = process.argv.slice(2);
+const [client, node, base, event_id, secret, token, nodeRelease] = process.argv.slice(2);
 /** @type {typeof import('../../../transport/web/static/usher.js')} */
-const { Usher } = await import(pathToFileURL(client).href);
+const { Queue, Usher } = await import(pathToFileURL(client).href);
 const shop = new Usher({ base: node, token: secret });
 const ada = new Usher({ base, token });
 
@@ -18,7 +18,6 @@ async function until(what, done) {
 /** @param {object} error */
 const fail = (error) => assert.fail(JSON.stringify(error));
 
-await shop.setRoom(event_id, { state: 'paused' });
 const { ticket, state } = await ada.joinQueue(event_id, { holder_id: 'ada' });
 assert.equal(state, 'lobby');
 
@@ -31,10 +30,25 @@ live.watchSettings(event_id, (settings) => (told.settings = settings), fail);
 live.watchHolder(event_id, 'ada', (holder) => (told.holder = holder), fail);
 await until('the subscriptions', () => Object.values(told).every(Boolean));
 
+const request = { quantity: 2, categories: ['seat'] };
+if (nodeRelease === 'new') {
+  const presale = (/** @type {number} */ ms) => shop.changeEvent(event_id, { channels: { fans: { key: 'fans-only', presale: { from: new Date(Date.now() + ms).toISOString(), all_seats: true } } } });
+  const others = new Usher({ base, token: secret });
+  await presale(300_000);
+  await others.joinQueue(event_id, { holder_id: 'ben', request });
+  let fan = await others.joinQueue(event_id, { holder_id: 'fan', request, channel_key: 'fans-only' });
+  others.live().watchTicket(fan.ticket, (place) => (fan = { ...fan, ...place }), fail);
+  await until('the lobby', () => told.place.in_lobby === 2);
+  await presale(0);
+  await until('the presale', () => fan.admission_token && told.changed.size === 2);
+  assert.equal(told.place.state, 'lobby');
+}
+
+await shop.setRoom(event_id, { state: 'paused' });
 await shop.changeEvent(event_id, { onsale_at: new Date().toISOString() });
-await until('the draw', () => told.place.position === 1);
+await until('the draw', () => told.place.position);
 const overHTTP = new Usher({ base, token });
-assert.equal((await overHTTP.queue(ticket)).drawn_place, 1);
+assert.equal((await overHTTP.queue(ticket)).drawn_place, told.place.position);
 
 await shop.setRoom(event_id, { state: 'open' });
 await until('the admission', () => told.place.admission_token);
@@ -44,4 +58,19 @@ for (const [seat, usher] of [ada, overHTTP].entries()) {
   await until(`seat ${seat}`, () => told.changed.has(seat) && hold.hold_id in told.holder.holds);
 }
 await assert.rejects(overHTTP.joinQueue(event_id, { holder_id: 'bob' }), { status: 403 });
+
+if ('accept' in Queue.prototype) { // Ada queues again, with a request of her own
+  await ada.leaveQueue(ticket);
+  await shop.setRoom(event_id, { state: 'paused' });
+  const queue = new Queue({ usher: ada, eventId: event_id, holderId: 'ada', onChange: () => {} });
+  await queue.join({ request });
+  if (nodeRelease === 'new') {
+    await until('the stock', () => queue.stock?.left);
+    await shop.setRoom(event_id, { state: 'open' });
+    await until('her turn', () => queue.token);
+    assert.equal((await queue.accept())?.holder_id, 'ada', queue.error);
+  } else {
+    assert.equal(queue.error?.code, 'bad_request');
+  }
+}
 process.exit(0);
