@@ -18,19 +18,21 @@ func (x *Run) Actions() map[string]func() error {
 		"set": x.set, "set state": x.setState, "announce": x.announce, "open more": x.openMore, "time": x.wait, "time more": x.wait,
 		"step": x.step, "step more": x.step, "settle": x.runUntilIdle, "crash": x.crash, "crash in the draw": x.crashInDraw,
 		"invite": x.invite, "withdraw": x.withdraw, "party": x.party, "freeze": x.freeze, "thaw": x.Thaw, "restore": x.restore,
+		"allow requests": func() error { return x.allowRequests(x.room()) }, "request": x.setRequest, "contact": x.setContact,
+		"use an offer": x.useOffer, "presale": x.presale, "rush": x.rush,
 	}
 }
 
 // Play creates waiting rooms and makes a number of steps.
-func Play(d property.Dice, steps int) error {
+func Play(d property.Dice, steps int) (property.Tally, error) {
 	x, err := NewRun(d)
 	if err == nil {
 		err = x.Verify()
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return property.Play(steps, property.Stepper(x), x.Thaw)
+	return x.seen, property.Play(steps, property.Stepper(x), x.Thaw)
 }
 
 // people is the number of people, small enough that they join again.
@@ -48,7 +50,7 @@ var holderIDs = func() (ids [people][16]byte) {
 func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
 func (x *Run) entrant(m *Model) waitroom.Entrant {
-	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)]}
+	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
 	lanes, events := 4, 1
 	if m != nil {
 		lanes, events = len(m.Lanes), len(m.Events)
@@ -79,10 +81,14 @@ func (x *Run) joinMany() error { return x.joinSome(10 + x.Roll(60)) }
 
 func (x *Run) joinSome(n int) error {
 	no, m := x.room()
+	return x.joinRoom(no, m, n)
+}
+
+func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) { // one time in 20, the wrong kind of join for this room
 		return x.joinGuests(no, m, n)
 	}
-	c := &waitroom.Join{Room: no}
+	c := &waitroom.Join{Room: no, Requests: true}
 	for range n {
 		c.Entrants = append(c.Entrants, x.entrant(m))
 	}
@@ -121,12 +127,7 @@ func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
 func (x *Run) leave() error {
 	no, m := x.room()
 	c := &waitroom.Leave{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.InShop)}
-	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Leave(x.now, c) })
-	want := waitroom.ErrUnknownRoom
-	if m != nil {
-		want = m.Leave(x.now, c.Ticket)
-	}
-	return sameErrors(a, b, want, "ticket %d leaves", c.Ticket)
+	return x.apply(c, m, func() error { return m.Leave(x.now, c.Ticket) })
 }
 
 func sameErrors(a, b, want error, format string, args ...any) error {

@@ -44,17 +44,12 @@ func (x *Run) invite() error {
 func (x *Run) withdraw() error {
 	no, m := x.room()
 	c := &waitroom.Withdraw{Room: no, Code: x.code()}
-	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Withdraw(x.now, c) })
-	want := waitroom.ErrUnknownRoom
-	if m != nil {
-		want = m.Withdraw(x.now, c.Code)
-	}
-	return sameErrors(a, b, want, "withdrawing %s", c.Code)
+	return x.apply(c, m, func() error { return m.Withdraw(x.now, c.Code) })
 }
 
 // joinGuests lets people join with codes. Most have a code of their own, so that not only the first ones get in.
 func (x *Run) joinGuests(no uint32, m *Model, n int) error {
-	c := &waitroom.JoinInvited{Room: no}
+	c := &waitroom.JoinInvited{Room: no, Requests: true}
 	for range n {
 		e, code := x.entrant(m), x.code()
 		who := slices.Index(holderIDs[:], e.ID)

@@ -10,7 +10,7 @@ import (
 
 // party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
 func (x *Run) party() error {
-	m := property.Pick(x.Dice, x.models...)
+	m := property.Pick(x.Dice, x.models...).general()
 	event, who := property.Pick(x.Dice, m.Events...), x.Roll(people)
 	holder, code := holderName(who), property.Pick(x.Dice, "", x.code(), fmt.Sprintf("guest%02d", who%codes))
 	if x.stock.Ended[event] {
@@ -43,14 +43,10 @@ func (m *Model) addParty(now int64, id [16]byte, holder, code string) (r partyRe
 		return partyResult{err: waitroom.ErrUnknownInvitation}
 	case v != nil && v.Holder != "" && v.Holder != holder:
 		return partyResult{err: waitroom.ErrInvitationUsed}
-	case m.State == waitroom.Closed || m.State == waitroom.Draining:
+	case !m.takesEntrants():
 		return partyResult{err: waitroom.ErrRoomClosed}
 	case v != nil && v.Holder == "":
-		m.openIfDue(now)
-		got := m.join(&waitroom.Entrant{ID: id})
-		if v.Holder, v.Ticket = holder, got.Ticket; got.New {
-			m.giveUp(now, m.ticket(got.Ticket))
-		}
+		m.useElsewhere(now, v, id, holder)
 	}
 	if t := m.newest(id); t != nil {
 		r.own = t.No

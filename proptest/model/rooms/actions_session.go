@@ -36,16 +36,14 @@ func (x *Run) grantHold() error { x.grantOne(x.room()); return nil }
 
 func (x *Run) grantOne(no uint32, m *Model) {
 	n := x.ticket(m, waitroom.InShop)
-	h := Hold{uint32(x.Roll(seriesNights)), x.holds}
+	h := Hold{Event: uint32(x.Roll(seriesNights))}
 	if m != nil {
 		h.Event = property.Pick(x.Dice, m.Events...)
 	}
-	switch {
-	case x.holds > 0 && property.OneIn(x.Dice, 8):
-		h.Hold = uint32(x.Roll(int(x.holds)))
-	default:
-		x.holds++
-		x.stock.Kept[h] = true
+	if x.stock.Holds > 0 && property.OneIn(x.Dice, 8) {
+		h.Hold = uint32(1 + x.Roll(int(x.stock.Holds)))
+	} else {
+		h = x.stock.newHold(Grant{Pool: Pool{Event: h.Event}})
 	}
 	x.noteHold(no, m, n, h)
 }
@@ -68,10 +66,7 @@ func (x *Run) grantMany() error {
 	}
 	n := x.ticket(m, waitroom.InShop)
 	for range 60 + x.Roll(10) {
-		h := Hold{m.Events[0], x.holds}
-		x.holds++
-		x.stock.Kept[h] = true
-		x.noteHold(no, m, n, h)
+		x.noteHold(no, m, n, x.stock.newHold(Grant{Pool: Pool{Event: m.Events[0]}}))
 	}
 	return nil
 }
@@ -93,30 +88,23 @@ func (x *Run) book() error {
 	}
 	h := property.Pick(x.Dice, list...)
 	all := []Hold{h}
-	for _, m := range x.models {
-		for _, t := range m.Tickets {
-			if slices.Contains(t.Holds, h) && x.Roll(2) == 0 {
-				all = slices.Clone(t.Holds)
-			}
-		}
+	if _, t := x.sessionOf(h); t != nil && x.Roll(2) == 0 {
+		all = slices.Clone(t.Holds)
 	}
 	for _, h := range all {
 		delete(x.stock.Kept, h)
 		both(x, func(rs *waitroom.Rooms) int { rs.NoteBooking(x.now, h.Event, h.Hold); return 0 })
-		for _, m := range x.models {
-			if slices.Contains(m.Events, h.Event) {
-				m.NoteBooking(x.now, h)
-			}
-		}
+		x.NoteBooking(x.now, h)
 	}
 	return nil
 }
 
-// holdsEnd lets some holds expire, without telling the waiting rooms.
+// holdsEnd lets some holds expire, without telling the waiting rooms. That may keep a waiting list busy until after the next step.
 func (x *Run) holdsEnd() error {
+	x.stock.Busy = property.OneIn(x.Dice, 3)
 	for _, h := range x.heldHolds() {
 		if x.Roll(3) == 0 {
-			delete(x.stock.Kept, h)
+			x.stock.release(h)
 		}
 	}
 	return nil
@@ -125,12 +113,17 @@ func (x *Run) holdsEnd() error {
 // sell sells an event out, or makes it available again. It may also end a sale or restart it, which waiting
 // rooms must handle too.
 func (x *Run) sell() error {
-	e := property.Pick(x.Dice, property.Pick(x.Dice, x.models...).Events...)
+	m := property.Pick(x.Dice, x.models...)
+	e := property.Pick(x.Dice, m.Events...)
 	if x.stock.Ended[e] || x.Roll(4) == 0 {
 		x.stock.Ended[e] = !x.stock.Ended[e]
 		return nil
 	}
-	x.stock.SoldOut[e] = !x.stock.SoldOut[e]
+	if p := (Pool{e, m.Channel}); x.stock.Taken[p] < poolSeats {
+		x.stock.Taken[p] = poolSeats
+	} else {
+		x.stock.Taken[p] = 0
+	}
 	return nil
 }
 
@@ -170,10 +163,5 @@ func (x *Run) announce() error {
 }
 
 func (x *Run) setTo(m *Model, c *waitroom.Set) error {
-	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Set(x.now, c) })
-	want := waitroom.ErrUnknownRoom
-	if m != nil {
-		want = m.Set(x.now, c)
-	}
-	return sameErrors(a, b, want, "%+v", c)
+	return x.apply(c, m, func() error { return m.Set(x.now, c) })
 }

@@ -26,6 +26,7 @@ func (x *Run) wait() error {
 		to += int64(x.Roll(300))
 	}
 	x.now = max(x.now, to)
+	x.beginEntry()
 	return nil
 }
 
@@ -59,7 +60,14 @@ func (x *Run) stepBy(limit int) error {
 		admitted uint32
 		more     bool
 	}
-	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := rs.Step(x.now, limit); return result{n, more} })
+	x.beginEntry()
+	defer func() { x.shares, x.stock.Busy = 0, false }()
+	step := (*waitroom.Rooms).Step
+	if x.Roll(4) > 0 { // a run has too few rooms for them to share the limit too
+		step = (*waitroom.Rooms).StepShared
+		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }))
+	}
+	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := step(rs, x.now, limit); return result{n, more} })
 	want := result{}
 	for i, m := range x.models {
 		drawing := m.Phase == waitroom.Drawing
@@ -129,6 +137,9 @@ func (x *Run) crash() error {
 	if *at, err = waitroom.Restore(in, x.stock, nil, nil); err != nil {
 		return err
 	}
+	(*at).SetSeller(x.stock)
+	x.beginEntry()
+	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
 	again, err := snapshotOf(*at)
 	if err == nil && (!bytes.Equal(again, b) || (*at).Digest() != sum || in.Len() != len("behind it")) {
 		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(b), in.Len())
@@ -154,7 +165,7 @@ func (x *Run) restore() error {
 		b, err := snapshotOf(x.rooms)
 		x.saved = &backup{bytes: b, now: x.now}
 		for _, m := range x.models {
-			x.saved.m = append(x.saved.m, m.clone(x.stock))
+			x.saved.m = append(x.saved.m, m.clone())
 		}
 		return err
 	}
@@ -169,10 +180,12 @@ func (x *Run) restore() error {
 		if err != nil {
 			return err
 		}
+		rs.SetSeller(x.stock)
 		*at = rs
 	}
+	x.beginEntry()
 	for _, m := range x.saved.m {
-		m = m.clone(x.stock)
+		m = m.clone()
 		m.Eras = append(m.Eras, uint32(len(m.Tickets)+1))
 		x.models = append(x.models, m)
 	}

@@ -41,8 +41,15 @@ func TestEveryChangeIsListed(t *testing.T) {
 	})
 }
 
+type privatePart struct {
+	waitroom.Admission
+	request waitroom.PackedRequest
+	offer   waitroom.Offer
+	mailed  bool
+}
+
 // privateParts returns what the progress document cannot tell about each ticket of the first room.
-func privateParts(x *Run) (list []waitroom.Admission) {
+func privateParts(x *Run) (list []privatePart) {
 	for n := uint32(1); ; n++ {
 		a, ok := x.rooms.Room(0).Admission(n)
 		if !ok {
@@ -51,6 +58,7 @@ func privateParts(x *Run) (list []waitroom.Admission) {
 		if a.State = max(a.State, waitroom.Waiting); a.Deadline == 0 {
 			a.KeyNo = 0
 		}
-		list = append(list, a)
+		t, _ := x.rooms.Room(0).Ticket(n, x.now)
+		list = append(list, privatePart{a, t.Request, t.Offer, t.Mailed})
 	}
 }

@@ -22,19 +22,21 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 			return fmt.Errorf("looking up room %s returned room %d", m.ID, no)
 		}
 		for _, e := range m.Events {
-			if no, ok := rs.ForEvent(e); !ok || no != m.No {
+			if no, ok := rs.ForChannel(e, m.Channel); !ok || no != m.No {
 				return fmt.Errorf("looking up the room of event %d returned room %d", e, no)
 			}
 		}
-		for _, step := range []func(*waitroom.Room, int64) error{m.compareInfo, m.compareTickets, m.compareDraw} {
+		for _, step := range []func(*waitroom.Room, int64) error{m.compareInfo, m.compareTickets, m.compareDraw, m.compareDemand} {
 			if err := step(r, x.now); err != nil {
 				return fmt.Errorf("room %s: %w", m.ID, err)
 			}
 		}
+		if due = due || m.due(x.now); m.Channel != "" {
+			continue
+		}
 		if err := cmp.Or(m.compareInvitations(rs), m.compareParties(rs)); err != nil {
 			return fmt.Errorf("room %s: %w", m.ID, err)
 		}
-		due = due || m.due(x.now)
 	}
 	if due && !rs.Due(x.now) {
 		return fmt.Errorf("nothing is due at %d, but in the model something is", x.now)
@@ -43,7 +45,7 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 }
 
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
-	got := r.Info(now)
+	got, invitations := r.Info(now), m.general().Invitations
 	want := waitroom.RoomInfo{
 		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
 		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint32(len(m.Tickets)),
@@ -51,11 +53,12 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)),
 		Over:           uint32(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
-		Invitations: uint32(len(m.Invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(m.Invitations), func(v *Invitation) bool { return v.Holder == "" }))),
-		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)), General: m.No,
+		Invitations: uint32(len(invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(invitations), func(v *Invitation) bool { return v.Holder == "" }))),
+		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)),
+		General: m.General, Channel: m.Channel, TakesRequests: m.TakesRequests, Names: m.Names, Requests: uint32(len(m.requests())),
 	}
 	for i, e := range m.Events {
-		if m.Stock.Left(e, now) {
+		if m.supply(e).Left {
 			want.Left |= 1 << i
 		}
 	}
@@ -84,6 +87,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	for _, t := range m.Tickets {
 		want := waitroom.TicketInfo{
 			State: t.State, Lane: t.Lane, Nights: t.Nights, Entrant: t.ID, Place: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
+			Request: t.Request.Pack(), Offer: t.Offer, Mailed: t.Mailed,
 		}
 		if t.State == waitroom.Waiting {
 			want.Position = positions[t.No]

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -12,21 +13,22 @@ type cachedDue struct {
 	of     *waitroom.Rooms
 	writes *shard.Writes
 	cache  shard.DueCache
-	left   map[uint32]bool // whether each event had seats left at the last check
+	left   map[Pool]waitroom.Supply // at the last check
 }
 
 // check compares the cached time with a walk over all rooms.
 func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 	if c.of != rs {
-		c.of, c.writes, c.left = rs, new(shard.Writes), make(map[uint32]bool)
+		c.of, c.writes, c.left = rs, new(shard.Writes), make(map[Pool]waitroom.Supply)
 		rs.OnWrite(c.writes.Note)
 	}
 	events := 0
 	for _, m := range x.models {
 		for _, e := range m.Events {
 			events = max(events, int(e)+1)
-			if was, known := c.left[e]; !known || was != x.stock.Left(e, x.now) { // a write to the seats
-				c.left[e] = x.stock.Left(e, x.now)
+			// At the end of time, so that the start of a sale does not count as a write to the seats.
+			if p, is := (Pool{e, m.Channel}), x.stock.Supply(e, m.Channel, math.MaxInt64); c.left[p] != is {
+				c.left[p] = is
 				c.writes.Note(e)
 			}
 		}

@@ -3,14 +3,34 @@ package rooms
 import (
 	"slices"
 
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/waitroom"
 )
+
+// group is what the models of a run share.
+type group struct {
+	stock  *Stock
+	models []*Model
+	now    int64
+	worked int // on the offers of this log entry
+	shares int // how many rooms share the budget of this step; 0 outside one
+	seen   property.Tally
+	packed map[waitroom.PackedRequest]waitroom.Request // so that the model does not rely on Unpack
+}
+
+func (g *group) sawIf(happened bool, what string) {
+	if happened {
+		g.seen[what]++
+	}
+}
 
 // Model is what a waiting room must do. It has only lists, and searches them from the start for every
 // answer. It follows the documentation of package waitroom.
 type Model struct {
+	*group
 	No          uint32
-	Stock       *Stock
+	General     uint32 // the number of its general room
+	Channel     string // empty: it is a general room
 	ID          string
 	Events      []uint32
 	Cfg         waitroom.Config
@@ -28,6 +48,9 @@ type Model struct {
 	Clock   uint64 // counts general admissions; the lanes' turns are scheduled on it
 
 	Invitations []*Invitation // in the order in which they were added
+
+	TakesRequests bool
+	Names         waitroom.Names
 
 	Listed []uint32 // participants of the draw, in the order of their tickets
 	Order  []uint32 // the same, in the order of the draw
@@ -50,6 +73,9 @@ type Ticket struct {
 	Place    uint32 // in its lane, as far as it is known
 	Deadline int64
 	Holds    []Hold
+	Request  waitroom.Request
+	Offer    waitroom.Offer
+	Mailed   bool
 }
 
 // Lane has a lane's places and its share of the admissions.
@@ -59,31 +85,10 @@ type Lane struct {
 	Line               []uint32 // tickets in the order of their places, including those that have left
 }
 
-// Hold is a hold of an event.
-type Hold struct{ Event, Hold uint32 }
-
-// Stock has the state of the seats for which the rooms admit.
-type Stock struct {
-	SoldOut map[uint32]bool // events with nothing left
-	Ended   map[uint32]bool // events whose sale has ended
-	Kept    map[Hold]bool   // holds that are still held
-}
-
-// NewStock returns a stock in which every event has seats left.
-func NewStock() *Stock { return &Stock{map[uint32]bool{}, map[uint32]bool{}, map[Hold]bool{}} }
-
-// Left implements waitroom.Inventory.
-func (s *Stock) Left(event uint32, _ int64) bool { return !s.SoldOut[event] && !s.Ended[event] }
-
-// Over implements waitroom.Inventory.
-func (s *Stock) Over(event uint32, _ int64) bool { return s.Ended[event] }
-
-// Held implements waitroom.Inventory.
-func (s *Stock) Held(event, hold uint32) bool { return s.Kept[Hold{event, hold}] }
-
-func newModelRoom(no uint32, stock *Stock, now int64, c *waitroom.OpenRoom) *Model {
+func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
+	no, now := uint32(len(g.models)), g.now
 	m := &Model{
-		No: no, Stock: stock, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, Pace: c.Config.NewPerMinute, KeyNo: 1,
+		group: g, No: no, General: no, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, Pace: c.Config.NewPerMinute, KeyNo: 1,
 		Eras: []uint32{0}, CreditAt: now, Lanes: []*Lane{{}},
 	}
 	m.Credit = m.creditCap()
@@ -94,9 +99,9 @@ func newModelRoom(no uint32, stock *Stock, now int64, c *waitroom.OpenRoom) *Mod
 	return m
 }
 
-func (m *Model) clone(stock *Stock) *Model {
+func (m *Model) clone() *Model {
 	c := *m
-	c.Stock, c.Tickets, c.Lanes = stock, nil, nil
+	c.Tickets, c.Lanes = nil, nil
 	for _, t := range m.Tickets {
 		u := *t
 		u.Holds = slices.Clone(t.Holds)
@@ -142,6 +147,8 @@ func (t *Ticket) live() bool {
 	return false
 }
 
+func (t *Ticket) waits() bool { return t.live() && !t.inside() }
+
 func (t *Ticket) inside() bool {
 	return t.State == waitroom.Admitted || t.State == waitroom.InShop
 }
@@ -158,7 +165,7 @@ func (m *Model) count(in ...waitroom.TicketState) (n int) {
 // isPossible reports whether something is left of the events that a ticket is for.
 func (m *Model) isPossible(t *Ticket) bool {
 	for i, e := range m.Events {
-		if (t.Nights.Set() == 0 || t.Nights.Set()>>i&1 == 1) && m.Stock.Left(e, 0) {
+		if (t.Nights.Set() == 0 || t.Nights.Set()>>i&1 == 1) && m.supply(e).Left {
 			return true
 		}
 	}
@@ -168,7 +175,7 @@ func (m *Model) isPossible(t *Ticket) bool {
 // over reports whether the sales of all these events have ended.
 func (m *Model) over(n waitroom.Nights) bool {
 	for i, e := range m.Events {
-		if (n.Set() == 0 || n.Set()>>i&1 == 1) && !m.Stock.Ended[e] {
+		if (n.Set() == 0 || n.Set()>>i&1 == 1) && !m.supply(e).Over {
 			return false
 		}
 	}
@@ -176,5 +183,10 @@ func (m *Model) over(n waitroom.Nights) bool {
 }
 
 func (m *Model) end(t *Ticket, as waitroom.TicketState) {
-	t.State, t.Deadline, t.Holds = as, 0, nil
+	if t.Offer.Pending {
+		m.sawIf(as == waitroom.Lapsed, "offer expires")
+		m.sawIf(as == waitroom.GaveUp, "holder leaves an offer")
+		m.stock.EndOffer(m.now, t.Offer)
+	}
+	t.State, t.Deadline, t.Holds, t.Offer, t.Mailed = as, 0, nil, waitroom.Offer{}, false
 }

@@ -24,16 +24,21 @@ func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Jo
 }
 
 func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
-	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Nights) {
+	request := m.packed[e.Request]
+	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Nights) || request.Quantity > 0 && !m.TakesRequests {
 		return waitroom.Joined{}
 	}
 	if t := m.newest(e.ID); t != nil && t.live() {
+		if request.Quantity > 0 && t.waits() {
+			m.seen["join replaces a request"]++
+			t.Request = request
+		}
 		return waitroom.Joined{Ticket: t.No}
 	}
-	if m.State == waitroom.Closed || m.State == waitroom.Draining || m.over(e.Nights) {
+	if !m.takesEntrants() || m.over(e.Nights) {
 		return waitroom.Joined{}
 	}
-	t := &Ticket{No: uint32(len(m.Tickets) + 1), ID: e.ID, Lane: e.Lane, Nights: e.Nights}
+	t := &Ticket{No: uint32(len(m.Tickets) + 1), ID: e.ID, Lane: e.Lane, Nights: e.Nights, Request: request}
 	if m.Phase == waitroom.Before && m.Cfg.Lobby {
 		m.Tickets = append(m.Tickets, t)
 	} else {
@@ -41,6 +46,10 @@ func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 		m.Tickets = append(m.Tickets, t)
 	}
 	return waitroom.Joined{Ticket: t.No, New: true}
+}
+
+func (m *Model) takesEntrants() bool {
+	return m.State != waitroom.Closed && m.State != waitroom.Draining
 }
 
 // validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set.
@@ -122,15 +131,26 @@ func (m *Model) NoteHold(n uint32, h Hold) {
 	t.Holds = append(t.Holds, h)
 }
 
+// sessionOf returns the admission that has a hold, or nil.
+func (g *group) sessionOf(h Hold) (*Model, *Ticket) {
+	for _, m := range g.models {
+		for _, t := range m.Tickets {
+			if slices.Contains(t.Holds, h) {
+				return m, t
+			}
+		}
+	}
+	return nil, nil
+}
+
 // NoteBooking ends a session when its last hold is booked. A session with more than 64 holds does not end this
 // way, because not all of them are known.
-func (m *Model) NoteBooking(now int64, h Hold) {
-	i := slices.IndexFunc(m.Tickets, func(t *Ticket) bool { return slices.Contains(t.Holds, h) })
-	if i < 0 {
+func (g *group) NoteBooking(now int64, h Hold) {
+	m, t := g.sessionOf(h)
+	if t == nil {
 		return
 	}
-	t := m.Tickets[i]
-	if len(t.Holds) > 64 || slices.ContainsFunc(t.Holds, func(h Hold) bool { return m.Stock.Kept[h] }) {
+	if len(t.Holds) > 64 || slices.ContainsFunc(t.Holds, func(h Hold) bool { return m.stock.Held(h.Event, h.Hold) }) {
 		return
 	}
 	m.end(t, waitroom.Finished)
@@ -140,9 +160,14 @@ func (m *Model) NoteBooking(now int64, h Hold) {
 // Set makes an operator's change.
 func (m *Model) Set(now int64, c *waitroom.Set) error {
 	m.openIfDue(now)
-	if !m.validSet(c) {
+	if !m.validSet(c) || m.Channel != "" && c.Mask&waitroom.SetNewKey != 0 {
 		return waitroom.ErrBadRequest
 	}
+	m.set(now, c)
+	return nil
+}
+
+func (m *Model) set(now int64, c *waitroom.Set) {
 	m.addCredit(now)
 	if c.Mask&waitroom.SetMaxActive != 0 {
 		m.Cfg.MaxActive = c.MaxActive
@@ -175,7 +200,13 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 		}
 	}
 	m.admit(now, admitOnTheWay)
-	return nil
+	shared := *c
+	if shared.Mask &^= waitroom.SetPace; shared.Mask != 0 || c.Announce {
+		for _, line := range m.channelLines() {
+			line.openIfDue(now)
+			line.set(now, &shared)
+		}
+	}
 }
 
 func (m *Model) validSet(c *waitroom.Set) bool {

@@ -31,7 +31,7 @@ func (m *Model) invitation(code string) *Invitation {
 
 // Invite adds invitations, or changes their seats.
 func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
-	if !m.Cfg.Invited || slices.ContainsFunc(list, func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }) {
+	if !m.Cfg.Invited || m.Channel != "" || slices.ContainsFunc(list, func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }) {
 		return 0, waitroom.ErrBadRequest
 	}
 	for _, v := range list {
@@ -54,6 +54,13 @@ func (m *Model) Withdraw(now int64, code string) error {
 	}
 	m.Invitations = slices.DeleteFunc(slices.Clone(m.Invitations), func(other *Invitation) bool { return other == v })
 	if v.Holder != "" && !slices.ContainsFunc(m.Invitations, func(other *Invitation) bool { return other.Holder == v.Holder }) {
+		for _, line := range m.channelLines() {
+			line.openIfDue(now)
+			if t := line.newest(m.ticket(v.Ticket).ID); t != nil && t.live() {
+				m.seen["uninvited in a channel's line"]++
+				line.giveUp(now, t)
+			}
+		}
 		return m.Leave(now, m.newest(m.ticket(v.Ticket).ID).No)
 	}
 	return nil
@@ -68,16 +75,32 @@ func (m *Model) JoinInvited(now int64, guests []waitroom.Guest) ([]waitroom.Join
 	list := make([]waitroom.Joined, len(guests))
 	for i := range guests {
 		g := &guests[i]
-		v := m.invitation(g.Code)
+		v := m.general().invitation(g.Code)
 		if v == nil || v.Holder != "" && v.Holder != g.Holder {
 			continue
 		}
-		if list[i] = m.join(&g.Entrant); list[i].Ticket != 0 && v.Holder == "" {
+		if m.Channel != "" && v.Holder == "" && m.takesEntrants() && !m.general().useElsewhere(now, v, g.ID, g.Holder) {
+			continue
+		}
+		if list[i] = m.join(&g.Entrant); list[i].Ticket != 0 && v.Holder == "" && m.Channel == "" {
 			v.Holder, v.Ticket = g.Holder, list[i].Ticket
 		}
 	}
 	m.admit(now, admitOnTheWay)
 	return list, nil
+}
+
+// useElsewhere gives a free invitation to a holder who does not want a place in this room, and reports whether that was possible.
+func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder string) bool {
+	m.openIfDue(now)
+	got := m.join(&waitroom.Entrant{ID: id})
+	if got.Ticket == 0 {
+		return false
+	}
+	if v.Holder, v.Ticket = holder, got.Ticket; got.New {
+		m.giveUp(now, m.ticket(got.Ticket))
+	}
+	return true
 }
 
 // seatsAllowed returns how many seats of an event a holder may have; 0: any number.

@@ -59,15 +59,22 @@ func (m *Model) countPossible() (n int) {
 
 // admit admits the next holders, one after the other.
 func (m *Model) admit(now int64, limit int) (done int) {
+	if m.stock.Busy && len(m.requests()) > 0 {
+		m.sawIf(m.allowed(now) > 0 && m.next() != nil, "waiting list comes first")
+		return 0
+	}
+	before := m.worked
 	for n := min(m.allowed(now), limit); done < n; done++ {
 		t := m.next()
-		if t == nil {
+		if t == nil || t.Request.Quantity > 0 && m.outOfBudget(m.worked-before) {
 			return done
 		}
 		m.advanceClock(int(t.Lane))
 		t.State, t.Deadline = waitroom.Admitted, now+m.Cfg.FirstUse
 		m.Admissions = append(m.Admissions, now)
 		m.Credit -= creditPerAdmission
+		m.sawIf(done > 0 && t.Request.Quantity > 0, "offer later in an entry")
+		m.serve(t)
 	}
 	return done
 }
@@ -84,6 +91,13 @@ func (m *Model) expire(now int64, limit int) {
 		return cmp.Or(cmp.Compare(a.Deadline, b.Deadline), cmp.Compare(a.No, b.No))
 	})
 	for _, t := range over[:min(limit, len(over))] {
+		if t.Offer.Pending {
+			if m.worked >= offerBudget {
+				m.seen["expiry waits for the next entry"]++
+				return
+			}
+			m.worked += expiryWork
+		}
 		m.endExpired(t)
 	}
 }

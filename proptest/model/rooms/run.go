@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/waitroom"
@@ -14,14 +16,13 @@ import (
 type Run struct {
 	property.Dice
 	property.Freezer
-	stock   *Stock
-	rooms   *waitroom.Rooms
-	replica *waitroom.Rooms
-	models  []*Model
-	now     int64
+	group
+	rooms    *waitroom.Rooms
+	replica  *waitroom.Rooms
+	calls    [2][]string // as Stock.Calls, of the rooms and of the replica
+	presales bool        // the run has presales and rushes. In the others, lines stay slow and long
 
-	holds uint32 // number of holds made so far
-	steps []int  // number of steps in the draw of each room
+	steps []int // number of steps in the draw of each room
 	watch watch
 	due   [2]cachedDue
 	saved *backup
@@ -45,7 +46,10 @@ const (
 // NewRun creates a waiting room for a series of one to four nights, and often one for a single event.
 func NewRun(d property.Dice) (*Run, error) {
 	stock := NewStock()
-	x := &Run{Dice: d, stock: stock, now: startTime, rooms: waitroom.New(stock), replica: waitroom.New(stock)}
+	x := &Run{Dice: d, rooms: waitroom.New(stock), replica: waitroom.New(stock), presales: property.OneIn(d, 3)}
+	x.group = group{stock: stock, now: startTime, seen: property.Tally{}, packed: map[waitroom.PackedRequest]waitroom.Request{}}
+	x.rooms.SetSeller(stock)
+	x.replica.SetSeller(stock)
 	c := x.randomRoom("series/run", 0)
 	for night := range uint32(1 + x.Roll(seriesNights)) {
 		n := *c
@@ -101,20 +105,26 @@ func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 			if len(m.Events) == waitroom.MaxNights {
 				return 0, waitroom.ErrTooManyNights
 			}
-			m.Events = append(m.Events, c.Event)
+			for _, line := range append(m.channelLines(), m) {
+				line.Events = append(line.Events, c.Event)
+			}
 			return m.No, nil
 		}
 	}
 	if c.ID == "" || c.Config.MaxActive == 0 {
 		return 0, waitroom.ErrBadRequest
 	}
-	x.models = append(x.models, newModelRoom(uint32(len(x.models)), x.stock, x.now, c))
+	x.models = append(x.models, newModelRoom(&x.group, c))
 	x.steps = append(x.steps, 0)
 	return uint32(len(x.models) - 1), nil
 }
 
-// both runs a command on the rooms and on the replica.
-func both[T any](x *Run, do func(*waitroom.Rooms) T) (a, b T) { return do(x.rooms), do(x.replica) }
+// both runs a command on the rooms and on the replica. It leaves the stock as it was, for the model.
+func both[T any](x *Run, do func(*waitroom.Rooms) T) (a, b T) {
+	x.calls[0] = append(x.calls[0], x.stock.try(func() { a = do(x.rooms) })...)
+	x.calls[1] = append(x.calls[1], x.stock.try(func() { b = do(x.replica) })...)
+	return a, b
+}
 
 // room returns the number of a waiting room, now and then of one that does not exist.
 func (x *Run) room() (uint32, *Model) {
@@ -129,6 +139,12 @@ func snapshotOf(rs *waitroom.Rooms) ([]byte, error) { return property.Snapshot(r
 
 // Verify compares everything that can be read.
 func (x *Run) Verify() error {
+	for i, calls := range x.calls {
+		if !slices.Equal(calls, x.stock.Calls) {
+			return fmt.Errorf("copy %d has called its seller for\n%s\nmodel\n%s", i, strings.Join(calls, "\n"), strings.Join(x.stock.Calls, "\n"))
+		}
+	}
+	x.calls, x.stock.Calls = [2][]string{}, nil
 	if a, b := x.rooms.Digest(), x.replica.Digest(); a != b {
 		return fmt.Errorf("the rooms and their replica must have the same digest, but have %016x and %016x", a, b)
 	}

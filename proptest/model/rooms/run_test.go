@@ -19,7 +19,14 @@ func TestRoomsAgainstModel(t *testing.T) {
 // TestRoomsFromSeeds is the same without rapid, with longer runs. It prints the seed of a failure.
 func TestRoomsFromSeeds(t *testing.T) {
 	t.Parallel()
-	property.Seeds(t, 2, 100, nil, func(d property.Dice) (property.Tally, error) { return nil, Play(d, 300) })
+	reach := property.Once(
+		"request changed", "request withdrawn", "request comes too late", "join replaces a request", "nothing fits", "mail",
+		"offer later in an entry", "offer sells a night out", "offer with an invitation", "offer in a channel's line",
+		"offer expires", "holder leaves an offer", "offer extends the session", "offer replaced", "snapshot with an offer",
+		"budget is used up", "share of the budget is used up", "expiry waits for the next entry",
+		"waiting list comes first", "presale moved", "uninvited in a channel's line",
+	)
+	property.Seeds(t, 2, 100, reach, func(d property.Dice) (property.Tally, error) { return Play(d, 350) })
 }
 
 // FuzzRooms uses the same generators, with a fuzzer that follows code coverage.

@@ -77,7 +77,7 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 	changed := len(w.tickets) != len(was.tickets) || w.info.State != was.info.State || w.info.Phase != was.info.Phase ||
 		w.info.Pace != was.info.Pace || w.info.KeyNo != was.info.KeyNo || len(w.info.Events) != len(was.info.Events) ||
-		w.info.Invitations != was.info.Invitations || w.info.Invited != was.info.Invited ||
+		w.info.Channel == "" && (w.info.Invitations != was.info.Invitations || w.info.Invited != was.info.Invited) ||
 		w.info.Config.MaxActive != was.info.Config.MaxActive || w.info.Config.NewPerMinute != was.info.Config.NewPerMinute
 	for i := range min(len(w.tickets), len(was.tickets)) {
 		a, b := w.tickets[i], was.tickets[i]
