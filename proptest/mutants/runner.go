@@ -31,6 +31,7 @@ var suites = []suite{
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
+	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 

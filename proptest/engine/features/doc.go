@@ -13,5 +13,8 @@
 // Every few steps an auditor adds up the bookings, with arithmetic of its own, and compares the result with every report.
 // TestReportsFromSeeds also audits what the model cannot predict, such as other currencies, failing refunds and erasures.
 //
+// TestRequestsFromSeeds plays an on-sale with requests, a presale and a waiting list: see onsale_test.go. There the model also
+// predicts who is admitted when, and the seats of every offer.
+//
 // Begin at steps_test.go, which lists the steps. model_test.go has the records, and verify_test.go the comparison.
 package features

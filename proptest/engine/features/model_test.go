@@ -20,6 +20,7 @@ type night struct {
 	series    string // the nights of a series are in one group
 	offsale   time.Time
 	cancelled bool
+	changes   int // of its settings and its chart
 
 	onDispute  payment.DisputeStatus // cancel_on_dispute
 	typeLimits map[string]typeLimit

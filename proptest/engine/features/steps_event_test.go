@@ -16,6 +16,7 @@ func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) engine.Eve
 		return nil
 	}}
 	ev, _ := send(staff, w, "change of settings", (*engine.Engine).ChangeEvent, r, nil)
+	n.changes++
 	return ev
 }
 
@@ -113,7 +114,7 @@ func (w *world) changeChart() {
 		w.seen["category renamed while a party waits"] += len(where(w.active(n), func(p *party) bool {
 			return p.offer == nil && called.of(p.category) != n.names.of(p.category)
 		}))
-		n.layout, n.names = next, called
+		n.layout, n.names, n.changes = next, called, n.changes+1
 	}
 }
 

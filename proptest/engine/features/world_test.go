@@ -38,7 +38,8 @@ type world struct {
 	requests []*request
 	feed     feedCopy
 
-	field int // the capacity of an area that the model does not know; 0: there is none
+	field    int  // the capacity of an area that the model does not know; 0: there is none
+	surveyed bool // charts have positions and accessible seats, so that the model can tell which seats are the best
 
 	verified int // how many steps
 	serial   int
@@ -105,13 +106,17 @@ func (w *world) open() {
 		w.create(n, engine.EventSpec{EventDate: date, Series: series, CancelOnDispute: n.onDispute}, n.apply)
 	}
 	if shared != nil && shared.invited != nil {
-		for _, holder := range holders {
-			shared.invited[holder] = property.Pick(w, 2, 4, 0)
-			list := []engine.Invitation{{Code: invitationOf(holder), Seats: shared.invited[holder]}}
-			must(w.e.Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
-		}
-		w.log("invitations", shared.invited)
+		w.invite(shared)
 	}
+}
+
+func (w *world) invite(r *room) {
+	for _, holder := range holders {
+		r.invited[holder] = property.Pick(w, 2, 4, 0)
+		list := []engine.Invitation{{Code: invitationOf(holder), Seats: r.invited[holder]}}
+		must(w.e.Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
+	}
+	w.log("invitations", r.invited)
 }
 
 func invitationOf(holder string) string { return "GUEST-" + holder }
@@ -157,6 +162,9 @@ func (w *world) store(c *chart.Chart) (chartID string) {
 	if w.field > 0 {
 		unwanted := c.Categories[slices.Index(categories, "table")].Name // by waiting parties
 		c.Areas = append(c.Areas, chart.Area{AreaID: "field", Name: "field", Category: unwanted, Capacity: w.field})
+	}
+	if w.surveyed {
+		survey(c)
 	}
 	chartID = w.unique("chart")
 	_, _, err := w.e.PutChart(staff, chartID, c)
