@@ -159,7 +159,7 @@ var badTerms = []badCall{
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1}`), "waiting_room.new_per_minute"},
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":10000001}`), "waiting_room.new_per_minute"},
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"session_seconds":0}`), "waiting_room.session_seconds"},
-	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"first_use_seconds":301}`), "waiting_room.first_use_seconds"},
+	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"first_use_seconds":604801}`), "waiting_room.first_use_seconds"},
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"lobby":1}`), "waiting_room.lobby"},
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"pace":"fast"}`), "waiting_room.pace"},
 	{"POST", "/v1/events", eventWith(`"waiting_room":{"max_active":1,"new_per_minute":1,"tiers":[]}`), "waiting_room.tiers"},

@@ -103,6 +103,11 @@ func TestVerifier(t *testing.T) {
 	h.post(queued+"/queue", `{}`, ann, pass).fails(403, "check_required") // that pass is for the other event
 	pass = passOf(h.post(queued+"/queue", `{}`, ann, CheckHeader+": human too").is(201))
 	h.post(queued+"/queue", `{}`, ann, pass).is(200)
+	h.patch(queued+"/room", `{"state":"paused"}`, shop).is(200)
+	h.patch(queued, `{"channels":{"club":{"key":"club-key","seat_ids":["s0"]}}}`, shop).is(200)
+	pass = passOf(h.post(queued+"/channel", clubKey, ann, CheckHeader+": human fan").is(200))
+	request := h.post(queued+"/queue", clubKey, ann, pass).is(201).location() + "/request"
+	h.put(request, `{"quantity":1}`, ann, passOf(h.put(request, `{"quantity":2}`, ann, CheckHeader+": human couple").is(200))).is(200)
 
 	h.putChart("single", hallChart(1))
 	full := h.post("/v1/events", fmt.Sprintf(`{"venue_id":%q,"event_date":"2030-05-03","chart_id":"single"}`, access.VenueOf(testEventID)), shop).is(201)
@@ -128,4 +133,16 @@ func TestWaitlistAsksForTheChallenge(t *testing.T) {
 		h.inBatch("POST", list, party).fails(403, "check_required")
 		h.post(list, party, solve(h.post(list, party))).is(201)
 	}
+}
+
+func TestRequestsAndChannelKeysAskForTheChallengeOfHolds(t *testing.T) {
+	h := newServer(t, withRoom, config(func(c *Config) { c.People = PeopleCheck{Hold: true} }))
+	h.queueUp(1)
+	place := h.post(testEvent+"/queue", `{"holder_id":"ann"}`).is(201).location()
+	h.put(place+"/request", `{"quantity":1}`).fails(403, "check_required")
+	h.post(testEvent+"/channel", clubKey).fails(403, "check_required")
+	h.post(testEvent+"/queue", clubKey, "Usher-Holder: ann").fails(403, "check_required")
+	const join = `{"holder_id":"ann","request":{"quantity":1}}`
+	h.post(testEvent+"/queue", join, solve(h.post(testEvent+"/queue", join))).is(200)
+	h.delete(place + "/request").is(200)
 }

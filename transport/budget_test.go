@@ -28,9 +28,11 @@ import (
 // subjectsOf returns what fills the wildcards of a path with things of the venue hall. A route with a new wildcard and a body
 // needs a pair here, and a check in scope.Subject.
 func subjectsOf(h *testServer) *strings.Replacer {
+	queued := must(h.engine.CreateEvent(h.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2030-08-01", ChartID: "hall", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}}))
+	place := must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: queued.EventID, HolderID: "ada"}))
 	return strings.NewReplacer("{event_id}", testEventID, "{hold_id}", h.hold("s1"), "{booking_id}", strings.TrimPrefix(h.book("s2"), "/v1/bookings/"),
 		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
-		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"))
+		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"), "{ticket}", place.Ticket)
 }
 
 // waitingParty returns the entry of a party who waits for another event of the venue hall, which has the voucher SUMMER.
@@ -48,7 +50,7 @@ func waitingParty(h *testServer, holder string) string {
 // another organizer, and about something that does not exist.
 func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 	h := newServer(t)
-	existing, unknown := subjectsOf(h), strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1", "{entry_id}", "wait_1")
+	existing, unknown := subjectsOf(h), strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1", "{entry_id}", "wait_1", "{ticket}", "tick_1")
 	admin, viewer, other := h.keyOf(access.Admin), h.keyOf(access.Viewer, "hall"), h.keyOf(access.Shop, "arena")
 	main, port, frames := h.mainPort(), h.apiPort(), h.unchecked()
 	for _, call := range callsWithBodies() {

@@ -142,6 +142,8 @@ var rights = []right{
 	}, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/counter/quotes", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/quotes", body: w.claim().body} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404", idle: true},
+	{call: "POST /v1/events/{event_id}/channel", ask: (*rightsWorld).channel, want: "401 401   200 200 404   403 200 200 200   403 404 404", idle: true},
+	{call: "POST /v1/reservations/{hold_id}/accept", ask: (*rightsWorld).accept, want: "401 401   200 404 404   403 200 200 200   403 404 404", idle: true},
 	{call: "PATCH /v1/reservations/{hold_id}", ask: hold("", `{"reprice":true}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
 	{call: "GET /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   204 404 404   403 204 204 204   403 404 404"},
@@ -194,6 +196,9 @@ var rights = []right{
 	// Who has a queue ticket may use it, as with one of paper.
 	{call: "GET /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   200 200 404   403 200 200 200   403 404 404"},
 	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 204 404   403 204 204 204   403 404 404"},
+	{call: "PUT /v1/queue/{ticket}/request", ask: seatRequest(`{"quantity":2}`), want: "401 401   200 200 404   403 200 200 200   403 404 404"},
+	{call: "DELETE /v1/queue/{ticket}/request", ask: seatRequest(""), want: "401 401   200 200 404   403 200 200 200   403 404 404"},
+	{call: "GET /v1/events/{event_id}/room/demand", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room/demand"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "POST /v1/admissions", ask: (*rightsWorld).admission, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/onsale", ask: event("/onsale"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/onsale/summary", ask: event("/onsale/summary"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},

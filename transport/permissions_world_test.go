@@ -109,7 +109,7 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	}})
 	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})
 	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
-	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room})
+	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room, Channels: map[string]engine.Channel{"club": {Key: "club-key", SeatIDs: []string{"s9"}}}})
 	w.drawn = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "22:00", ChartID: "small", OnsaleAt: new(w.clock.Now().Add(time.Minute)), WaitingRoom: &room})
 	w.invited = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "23:00", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60, InvitedOnly: true}})
 	w.full = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "20:30", ChartID: "small"})
@@ -495,6 +495,19 @@ func (w *rightsWorld) join() asked {
 
 func (w *rightsWorld) queueTicket() asked {
 	return asked{path: "/v1/queue/" + w.joinRoom(w.queued, w.holder).Ticket}
+}
+
+func seatRequest(body string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		p := must(w.e.Join(w.Context(), engine.JoinRequest{EventID: w.queued, HolderID: w.holder, Request: &engine.SeatRequest{Quantity: 1}}))
+		return asked{path: "/v1/queue/" + p.Ticket + "/request", body: body}
+	}
+}
+
+func (w *rightsWorld) accept() asked { return hold("/accept", w.join().body)(w) }
+
+func (w *rightsWorld) channel() asked {
+	return asked{path: "/v1/events/" + w.queued + "/channel", body: `{"channel_key":"club-key"}`}
 }
 
 func (w *rightsWorld) admission() asked {
