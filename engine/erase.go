@@ -58,8 +58,8 @@ type Erasure struct {
 // ErasedCounts counts the records from which an erasure has removed data. After a change of leader they may be too low.
 type ErasedCounts struct {
 	Bookings        int `json:"bookings"`
-	Holds           int `json:"holds"` // also those that have ended or were booked, which are kept for a day
-	WaitlistEntries int `json:"waitlist_entries"`
+	Holds           int `json:"holds"`            // also those that have ended or were booked, which are kept for a day
+	WaitlistEntries int `json:"waitlist_entries"` // also the addresses of queue tickets
 	Invitations     int `json:"invitations"`
 	AuditEntries    int `json:"audit_entries"`
 }

@@ -182,6 +182,7 @@ func (e *instance) startJobs() {
 		e.bundles.Start(term, g)
 		e.queues.StartPacing(term, g)
 		e.events.Watch(term, g.No())
+		e.erasures.ExpireContacts(term, g.No())
 		e.events.KeepReconciled(term, g.No())
 		e.outbox.Start(term, g)
 	})

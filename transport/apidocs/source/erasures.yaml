@@ -9,7 +9,7 @@ tags:
     | by | finds |
     |---|---|
     | `holder_id` | Everything of this holder. Letter case counts, unless the ID is an e-mail address |
-    | `email` | Bookings, payments and waiting list entries with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import, or of a guest who has confirmed it. Also [imported attendees](#imported-attendees). Letter case does not count |
+    | `email` | Bookings, payments, waiting list entries and queue tickets with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import, or of a guest who has confirmed it. Also [imported attendees](#imported-attendees). Letter case does not count |
     | `event_id` | Everything of all holders in this event. A booking over several events is erased as a whole |
 
     An erasure by `email` does not find the same holder's other records. If you know both, erase by both. A key that is limited to
@@ -30,7 +30,7 @@ tags:
     | Audit log entry | `holder_id`, the query and the `reason` of entries about the person, and of undone check-ins at their events whose tickets are no longer known; reasons and paths that contain the address | Time, key, address of the caller, action and status |
     | Feed, webhooks and dead letters | They store no personal data, and show the booking as it is now | |
     | [Mail](/docs/api/mail) | Queued and dead-lettered messages, and the booking's mail log. Links in earlier messages stop working | What the mail server already has |
-    | Queue ticket | It stores no personal data | A keyed hash of the holder, which the proof of the draw needs |
+    | Queue ticket, in any line | The `holder_id`, `email` and `language`, which it has only in a [ballot](/docs/guides/ballot#addresses). With `event_id`, they stay if it also waits for another event that is still on sale | Its place, its request, and a keyed hash of the holder, which the proof of the draw needs. A hold that was not accepted has only that hash, and ends with the admission |
     | Idempotency record | It stores no personal data | Hashes of the request, for 24 hours, so that a late retry is not applied twice |
 
     Events that were [evicted from memory](/docs/operations/server#ended-events) are included. Each erased booking appears in the
@@ -173,6 +173,6 @@ components:
       properties:
         bookings: {type: integer}
         holds: {type: integer, description: 'Including holds that have ended or were booked, which are kept for a day.'}
-        waitlist_entries: {type: integer}
+        waitlist_entries: {type: integer, description: Including queue tickets that had an address.}
         invitations: {type: integer}
         audit_entries: {type: integer}

@@ -142,6 +142,9 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	if err := r.eraseOtherReasons(ctx, g); err != nil {
 		return err
 	}
+	if err := r.eraseContacts(ctx, g, events); err != nil {
+		return err
+	}
 	return r.eraseInvitations(ctx, g, events)
 }
 
@@ -187,7 +190,7 @@ func (r *run) count(at eventRef, it group.EraseItem) {
 		found.Holds++
 	case group.EraseBooking, group.EraseReference:
 		r.erased[record{at, true, it.Number}] = true
-	case group.EraseParty:
+	case group.EraseParty, group.EraseContact:
 		found.Parties++
 	case group.EraseInvitation, group.EraseInvitationCode:
 		found.Invitations++

@@ -179,8 +179,9 @@ func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	}
 }
 
+// addHold skips a waiting room's pending offer. Its holder is the keyed hash that its queue ticket keeps too.
 func (f *findings) addHold(h inventory.Hold, n uint32) {
-	if !isErased(h.Holder()) {
+	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})
 	}
 }
@@ -360,9 +361,13 @@ func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 	}
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
 		covered = !slices.ContainsFunc(events, func(no uint32) bool {
-			end := o.Seats().Facts(no).OffsaleAt
-			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && (end == 0 || end > max(o.Seats().Now(), r.Until[g]))
+			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && r.isOnSale(o, eventRef{g, no})
 		})
 	})
 	return covered, err
+}
+
+func (r *run) isOnSale(o *boxoffice.Office, at eventRef) bool {
+	end := o.Seats().Facts(at.event).OffsaleAt
+	return end == 0 || end > max(o.Seats().Now(), r.Until[at.group])
 }
