@@ -216,8 +216,8 @@ type Hook struct {
 	// SetAsideAfter is how long a rejected message blocks later ones before it is dead-lettered; see
 	// Engine.FailedMessages. 0 means 10 min, and a negative value means forever.
 	SetAsideAfter time.Duration
-	// News also sends event notifications: event.changed, event.cancelled, event.ended, event.deleted and waitlist.offered.
-	// Their data is that of FeedItem.News.
+	// News also sends event notifications: event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered and
+	// queue.admitted. Their data is that of FeedItem.News.
 	News bool
 	// Imported sends booking.imported, too. Later changes of an imported booking are sent regardless.
 	Imported bool

@@ -40,7 +40,7 @@ type FeedItem struct {
 	Booking Booking   `json:"data"`
 	// News is set instead of Booking for event notifications, which readers must opt in to, and is the item's data in
 	// JSON. It is the current *Event for event.changed, event.cancelled and event.ended, and a *DeletedEvent for event.deleted.
-	// Only an event's latest such change is kept.
+	// Only an event's latest such change is kept. For queue.admitted it is a *QueueAdmission.
 	News any `json:"-"`
 	// EventID is the event that the item is about; for a booking its first one.
 	EventID string `json:"-"`
@@ -201,7 +201,13 @@ func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedI
 	switch {
 	case !f.Kind.IsNews():
 		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.AsIs, false)
-	case f.About == 0: // about the event itself; otherwise About is the number of a waiting list entry
+	case f.Kind == inventory.NewsAdmitted:
+		a, err := e.announced(ctx, ref, f.About)
+		if a == nil {
+			return nil, err
+		}
+		item.News = &a.QueueAdmission
+	case f.About == 0: // about the event itself
 		var ev Event
 		ev, err = e.describe(ctx, ref, txn.AsIs, false)
 		item.News = &ev

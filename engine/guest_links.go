@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"slices"
 	"strings"
@@ -13,9 +15,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/waitroom"
 )
 
 const (
@@ -32,33 +36,29 @@ type linkTarget struct {
 	offerBooking string // the id of the booking that the offer has become
 }
 
-// OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking, and
-// that of an offer is the guest's token for one event. Errors: guest.ErrLinkInvalid, read errors.
+// OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking. That of
+// an offer or an admission is the guest's token for its events. Errors: guest.ErrLinkInvalid, read errors.
 func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
 	e := instanceOf(eng)
 	link = strings.TrimSpace(link)
 	id, _, _ := strings.Cut(link, ".")
-	target, readTarget := catalog.BookingID(id), orderLinkTarget
-	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
-		target, readTarget = partyID(id), e.offerLinkTarget
+	if err := e.checkReady(ctx, input.Required("link", link != "")); err != nil {
+		return guest.LinkToken{}, err
 	}
 	var t linkTarget
 	var secret *directory.GuestSecret
-	ref, n, err := e.find(ctx, target, input.Required("link", link != ""))
+	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
+		if t = read; err == nil {
+			secret, err = guests.Verify(ctx, e.replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
+				return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, t.email)
+			})
+		}
+		return err
+	})
 	if err == nil {
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
-			if t, err = readTarget(ctx, ref, n); err == nil {
-				secret, err = guests.Verify(ctx, e.replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
-					return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, t.email)
-				})
-			}
-			return err
-		})
-	}
-	if err == nil && t.EntryID != "" {
 		err = e.checkOwnOrders(ctx, &t)
 	}
-	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownEvent) {
+	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
 		err = guest.ErrLinkInvalid
 	}
 	if err != nil {
@@ -68,15 +68,47 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	return t.LinkToken, err
 }
 
-// checkOwnOrders rejects the link of an offer whose token would reach orders of another address. The entry's may be mistyped.
+// readLinkTarget passes what a link's id names to verify. If that fails on a replica that lags, it catches up and tries again.
+func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
+	if ticket, holder, ok := guests.ParseTurnID(id); ok {
+		room, n, err := e.findTicket(ctx, ticket)
+		if err != nil {
+			return err
+		}
+		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder)) })
+	}
+	target, read := catalog.BookingID(id), orderLinkTarget
+	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
+		target, read = partyID(id), e.offerLinkTarget
+	}
+	ref, n, err := e.find(ctx, target)
+	if err != nil {
+		return err
+	}
+	return txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return verify(read(ctx, ref, n)) })
+}
+
+// checkOwnOrders rejects a link whose token would reach orders of another address. The link's own may be mistyped.
 func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
-	own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: t.EventID, HolderID: t.HolderID})
-	if own.Next != "" || slices.ContainsFunc(own.Items, func(b Booking) bool {
+	own, err := e.reachedOrders(ctx, t)
+	if slices.ContainsFunc(own, func(b Booking) bool {
 		return b.BookingID != t.offerBooking && mail.Mailbox(b.Email) != mail.Mailbox(t.email)
 	}) {
 		return guest.ErrLinkInvalid
 	}
 	return err
+}
+
+// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens none.
+func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Booking, _ error) {
+	for _, id := range t.scope.Events {
+		own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: id, HolderID: t.HolderID})
+		if err != nil || own.Next != "" {
+			return nil, cmp.Or(err, guest.ErrLinkInvalid)
+		}
+		all = append(all, own.Items...)
+	}
+	return all, nil
 }
 
 func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
@@ -103,4 +135,39 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
 	return linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}, err
+}
+
+// turnLinkTarget returns a target without an address if the admission has ended, unless the guest has just booked.
+func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder string) (t linkTarget, _ error) {
+	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
+		return t, err
+	}
+	p, err := e.placeOf(ctx, room, n)
+	if entrant := room.EntrantID(holder); err != nil || p.Entrant != hex.EncodeToString(entrant[:]) {
+		return t, cmp.Or(err, guest.ErrLinkInvalid)
+	}
+	venue := access.VenueOf(p.EventID)
+	t.LinkToken = guest.LinkToken{HolderID: holder, EventID: p.EventID, Ticket: p.Ticket}
+	t.scope = guests.Claims{Venues: []string{venue}, Events: []string{p.EventID}}
+	for _, id := range p.Events {
+		if id != p.EventID && access.VenueOf(id) == venue {
+			t.scope.Events = append(t.scope.Events, id)
+		}
+	}
+	if p.State != QueueAdmitted { // the room has forgotten the address
+		own, err := e.reachedOrders(ctx, &t)
+		if i := slices.IndexFunc(own, func(b Booking) bool { return e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) }); i >= 0 {
+			t.email, t.EventID = own[i].Email, own[i].EventID
+		}
+		return t, err
+	}
+	if p.Channel != "" { // its key is on the device with which the guest has joined
+		t.scope.Channels = []string{p.Channel}
+	}
+	err = room.View(func(r *waitroom.Room, _ int64) {
+		if _, exists := r.Admission(n); exists && r.Contact(n) != nil {
+			t.email = r.Contact(n).Email
+		}
+	})
+	return t, err
 }

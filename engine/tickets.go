@@ -107,18 +107,22 @@ func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffi
 
 // ticketOf returns a ticket without its name and price.
 func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
-	out := Ticket{TicketID: v.Ciphers.Ticket(v.Group, v.No, booking, t.Code), EventID: v.ID, TicketType: t.Type}
-	if no, _, inArea := inventory.SplitCode(t.Seat); inArea {
-		a := &v.Chart.Areas()[no]
-		out.AreaID, out.Category = a.AreaID, a.Category
-	} else {
-		s := v.Chart.Seat(t.Seat)
-		out.SeatID, out.Section, out.Row, out.Number, out.Category = s.SeatID, v.Chart.Section(t.Seat), v.Chart.Row(t.Seat), s.Number, s.Category
-	}
+	out := ticketForPlace(v.Event, t.Seat)
+	out.TicketID, out.TicketType = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code), t.Type
 	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
 		out.CheckedInAt = new(unixMilli(c.At))
 	}
 	return out
+}
+
+// ticketForPlace returns a ticket with only its event, and its seat or area.
+func ticketForPlace(ref *catalog.Event, seat uint32) Ticket {
+	if no, _, inArea := inventory.SplitCode(seat); inArea {
+		a := &ref.Chart.Areas()[no]
+		return Ticket{EventID: ref.ID, AreaID: a.AreaID, Category: a.Category}
+	}
+	s := ref.Chart.Seat(seat)
+	return Ticket{EventID: ref.ID, SeatID: s.SeatID, Section: ref.Chart.Section(seat), Row: ref.Chart.Row(seat), Number: s.Number, Category: s.Category}
 }
 
 // ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.

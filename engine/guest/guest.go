@@ -62,6 +62,7 @@ type LinkToken struct {
 	EventID   string    `json:"event_id"`
 	BookingID string    `json:"booking_id,omitempty"`
 	EntryID   string    `json:"entry_id,omitempty"`
+	Ticket    string    `json:"ticket,omitempty"` // the queue ticket, for the link to an admission
 }
 
 // MaxOverlap is the longest Rotation.Overlap.

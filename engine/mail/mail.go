@@ -47,6 +47,7 @@ const (
 	EventPostponed Kind = "event_postponed" // to any other time, even an earlier one
 	EventCancelled Kind = "event_cancelled" // an order for several events may still have tickets for the others
 	WaitlistOffer  Kind = "waitlist_offer"  // has Event, Quantity, Link and ExpiresAt
+	QueueAdmitted  Kind = "queue_admitted"  // has Event, Link and ExpiresAt; with a hold also Event.Tickets, Quantity and Amount
 	OrderLinks     Kind = "order_links"     // the response to "Find my tickets": has Orders, whose tickets lack QRCode
 	GuestCode      Kind = "guest_code"      // has Event, Code and ExpiresAt
 	StaffSignIn    Kind = "staff_sign_in"   // has Name, Link and ExpiresAt, and no Venue
@@ -66,14 +67,18 @@ type Message struct {
 
 	Orders []Order
 
-	Event    *Event // of the offer or the code
+	Event    *Event // of the offer, the admission or the code
 	Quantity int    // tickets in the offer
 	Code     string
-	// Link is the token that opens the offer, or that signs in. An offer to a shop's buyer has none.
+	// Link is the token that opens the offer or the admission, or that signs in. A shop's buyer gets none.
 	Link      string
 	ExpiresAt time.Time
 	// TypesDropped means that some ticket types were not available for the offer, so those tickets have the standard price.
 	TypesDropped bool
+	// Amount is the price of what an admission holds; nil: it holds nothing, or the event has no prices.
+	Amount *payment.Money
+	// NoHoldReason is the engine.NoHoldReason of an admission for whose request nothing fitted.
+	NoHoldReason string
 }
 
 // Order is a booking as its buyer sees it.
@@ -100,7 +105,7 @@ type Event struct {
 	Venue    venue.Profile
 	StartsAt time.Time // in the event's time zone
 	AllDay   bool      // it has a date, but no time
-	Tickets  []Ticket  // those of the order that are valid
+	Tickets  []Ticket  // those of the order that are valid, or the held places, without ids and prices
 
 	Cancelled    bool
 	CancelReason string

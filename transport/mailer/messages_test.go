@@ -30,7 +30,7 @@ const orderURL = "https://tickets.example/base/?event=riverside:2030-05-01:19:30
 
 var kinds = []mail.Kind{
 	mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled,
-	mail.WaitlistOffer, mail.OrderLinks, mail.GuestCode, mail.StaffSignIn,
+	mail.WaitlistOffer, mail.OrderLinks, mail.GuestCode, mail.StaffSignIn, mail.QueueAdmitted,
 }
 
 func must[T any](v T, err error) T {
@@ -72,6 +72,10 @@ func sample(kind mail.Kind) *mail.Message {
 		return m
 	case mail.WaitlistOffer:
 		m.Event, m.Quantity, m.Link = &ev, 2, "OFFER"
+		return m
+	case mail.QueueAdmitted:
+		ev.Tickets = []mail.Ticket{{Section: "Stalls", Row: "F", Number: "117", Category: "Premium"}, {Section: "Stalls", Row: "F", Number: "118", Category: "Premium"}}
+		m.Event, m.Quantity, m.Link, m.Name, m.Amount = &ev, 2, "TURN", "", &payment.Money{Amount: 246_00, Currency: "EUR"}
 		return m
 	case mail.EventCancelled:
 		ev.Cancelled, ev.Refunds, ev.CancelReason = true, true, "The leading actor is ill."
@@ -173,6 +177,7 @@ func TestEveryKindInEveryLanguage(t *testing.T) {
 		mail.Tickets: withTickets, mail.OrderChanged: withTickets, mail.EventPostponed: withTickets,
 		mail.OrderCancelled: {"K7M-4QX"}, mail.EventCancelled: {"The leading actor is ill."}, mail.OrderLinks: {orderURL},
 		mail.WaitlistOffer: {"https://tickets.example/base/?event=riverside:2030-05-01:19:30#offer=OFFER", "IST"},
+		mail.QueueAdmitted: {"#offer=TURN", "IST", "117", "118", "246"},
 		mail.GuestCode:     {"048213"}, mail.StaffSignIn: {"https://office.example/console/sign-in#TOKEN"},
 	}
 	subjects := map[string]bool{}

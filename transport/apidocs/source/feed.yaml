@@ -30,6 +30,7 @@ tags:
     | `event.ended` | the event, a day after its start |
     | `event.deleted` | the [ids](#deletedevent) of the event and its venue. A later event may have the same id |
     | `waitlist.offered` | the [entry](/docs/api/waiting-list#waitlistentry) of a party that was offered seats |
+    | `queue.admitted` | the [admission](#queueadmission) of a holder who joined a [ballot](/docs/guides/ballot) with an `email`, while it lasts |
 
     In the other direction, payment providers report to Usher through [provider webhooks](#report-a-payment).
 paths:
@@ -82,7 +83,7 @@ paths:
                 next: AQEAAB7f
                 more: false
             application/x-ndjson:
-              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}]}
+              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}]}
       x-errors: [forbidden, not_acceptable, feed_reset]
   /v1/webhooks/{method}:
     post:
@@ -161,7 +162,7 @@ components:
       type: object
       required: [items, next, more]
       properties:
-        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}]}}
+        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}]}}
         next: {type: string, description: 'The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.'}
         incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/panics). None is lost: they follow `next` once the group has resumed.'}
         more: {type: boolean, description: 'More changes are available, so continue without waiting.'}
@@ -191,6 +192,29 @@ components:
         type: {type: string, enum: [waitlist.offered]}
         timestamp: {type: string, format: date-time}
         data: {$ref: '#/components/schemas/WaitlistEntry', description: The current state of the party's entry.}
+    AdmissionItem:
+      type: object
+      description: A notification that it is a holder's turn in a ballot, for readers that have opted in.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {type: string}
+        type: {type: string, enum: [queue.admitted]}
+        timestamp: {type: string, format: date-time}
+        data: {$ref: '#/components/schemas/QueueAdmission'}
+    QueueAdmission:
+      type: object
+      description: The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets.
+      required: [event_id, holder_id, email, expires_at]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The event of the hold, or else the first wanted one that had something left.'}
+        holder_id: {type: string}
+        email: {type: string}
+        language: {type: string}
+        channel: {type: string, description: Only in the line of a channel.}
+        hold_id: {type: string, description: 'The hold that was made for the request. Read it with your key for its seats, price and status: that does not accept it.'}
+        no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale], description: Why nothing was held for the request.}
+        types_dropped: {type: boolean, description: 'Some ticket types were not available, so those tickets have the standard price.'}
+        expires_at: {type: string, format: date-time, description: 'The latest time to begin the session or, once it has begun, its end.'}
     DeletionItem:
       type: object
       description: A notification that an event was deleted, for readers that have opted in.
@@ -212,9 +236,9 @@ components:
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered, queue.admitted], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {description: 'The current state of the booking or, for a notification, of the event or waiting list entry.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}]}
+        data: {description: 'The current state of the booking or, for a notification, of the event, waiting list entry or admission.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}, {$ref: '#/components/schemas/QueueAdmission'}]}
     NoticeResult:
       type: object
       required: [known, repeated]

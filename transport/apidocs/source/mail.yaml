@@ -5,7 +5,7 @@ tags:
 
     ## Who gets mail
 
-    A booking or a waiting list entry needs an `email`. Its event's `mail_to` decides the rest, and for a booking over several
+    A booking, a waiting list entry or a place in a ballot needs an `email`. Its event's `mail_to` decides the rest, and for a booking over several
     events that of the first:
 
     | `mail_to` | who |
@@ -27,6 +27,7 @@ tags:
     | `event_postponed` | An event has another date or time |
     | `event_cancelled` | An event is cancelled |
     | `waitlist_offer` | Seats are held for a party of the waiting list |
+    | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
 
     A message is written when it is sent, and has all tickets that are valid then. So several changes in quick succession, or during
     an outage, make one message. Once an event has ended, only cancellations are sent. The language is the booking's `language`, or
@@ -35,7 +36,7 @@ tags:
     ## Delivery
 
     Mail follows [the feed](/docs/reference/feed), like a webhook. Each group's leader sends up to four messages at a time, in about
-    the order of their changes. Offers overtake a backlog. A booking that is queued for a resend or for news of its event appears there as `booking.changed`.
+    the order of their changes. Waiting list offers overtake a backlog, also that of a ballot. A booking that is queued for a resend or for news of its event appears there as `booking.changed`.
 
     | what happens | result |
     |---|---|
@@ -44,7 +45,7 @@ tags:
     | It rejects one message with 5xx | The message is dead-lettered as `rejected`, for 7 days. Any change of its booking tries it again |
     | A group has 1,000 dead letters | The oldest that was rejected, or deferred for over a day, is dropped, and its booking's log still shows it. If there is none, later mail waits |
     | A booking has had 12 messages within a day | Further `order_changed` messages are deferred, unless staff send one |
-    | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID` |
+    | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID`. In a ballot, that can be about 100 messages |
     | A backup is restored | Only what was still queued in the backup is sent |
 
     `sent` means that your mail server has accepted a message. Later bounces go to the address of `--mail-from`.
@@ -190,7 +191,7 @@ components:
       required: [event_id, status, at]
       properties:
         event_id: {type: string}
-        booking_id: {type: string, description: 'Absent for an offer from the waiting list, and for news of an event that could not be read.'}
+        booking_id: {type: string, description: 'Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read.'}
         status: {type: string, enum: [deferred, rejected]}
         reply_code: {type: integer, description: 'The SMTP reply code. Absent if there was no reply.'}
         at: {type: string, format: date-time, description: 'The last attempt.'}

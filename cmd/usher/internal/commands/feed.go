@@ -121,7 +121,7 @@ func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 	return nil
 }
 
-// aboutChange describes the data of a change: a booking, an event, or an entry of a waiting list.
+// aboutChange describes the data of a change: a booking, an event, an admission, or an entry of a waiting list.
 func aboutChange(changeType string, data json.RawMessage) (string, error) {
 	switch subject, _, _ := strings.Cut(changeType, "."); subject {
 	case "event":
@@ -131,6 +131,10 @@ func aboutChange(changeType string, data json.RawMessage) (string, error) {
 			return e.EventID, err
 		}
 		return fmt.Sprintf("%s  starts %s", e.EventID, cli.Time(e.Local(e.StartsAt))), err
+	case "queue":
+		var a engine.QueueAdmission
+		err := client.Decode(data, &a)
+		return strings.TrimSpace(fmt.Sprintf("%s  %s  %s", a.EventID, a.HolderID, cmp.Or(a.HoldID, string(a.NoHold)))), err
 	case "waitlist":
 		var w engine.WaitlistEntry
 		err := client.Decode(data, &w)

@@ -58,7 +58,7 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 		return nil, err
 	}
 	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
-	m.ID, m.To, m.Language = strings.ReplaceAll(f.ID(), "_", ""), p.Contact.Email, p.Contact.Language
+	m.To, m.Language = p.Contact.Email, p.Contact.Language
 	m.Quantity, m.ExpiresAt = int(p.Wish.Quantity), time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
 	m.TypesDropped = p.TypesLost
 	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
@@ -68,7 +68,40 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 	if err != nil {
 		return nil, err
 	}
-	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: ref.ID, SendMail: func(ctx context.Context) error { return s.send(ctx, m) }}, nil
+	return s.unlogged(f, m), nil
+}
+
+// Turn is the admission of a queue ticket with a contact.
+type Turn struct {
+	Ticket, Holder string
+	Message        *mail.Message // without ID and Link
+}
+
+// turn returns the message for an entrant of a ballot, or nil if the admission has ended or the entrant gets no mail.
+func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
+	t, err := s.Turn(ctx, ref, f.About)
+	if err != nil || t == nil {
+		return nil, err
+	}
+	due := false
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		due = getsMail(v.Event, t.Holder) && !v.Inventory().SaleOver(v.Now)
+		return nil
+	}); err != nil || !due {
+		return nil, err
+	}
+	if guests.IsHolder(t.Holder) {
+		if t.Message.Link, err = s.link(ctx, guests.TurnID(t.Ticket, t.Holder), t.Message.To); err != nil {
+			return nil, err
+		}
+	}
+	return s.unlogged(f, t.Message), nil
+}
+
+// unlogged prepares a message that belongs to no booking's mail log.
+func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message) *webhooks.Message {
+	m.ID = strings.ReplaceAll(f.ID(), "_", "")
+	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.send(ctx, m) }}
 }
 
 // queueAffected puts those bookings into the feed again for which the change seq of their event has made a message due. It is safe

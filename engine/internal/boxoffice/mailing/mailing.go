@@ -46,6 +46,8 @@ type Service struct {
 	Send func(context.Context, *mail.Message) error
 	// Order returns a booking's ids, money, events and tickets. The tickets have QR codes only if signed is true.
 	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
+	// Turn returns the admission that an entry of the feed is about, or nil if it has ended.
+	Turn func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
 
 	direct directQueue
 }
@@ -77,6 +79,8 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 		return nil, err
 	case f.Kind == inventory.NewsOffered:
 		return s.offer(ctx, ref, f)
+	case f.Kind == inventory.NewsAdmitted:
+		return s.turn(ctx, ref, f)
 	case f.Kind.IsNews():
 		return nil, s.queueAffected(ctx, ref, f.Seq)
 	case laterPart:

@@ -39,7 +39,7 @@ type delivery struct {
 	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
 
 	// Only for mail:
-	mailing    []sync.Mutex // by booking number, so that the retry of a dead letter cannot race with the booking's next message
+	mailing    []sync.Mutex // by Booking or About, so that the retry of a dead letter cannot race with the booking's next message
 	offersSeen uint64       // Seq up to which the feed was searched for offers
 }
 
@@ -143,8 +143,9 @@ func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntr
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	mailedOffer := d.to.isMail() && f.Kind == inventory.NewsOffered // only the position records that it was sent
-	if mailedOffer || d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
+	// Only the position records that these were mailed. Admissions are sent a page at a time, so one write covers them.
+	unlogged := f.Kind == inventory.NewsOffered || f.Kind == inventory.NewsAdmitted && f.Seq == d.buf[len(d.buf)-1].Seq
+	if d.to.isMail() && unlogged || d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
 		d.storeProgress(ctx)
 	}
 	return true

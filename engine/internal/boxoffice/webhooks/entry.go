@@ -133,6 +133,7 @@ var typeNames = map[inventory.ChangeKind]string{
 	inventory.NewsEventEnded:     "event.ended",
 	inventory.NewsEventDeleted:   "event.deleted",
 	inventory.NewsOffered:        "waitlist.offered",
+	inventory.NewsAdmitted:       "queue.admitted",
 }
 
 // Type returns the name of the kind of change in the API.

@@ -111,7 +111,7 @@ func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool
 }
 
 // laterOffers returns the offers to waiting parties that have entered the feed since the last call, behind buf. They last only
-// minutes, so they must not wait for a backlog.
+// minutes, so they must not wait for a backlog. The admissions of a ballot last longer, and are such a backlog.
 func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
 	d.offersSeen = max(d.offersSeen, d.buf[len(d.buf)-1].Seq)
 	_, _ = d.outbox.firstChange(d.group, &d.view, d.offersSeen, func(f *inventory.FeedEntry) bool { // a halted replica has none
@@ -123,8 +123,8 @@ func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
 	return offers
 }
 
-// sendMailAhead sends later offers, and then the mail for the bookings in buf. A message that fails is left to deliver, which tries
-// it again at its turn.
+// sendMailAhead sends later offers, and then the mail for the bookings and admissions in buf. A message that fails is left to
+// deliver, which tries it again at its turn.
 func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 	if !d.to.isMail() || len(d.buf) < 2 {
 		return
@@ -134,7 +134,7 @@ func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 	}
 	var changes []inventory.FeedEntry
 	for _, f := range d.buf {
-		if !f.Kind.IsNews() && !d.probed[f.Seq] {
+		if (!f.Kind.IsNews() || f.Kind == inventory.NewsAdmitted) && !d.probed[f.Seq] {
 			changes = append(changes, f)
 		}
 	}

@@ -140,7 +140,7 @@ type sendResult struct {
 // attempt writes the message for a change, and sends it once. item is nil if the receiver needs none, or with the error of a read.
 func (d *delivery) attempt(ctx context.Context, pass Pass, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
 	if entry := (&Entry{feed, *change}); d.to.isMail() {
-		one := &d.mailing[change.Booking%uint32(len(d.mailing))]
+		one := &d.mailing[(change.Booking+change.About)%uint32(len(d.mailing))]
 		one.Lock()
 		defer one.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)

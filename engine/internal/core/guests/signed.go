@@ -60,8 +60,8 @@ func RefreshedHolder(s *directory.GuestSecret, now time.Time, venue, token strin
 	return holder, ok
 }
 
-// Link returns the token that opens a booking, or the offer for an entry of a waiting list. It depends on the address to which it
-// is sent, so it stops working when that is corrected or erased.
+// Link returns the token that opens a booking, the offer for an entry of a waiting list, or a TurnID. It depends on the address to
+// which it is sent, so it stops working when that is corrected or erased.
 func Link(key *[32]byte, id, email string) string {
 	return id + "." + signature(key, "link", id, strings.ToLower(email))
 }
@@ -69,4 +69,15 @@ func Link(key *[32]byte, id, email string) string {
 // IsLink reports whether link is a valid Link for the id and the address.
 func IsLink(s *directory.GuestSecret, now time.Time, link, id, email string) bool {
 	return email != "" && anyKey(s, now, func(key *[32]byte) bool { return equal(link, Link(key, id, email)) })
+}
+
+// TurnID returns the id for the Link to a guest's admission. It names the guest, whom a waiting room forgets once they have booked.
+func TurnID(ticket, holder string) string {
+	return ticket + "-" + strings.TrimPrefix(holder, HolderPrefix)
+}
+
+// ParseTurnID reverses TurnID.
+func ParseTurnID(id string) (ticket, holder string, ok bool) {
+	ticket, holder, ok = strings.Cut(id, "-")
+	return ticket, HolderPrefix + holder, ok
 }

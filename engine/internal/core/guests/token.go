@@ -37,9 +37,10 @@ func keyOf(secret *[32]byte, revision uint32, expires int64) *directory.Key {
 // Claims is the payload of a token.
 type Claims struct {
 	jwt.RegisteredClaims
-	Venues  []string `json:"venues"` // the first one decides whose shares the buyer uses
-	Events  []string `json:"events,omitempty"`
-	Booking string   `json:"usher_booking,omitempty"`
+	Venues   []string `json:"venues"` // the first one decides whose shares the buyer uses
+	Events   []string `json:"events,omitempty"`
+	Channels []string `json:"channels,omitempty"`
+	Booking  string   `json:"usher_booking,omitempty"`
 }
 
 // Sign returns a buyer's token.

@@ -48,6 +48,7 @@ type eventCard struct {
 	Note              string
 	Link              *link
 	Tickets           []ticketCard
+	Held              []string // places that are not booked yet
 }
 
 // writer fills in the content of one message.
@@ -75,6 +76,8 @@ func (w *writer) write() error {
 		w.orderLinks()
 	case m.Kind == mail.WaitlistOffer && m.Event != nil:
 		w.offer()
+	case m.Kind == mail.QueueAdmitted && m.Event != nil:
+		w.turn()
 	case m.Kind == mail.GuestCode && m.Event != nil:
 		w.code()
 	case m.Kind == mail.StaffSignIn:
@@ -114,18 +117,48 @@ func (w *writer) begin(title, topic, intro string) {
 }
 
 func (w *writer) offer() {
+	w.begin(w.t.Offer, eventName(w.m.Event), w.t.OfferIntro)
+	w.held()
+	w.leadBack(w.t.BookNow, w.t.OfferInShop)
+}
+
+func (w *writer) turn() {
 	m := w.m
-	w.begin(w.t.Offer, eventName(m.Event), w.t.OfferIntro)
+	if m.Quantity > 0 {
+		w.begin(w.t.Turn, eventName(m.Event), w.t.TurnHeld)
+		w.held()
+		w.leadBack(w.t.BookNow, w.t.TurnInShop)
+		return
+	}
+	why := map[string]string{"no_seats": w.t.NoSeats, "too_expensive": w.t.TooExpensive, "limit": w.t.OverLimit, "not_on_sale": w.t.NotOnSale}
+	w.begin(w.t.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+w.t.TurnChoose))
+	w.Notices, w.Events = []string{w.fill(w.t.TurnEnds, w.deadline())}, []eventCard{w.event(m.Event)}
+	w.leadBack(w.t.Choose, w.t.TurnInShop)
+}
+
+// held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets.
+func (w *writer) held() {
+	m, card := w.m, w.event(w.m.Event)
 	w.Notices = []string{w.fill(w.t.OfferEnds, w.deadline())}
 	if m.TypesDropped {
 		w.Notices = append(w.Notices, w.t.TypesDropped)
 	}
-	w.Events, w.Summary = []eventCard{w.event(m.Event)}, []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
-	if m.Link == "" { // only their shop can sign this buyer in
-		w.Intro = append(w.Intro, w.t.OfferInShop)
+	for _, t := range slices.Compact(slices.Clone(m.Event.Tickets)) { // the places of an area are alike
+		card.Held = append(card.Held, strings.Join(nonEmpty(w.place(&t), w.facts(Line(t.Category))), " · "))
+	}
+	w.Events, w.Summary = []eventCard{card}, []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
+	if m.Amount != nil {
+		w.Summary = append(w.Summary, summaryRow{Label: w.t.Total, Value: w.money(m.Amount)})
+	}
+}
+
+// leadBack adds the button of an offer or an admission.
+func (w *writer) leadBack(label, inShop string) {
+	if w.m.Link == "" { // only their shop can sign this buyer in
+		w.Intro = append(w.Intro, inShop)
 		return
 	}
-	w.Button, w.Notes = &link{w.t.BookNow, w.site.eventURL(m.Event.EventID, "offer", m.Link)}, []string{w.t.KeepPrivate}
+	w.Button, w.Notes = &link{label, w.site.eventURL(w.m.Event.EventID, "offer", w.m.Link)}, []string{w.t.KeepPrivate, w.t.NotAsked}
 }
 
 func (w *writer) orderLinks() {

@@ -157,3 +157,14 @@ func TestOfferSaysThatTypesWereDropped(t *testing.T) {
 		}
 	}
 }
+
+func TestTurnWithoutAHoldSaysWhy(t *testing.T) {
+	for reason, why := range map[string]string{
+		"": "", "no_seats": english.NoSeats, "too_expensive": english.TooExpensive, "limit": english.OverLimit, "not_on_sale": english.NotOnSale,
+	} {
+		l, err := Write(&mail.Message{Kind: mail.QueueAdmitted, Event: new(mail.Event), NoHoldReason: reason}, Site{}, time.Now())
+		if want := Line(english.Turn+" "+why) + " " + english.TurnChoose + " " + english.TurnInShop; err != nil || !strings.HasPrefix(unlimitedLine(l.Text), want) {
+			t.Error(reason, l, err)
+		}
+	}
+}

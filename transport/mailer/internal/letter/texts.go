@@ -25,6 +25,8 @@ type texts struct {
 	Net, TaxBase, NoInvoice                                                                         string
 
 	Offer, OfferIntro, OfferEnds, OfferInShop, TypesDropped, Quantity, BookNow string
+	Turn, TurnHeld, TurnChoose, TurnEnds, TurnInShop, Choose, Total            string
+	NoSeats, TooExpensive, OverLimit, NotOnSale                                string
 	Links, LinksIntro                                                          string
 	Code, CodeIntro, CodePrivate                                               string
 	SignIn, SignInIntro, SignInButton, SignInPrivate                           string

@@ -66,6 +66,18 @@ var german = texts{
 	Quantity:     "Tickets",
 	BookNow:      "Jetzt buchen",
 
+	Turn:         "Sie sind an der Reihe",
+	TurnHeld:     "Wir haben Tickets für Sie reserviert, die zu Ihrem Wunsch passen. Sie müssen sie nicht kaufen.",
+	TurnChoose:   "Sie können jetzt aus den verbliebenen Tickets wählen. Für Sie ist nichts reserviert.",
+	TurnEnds:     "Beginnen Sie bis %s. Sobald Sie begonnen haben, ist die Zeit zum Buchen begrenzt.",
+	TurnInShop:   "Buchen Sie dort, wo Sie sich in die Warteschlange eingereiht haben.",
+	Choose:       "Tickets wählen",
+	Total:        "Gesamt",
+	NoSeats:      "Es waren keine Plätze frei, die zu Ihrem Wunsch passen.",
+	TooExpensive: "Die gewünschten Tickets kosten mehr als Ihr Höchstpreis.",
+	OverLimit:    "Die Ticketlimits dieser Veranstaltung ließen Ihren Wunsch nicht zu.",
+	NotOnSale:    "Die gewünschten Tickets waren nicht im Verkauf.",
+
 	Links:      "Ihre Buchungen",
 	LinksIntro: "Hier sind Ihre Buchungen für kommende Veranstaltungen. Jeder Link öffnet die Tickets auf einem beliebigen Gerät.",
 

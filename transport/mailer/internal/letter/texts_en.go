@@ -65,6 +65,18 @@ var english = texts{
 	Quantity:     "Tickets",
 	BookNow:      "Book now",
 
+	Turn:         "It is your turn",
+	TurnHeld:     "We are holding tickets that fit your request. You do not have to buy them.",
+	TurnChoose:   "You can now choose from the tickets that are left. None are held for you.",
+	TurnEnds:     "Start by %s. Once you have started, your time to book is limited.",
+	TurnInShop:   "To book, go back to where you joined the queue.",
+	Choose:       "Choose tickets",
+	Total:        "Total",
+	NoSeats:      "No free seats fitted your request.",
+	TooExpensive: "The tickets that you asked for cost more than your maximum price.",
+	OverLimit:    "The ticket limits for this event did not allow your request.",
+	NotOnSale:    "The tickets that you asked for were not on sale.",
+
 	Links:      "Your bookings",
 	LinksIntro: "Here are your bookings for upcoming events. Each link opens the tickets on any device.",
 

@@ -66,6 +66,18 @@ var spanish = texts{
 	Quantity:     "Entradas",
 	BookNow:      "Comprar ahora",
 
+	Turn:         "Es su turno",
+	TurnHeld:     "Le hemos reservado entradas que se ajustan a su solicitud. No tiene obligación de comprarlas.",
+	TurnChoose:   "Ya puede elegir entre las entradas que quedan. No tiene ninguna reservada.",
+	TurnEnds:     "Empiece antes del %s. Cuando empiece, tendrá un tiempo limitado para comprar.",
+	TurnInShop:   "Para comprar, vuelva al sitio donde se unió a la cola.",
+	Choose:       "Elegir entradas",
+	Total:        "Total",
+	NoSeats:      "No había asientos libres que se ajustaran a su solicitud.",
+	TooExpensive: "Las entradas que pidió superan su precio máximo.",
+	OverLimit:    "Los límites de entradas de este evento no permitían su solicitud.",
+	NotOnSale:    "Las entradas que pidió no estaban a la venta.",
+
 	Links:      "Sus compras",
 	LinksIntro: "Estas son sus compras para los próximos eventos. Cada enlace abre las entradas en cualquier dispositivo.",
 

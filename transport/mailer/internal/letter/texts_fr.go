@@ -66,6 +66,18 @@ var french = texts{
 	Quantity:     "Billets",
 	BookNow:      "Commander",
 
+	Turn:         "C’est votre tour",
+	TurnHeld:     "Des billets correspondant à votre demande vous sont réservés, sans obligation d’achat.",
+	TurnChoose:   "Vous pouvez maintenant choisir parmi les billets restants. Aucun ne vous est réservé.",
+	TurnEnds:     "Commencez avant le %s. Une fois que vous aurez commencé, le temps pour commander sera limité.",
+	TurnInShop:   "Pour commander, retournez là où vous avez rejoint la file d’attente.",
+	Choose:       "Choisir des billets",
+	Total:        "Total",
+	NoSeats:      "Aucune place libre ne correspondait à votre demande.",
+	TooExpensive: "Les billets demandés dépassent votre prix maximum.",
+	OverLimit:    "Les limites d’achat de cet événement ne permettaient pas votre demande.",
+	NotOnSale:    "Les billets demandés n’étaient pas en vente.",
+
 	Links:      "Vos commandes",
 	LinksIntro: "Voici vos commandes pour les événements à venir. Chaque lien ouvre les billets sur n’importe quel appareil.",
 

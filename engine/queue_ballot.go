@@ -1,0 +1,110 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// The entrants of a ballot do not watch the line. This file describes their admissions for the feed and for mail.
+
+// QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed has it only
+// while it lasts. It lacks the queue ticket and the admission token, since readers of the feed may have no permission to buy.
+type QueueAdmission struct {
+	EventID  string `json:"event_id"` // of the hold, or else the first wanted event that had something left
+	HolderID string `json:"holder_id"`
+	Email    string `json:"email"`
+	Language string `json:"language,omitempty"`
+
+	Channel      string       `json:"channel,omitempty"` // this and the following are as in Place
+	HoldID       string       `json:"hold_id,omitempty"`
+	NoHold       NoHoldReason `json:"no_hold_reason,omitempty"`
+	TypesDropped bool         `json:"types_dropped,omitempty"`
+	ExpiresAt    time.Time    `json:"expires_at"`
+}
+
+type announcedAdmission struct {
+	QueueAdmission
+	ticket string
+	hold   uint32 // 0: none
+}
+
+// announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
+// ended, or its address was erased.
+func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
+	var pass waitroom.Pass
+	var contact *waitroom.Contact
+	var t waitroom.TicketInfo
+	g := e.replicas.Reader(ref.Group)
+	now := g.Now()
+	if err := g.ViewRooms(func(rs *waitroom.Rooms) {
+		var ok bool
+		if pass, ok = rs.Announced(ref.No, about); ok {
+			contact = rs.Room(pass.Room).Contact(pass.Ticket)
+			t, _ = rs.Room(pass.Room).Ticket(pass.Ticket, now)
+		}
+	}); err != nil || contact == nil || t.Deadline <= now {
+		return nil, err
+	}
+	room, err := e.queues.RoomByNumber(ctx, ref.Group, pass.Room)
+	if err != nil {
+		return nil, err
+	}
+	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, QueueAdmission: QueueAdmission{
+		EventID: ref.ID, HolderID: contact.Holder, Email: contact.Email, Language: contact.Language,
+		Channel: room.Channel, NoHold: noHoldReasons[t.Offer.Miss], TypesDropped: t.Offer.TypesLost, ExpiresAt: unixMilli(t.Deadline),
+	}}
+	if a.hold != 0 {
+		a.HoldID = ref.HoldID(a.hold)
+	}
+	return a, nil
+}
+
+// mailTurn is mailing.Service.Turn.
+func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint32) (*mailing.Turn, error) {
+	m, err := mailing.AboutEvent(ctx, ref, mail.QueueAdmitted) // first, because it waits until the replica is current
+	if err != nil {
+		return nil, err
+	}
+	a, err := e.announced(ctx, ref, about)
+	if a == nil {
+		return nil, err
+	}
+	m.To, m.Language, m.NoHoldReason, m.ExpiresAt = a.Email, a.Language, string(a.NoHold), a.ExpiresAt
+	if a.hold != 0 {
+		err = addHeldPlaces(ctx, m, ref, a)
+	}
+	m.ExpiresAt = m.ExpiresAt.In(m.Event.StartsAt.Location())
+	return &mailing.Turn{Ticket: a.ticket, Holder: a.HolderID, Message: m}, err
+}
+
+// addHeldPlaces adds an admission's hold to its message, unless the hold has ended.
+func addHeldPlaces(ctx context.Context, m *mail.Message, ref *catalog.Event, a *announcedAdmission) error {
+	h, seats, err := readHold(ctx, ref, a.hold)
+	if errors.Is(err, ErrUnknownHold) { // it ended over a day ago
+		return nil
+	}
+	if err != nil || h.Status != HoldHeld {
+		return err
+	}
+	for _, seat := range seats {
+		count := uint32(1)
+		if _, places, inArea := inventory.SplitCode(seat); inArea {
+			count = places
+		}
+		t := mailTicket(ref, &SignedTicket{Ticket: ticketForPlace(ref, seat)})
+		m.Event.Tickets = append(m.Event.Tickets, slices.Repeat([]mail.Ticket{t}, int(count))...)
+	}
+	m.Quantity, m.TypesDropped, m.ExpiresAt = len(m.Event.Tickets), a.TypesDropped, h.ExpiresAt
+	if h.Amount.Currency != "" {
+		m.Amount = &h.Amount
+	}
+	return nil
+}
