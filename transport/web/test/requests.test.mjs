@@ -93,3 +93,12 @@ test('a change that comes too late shows the turn, and its hold is accepted only
   sale.own.session_started = true;
   assert.deepEqual([await queue.accept(), queue.place.session_started, sale.sent('accept')[0].body], [{ hold_id: 'hold_1' }, true, '{"holder_id":"me"}']);
 });
+
+test('changing a request and looking up a channel pass the bot protection', async (t) => {
+  const sale = new OnSale(t);
+  sale.routes.request = sale.routes.channel = () => (sale.requests.at(-1).headers['Usher-Check'] ? json(sale.place()) : json({ code: 'check_required', check: { kind: 'verifier' } }, 403));
+  const usher = sale.client({ check: async () => 'proof' });
+  await usher.setRequest(sale.ticket, { quantity: 1 });
+  await usher.channel('e');
+  assert.equal(sale.requests.length, 3);
+});

@@ -13,7 +13,7 @@ import { deriveKey, solveChallenge } from '../altcha/altcha.js';
 
 const HEADER = 'Usher-Check';
 /** The calls that can get `check_required`. */
-const CHECKED = /^POST .*\/(reservations|quotes|queue|waitlist|guests\/codes)$|^PATCH \/v1\/reservations\//;
+const CHECKED = /^POST .*\/(reservations|quotes|queue|channel|waitlist|guests\/codes)$|^PUT \/v1\/queue\/|^PATCH \/v1\/reservations\//;
 
 /** Solves the server's bot protection challenge, and caches the solution, which is valid for a few minutes. */
 export class Checks {
