@@ -83,3 +83,10 @@ func TestAFollowedOfferIsExtendedWhenItIsAccepted(t *testing.T) {
 		c.next("hold").field("expires_at", hold.ExpiresAt.UTC().Format(time.RFC3339Nano))
 	})
 }
+
+func TestAFollowedEntryHasItsChoices(t *testing.T) {
+	h := newServer(t)
+	h.claim(testEventID, "sue", `"best":{"quantity":20,"adjacent":false}`).is(201)
+	entry := h.post(testEvent+"/waitlist", `{"holder_id":"ann","quantity":1,"categories":["gold"],"max_price":{"amount":99000,"currency":"EUR"}}`).is(201)
+	h.dial("").follow(1, "entry_id", entry.str("entry_id")).fields(fields{"choices.categories": "[gold]", "choices.max_price.amount": 99000})
+}

@@ -853,9 +853,14 @@ components:
       x-extends: HoldPayment
       x-without: [next]
       type: object
+    FollowedRequest:
+      x-extends: QueueRequest
+      x-without: [adjacent]
+      type: object
     FollowedPlace:
       x-extends: Place
-      x-without: [redirect_url]
+      x-without: [redirect_url, request]
       type: object
       properties:
+        request: {$ref: '#/components/schemas/FollowedRequest', description: 'What the admission should hold.'}
         milestone: {type: string, enum: [next_1000, next_100, next_10, next], description: 'Each is sent once per subscription.'}
