@@ -3,13 +3,15 @@ import { useEffect, useState } from 'preact/hooks';
 import { useAction } from '../api/action';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
+import { runningPresales } from '../events/channels';
 import type { House } from '../map/house';
 import type { NamedChart } from '../map/seats';
 import { StaffMap } from '../map/StaffMap';
 import { t } from '../text/t';
-import { Button, Card, CheckField, Notice, TextField, useEdits } from '../ui';
+import { Button, Card, CheckField, Notice, SelectField, TextField, useEdits } from '../ui';
 import { countOf, EMPTY, isEmpty, withCount, type Basket } from './basket';
 import { Bill } from './Bill';
+import { Companions } from './Companions';
 import { blocksOf, hasCode, quote } from './holding';
 import { NamedSeats } from './NamedSeats';
 import { feeName } from './names';
@@ -84,11 +86,18 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
     change(withCount(basket, cell, countOf(basket, cell) + 1));
   }
   const soldOut = house.seats.known && house.seats.total[0] === 0 && house.seats.free.every((left) => left === 0);
+  const presales = runningPresales(event).map((name): [string, string] => [name, name]);
 
   return (
     <Step keys={keys} start={FIRST_FIELD}>
       <form class="counter-columns" onSubmit={submit}>
         <div class="stack">
+          {presales.length > 0 && (
+            <SelectField
+              label={t('Presale')} hint={t('Until the general sale begins, only the customers of a presale can buy.')} options={[['', t('Choose…')], ...presales]}
+              value={basket.presale ?? ''} onChange={(presale) => change({ ...basket, presale })}
+            />
+          )}
           {soldOut && <Notice tone="warn">{t('Nothing is left on general sale. You can still name blocked seats and those of channels.')}</Notice>}
           <Card title={t('Best available')} actions={<Key name="Q" />}>
             <Quantities {...{ event, house, basket }} onChange={change} />
@@ -116,6 +125,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
               <Key name="V" />
             </div>
           )}
+          <Companions event={event} chart={house.chart} seatIds={basket.seats.map(({ seat_id }) => seat_id)} />
           {Boolean(error) && <Refusal {...{ error, event, chart }} />}
           <div class="row">
             <Button type="submit" kind="primary" busy={holding.busy} aria-keyshortcuts="Enter">{t('Hold seats')}<Key name="Enter" /></Button>

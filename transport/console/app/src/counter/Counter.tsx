@@ -4,6 +4,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { runningPresales } from '../events/channels';
 import { useHouse } from '../map/live';
 import { useChart } from '../map/seats';
 import { may } from '../session/caller';
@@ -20,9 +21,12 @@ import { Sale } from './sale';
 import { Sold } from './Sold';
 
 /** Returns why nothing can be held now; '' if the event is on sale. */
-function whyClosed({ status, onsale_at, offsale_at, timezone }: Api['Event']): string {
+function whyClosed(event: Api['Event']): string {
+  const { status, onsale_at, offsale_at, presale_at, timezone } = event;
   if (status === 'cancelled') return t('This event is cancelled');
   if (offsale_at && Date.parse(offsale_at) <= Date.now()) return t('The sale ended on {time}', { time: formatDateTime(offsale_at, timezone) });
+  if (runningPresales(event).length > 0) return '';
+  if (presale_at && Date.parse(presale_at) > Date.now()) return t('The presale begins on {time}', { time: formatDateTime(presale_at, timezone) });
   if (onsale_at && Date.parse(onsale_at) > Date.now()) return t('The sale begins on {time}', { time: formatDateTime(onsale_at, timezone) });
   return status === 'ended' ? t('The sale has ended') : '';
 }

@@ -17,6 +17,8 @@ export interface Basket {
   apart: boolean;
   /** The fees that this customer does not pay. */
   waived?: string[];
+  /** The channel in whose presale this customer may buy. */
+  presale?: string;
 }
 
 export const EMPTY: Basket = { quantities: [], seats: [], voucher: '', apart: false };

@@ -16,16 +16,18 @@ interface Props extends EventTabProps {
   changed: (before: Editable) => Editable;
   /** For an entry that exists. */
   removal?: { label: string; consequences: string; changed: (before: Editable) => Editable };
+  /** Says that the form behind the dialog is unsaved, if that is not the one for prices. */
+  reminder?: string;
   children: ComponentChildren;
 }
 
 /** A dialog that adds, changes or removes one entry of an event's settings, such as a fee. */
-export function EntryDialog({ title, submit, onClose, changed, removal, children, ...tab }: Props) {
+export function EntryDialog({ title, submit, onClose, changed, removal, reminder, children, ...tab }: Props) {
   const [before] = useState(() => editable(tab.event));
   const [removing, setRemoving] = useState(false);
   async function save(after: Editable, attempt: Attempt) {
     await saveChange(tab, before, after, attempt);
-    if (isPageUnsaved()) toast(t('This is saved, but your changes to the prices are not. Choose “Save prices” to keep them.'), 'warn');
+    if (isPageUnsaved()) toast(reminder ?? t('This is saved, but your changes to the prices are not. Choose “Save prices” to keep them.'), 'warn');
     else toast(t('Saved.'));
     onClose();
   }

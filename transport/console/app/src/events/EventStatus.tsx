@@ -1,6 +1,7 @@
 import type { Api } from '../api/types';
 import { t } from '../text/t';
 import { Badge } from '../ui';
+import { runningPresales } from './channels';
 import { placesOf } from './counts';
 
 export function EventStatus({ event }: { event: Api['Event'] }) {
@@ -8,6 +9,7 @@ export function EventStatus({ event }: { event: Api['Event'] }) {
   if (event.status === 'cancelled') return <Badge tone="bad">{t('Cancelled')}</Badge>;
   if (event.unpublished) return <Badge tone="warn">{t('Unpublished')}</Badge>;
   if (event.status === 'ended' || Date.parse(event.offsale_at ?? '') <= Date.now()) return <Badge>{t('Sale ended')}</Badge>;
+  if (runningPresales(event).length > 0) return <Badge tone="good">{t('Presale')}</Badge>;
   if (Date.parse(event.onsale_at ?? '') > Date.now()) return <Badge tone="info">{t('Scheduled')}</Badge>;
   if (sold > 0 && held + free === 0) return <Badge tone="info">{t('Sold out')}</Badge>;
   return <Badge tone="good">{t('On sale')}</Badge>;

@@ -100,7 +100,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
   }
   return (
     <Form submit={many && left > 0 ? plural('Create {n} event', 'Create {n} events', left) : t('Create event')} disabled={slots.length > 0 && left === 0} onSubmit={submit}>
-      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees, taxes and settings of {name}. It gets no orders, vouchers, blocks or channel seats.', { name: eventName(first.source) })}</Notice>}
+      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees, taxes and settings of {name}. It gets no orders, vouchers, blocks, channel seats or presales.', { name: eventName(first.source) })}</Notice>}
       <div class="columns">
         <div class="stack">
           <Card title={t('Event')}>

@@ -84,6 +84,7 @@ function Sale(tab: EventTabProps) {
       <Facts
         items={[
           [t('Event begins'), `${eventStart(event)} (${event.timezone.replaceAll('_', ' ')})`],
+          [t('Presale begins'), event.presale_at && formatDateTime(event.presale_at, event.timezone)],
           [t('Sale begins'), formatDateTime(event.onsale_at ?? event.created_at, event.timezone)],
           [t('Sale ends'), event.offsale_at ? formatDateTime(event.offsale_at, event.timezone) : t('Never')],
           [t('Prices'), prices.length === 0 ? t('Free') : [...new Set([prices[0], prices.at(-1)])].join(' – ')],

@@ -10,6 +10,7 @@ import type { EventTabProps } from '../shell/screens';
 import { amountText } from '../text/format';
 import { plural, t } from '../text/t';
 import { Card, EditsContext, Loaded, Notice, SelectField, Table } from '../ui';
+import { channelsOf } from './channels';
 import { SettingsForm } from './draft';
 import { currencyIn, editable, inCurrency, type Editing } from './editable';
 import { Fees } from './Fees';
@@ -27,7 +28,7 @@ export function Prices(tab: EventTabProps) {
   const [chosen, setChosen] = useState(usualCurrency);
   const currency = currencyIn(settings) ?? chosen;
   const blocks = useLoad((signal) => call('GET', '/v1/events/{event_id}/blocks', { path: { event_id: event.event_id }, signal }), [event.event_id]);
-  const named = [...(blocks.value?.items ?? []).flatMap((block) => block.channel ?? []), ...Object.keys(settings.channel_prices), ...Object.values(settings.reserved_types).flatMap((type) => type.channels ?? [])];
+  const named = [...channelsOf(event, blocks.value?.items), ...Object.keys(settings.channel_prices), ...Object.values(settings.reserved_types).flatMap((type) => type.channels ?? [])];
   const channels = [...new Set(named)].sort();
   if (event.status === 'cancelled') return <Notice>{t('A cancelled event cannot be changed.')}</Notice>;
   return (

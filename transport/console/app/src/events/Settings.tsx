@@ -5,7 +5,7 @@ import type { Api } from '../api/types';
 import { ChartName } from '../shell/names';
 import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
-import { formatNumber } from '../text/format';
+import { formatDuration, formatNumber } from '../text/format';
 import { t } from '../text/t';
 import { Button, Card, CheckField, Facts, LinkButton, Loaded, Notice, NumberField, SelectField, TextField } from '../ui';
 import { placesOf } from './counts';
@@ -14,6 +14,7 @@ import type { Editing } from './editable';
 import { DateFields, LimitFields, SaleBeginsField, SaleEndsField } from './fields';
 import { MoveDialog } from './MoveDialog';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
+import { Presales } from './Presales';
 import './events.css';
 
 export function Settings(tab: EventTabProps) {
@@ -39,6 +40,7 @@ export function Settings(tab: EventTabProps) {
           </div>
         )}
       </SettingsForm>
+      <Presales {...tab} />
       <div class="columns">
         <ChartCard {...tab} />
         <Card title={t('Waiting room')}>
@@ -70,6 +72,7 @@ function Sale({ value, set }: Editing) {
         label={t('After a chargeback')} name="cancel_on_dispute" value={value.cancel_on_dispute ?? ''} onChange={(when) => set({ cancel_on_dispute: when || undefined })}
         options={[['', t('Tickets stay valid')], ['open', t('Cancel the order at once')], ['lost', t('Cancel it if the dispute is lost')]]}
       />
+      <CheckField label={t('Sell companion seats only with a wheelchair place')} hint={t('Staff can make exceptions at the counter.')} value={Boolean(value.pair_companions)} onChange={(on) => set({ pair_companions: on || undefined })} />
       <CheckField label={t('Keep the basket after a declined card')} value={Boolean(value.keep_after_decline)} onChange={(on) => set({ keep_after_decline: on || undefined })} />
     </Card>
   );
@@ -86,6 +89,7 @@ function Room({ event }: { event: Api['Event'] }) {
             items={[
               [t('Most people inside'), formatNumber(room.max_active)],
               [t('Admissions per minute'), formatNumber(room.new_per_minute)],
+              [t('Turn is kept for'), formatDuration(room.first_use_seconds)],
               [t('Early arrivals'), event.waiting_room?.lobby === false ? t('Queue in order') : t('Draw lots')],
             ]}
           />

@@ -6,14 +6,15 @@ import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { WhoIsTold } from '../mail/WhoIsTold';
 import type { EventTabProps } from '../shell/screens';
-import { eventName, eventStart } from '../text/format';
+import { eventName, eventStart, localTimeOf } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, CheckField, Confirm, Dialog, Form, toast } from '../ui';
 import { placesOf } from './counts';
 import { addDays } from './dates';
 import { SettingsForm } from './draft';
-import { editable } from './editable';
+import { editable, eventPatch } from './editable';
 import { DateFields, SaleEndsField, TimeZoneField } from './fields';
+import { mapValues } from './patch';
 import { Warnings } from './Warnings';
 
 const endsWithDay = (event: Api['Event']) => editable(event).offsale_at === `${addDays(event.event_date, 1)}T00:00`;
@@ -52,8 +53,9 @@ export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: (
 
 /** Returns the local times of the sale that staff have set, and that are still to come. */
 function comingSaleTimes(event: Api['Event']) {
-  const coming = (name: 'onsale_at' | 'offsale_at') => (Date.parse(event[name] ?? '') > Date.now() ? editable(event)[name] : undefined);
-  return { onsale_at: coming('onsale_at'), offsale_at: endsWithDay(event) ? undefined : coming('offsale_at') };
+  const coming = (moment = '') => (Date.parse(moment) > Date.now() ? localTimeOf(moment, event.timezone) : undefined);
+  const presales = mapValues(event.presales, ({ from, until }) => ({ from: coming(from), until: coming(until ?? '') }));
+  return { onsale_at: coming(event.onsale_at), offsale_at: endsWithDay(event) ? undefined : coming(event.offsale_at), presales };
 }
 
 export function TimeZoneDialog({ event, onChange, onClose }: EventTabProps & { onClose: () => void }) {
@@ -63,7 +65,7 @@ export function TimeZoneDialog({ event, onChange, onClose }: EventTabProps & { o
   const [warnings, setWarnings] = useState<Api['Warning'][]>();
   async function save(attempt: Attempt) {
     const path = { event_id: event.event_id };
-    const changed = await call('PATCH', '/v1/events/{event_id}', { ...attempt, path, body: { timezone, ...(withSale && sale), if_version } }).catch(async (error: unknown) => {
+    const changed = await call('PATCH', '/v1/events/{event_id}', { ...attempt, path, body: { timezone, ...(withSale && eventPatch(sale)), if_version } }).catch(async (error: unknown) => {
       if (!(error instanceof UsherError) || error.code !== 'settings_changed') throw error;
       onChange(await call('GET', '/v1/events/{event_id}', { path, query: { consistency: 'leader' } }));
       throw new Error(t('A colleague has just changed this event. Close this dialog, and try again.'));

@@ -7,7 +7,7 @@ import type { Api } from '../api/types';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
 import { Button, Form, Notice, toast } from '../ui';
-import { editable, type Editable, type Editing } from './editable';
+import { editable, eventPatch, type Editable, type Editing } from './editable';
 import { apply, clash, diff, isEmpty } from './patch';
 import { Warnings } from './Warnings';
 
@@ -27,7 +27,7 @@ export async function saveChange({ event, onChange }: EventTabProps, before: Edi
   const missing = diff(now, apply(now, mine));
   if (isEmpty(missing)) return []; // an earlier attempt has succeeded
   const if_version = fresh.settings_version;
-  const changed = await call('PATCH', '/v1/events/{event_id}', { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body: { ...missing, if_version } });
+  const changed = await call('PATCH', '/v1/events/{event_id}', { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body: { ...eventPatch(missing), if_version } });
   onChange(changed);
   return changed.warnings ?? [];
 }

@@ -2,9 +2,17 @@
 import { decimalsOf } from '../../../../web/static/event/money.js';
 import type { Api } from '../api/types';
 import { localTimeOf } from '../text/format';
-import { entry, isMoney, mapValues, withEntry } from './patch';
+import { entry, isEmpty, isMoney, mapValues, withEntry, type Patch } from './patch';
 
 export type TypeInfo = NonNullable<Api['Event']['ticket_type_info']>[string];
+
+export interface Presale {
+  from: string;
+  until?: string;
+  all_seats?: boolean;
+  /** Creates the presale's channel. */
+  key?: string;
+}
 
 /** Changes the times between which ticket types are on sale. */
 export function mapTypeDates(types: Record<string, TypeInfo>, change: (time: string) => string | undefined): Record<string, TypeInfo> {
@@ -14,17 +22,24 @@ export function mapTypeDates(types: Record<string, TypeInfo>, change: (time: str
 /** Times are local, and maps are never absent, so that emptying one patches only the entries that the form has seen. */
 export function editable(event: Partial<Api['Event']>) {
   const local = (moment?: string) => moment && localTimeOf(moment, event.timezone);
-  const { name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to } = event;
+  const { name, event_date, show_time, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to } = event;
   const { prices = {}, ticket_types = {}, channel_prices = {}, seat_prices = {}, fees = {}, taxes = {}, ticket_rules = {}, reserved_types = {}, ticket_type_info = {}, limits = {}, checkout = {} } = event;
   return {
-    name, event_date, show_time, hold_seconds, orphans, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to,
+    name, event_date, show_time, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, unpublished, guest_checkout, confirm_email, mail_to,
     prices, ticket_types, channel_prices, seat_prices, fees, taxes, ticket_rules, reserved_types, limits, checkout,
     ticket_type_info: mapTypeDates(ticket_type_info, local),
+    presales: mapValues(event.presales, ({ from, until, all_seats }): Presale => ({ from: local(from)!, until: local(until ?? undefined), all_seats: all_seats ?? undefined })),
     onsale_at: local(event.onsale_at), offsale_at: local(event.offsale_at),
   };
 }
 
 export type Editable = ReturnType<typeof editable>;
+
+/** Turns a patch of `Editable` into one of the API, which reads presales from their channels. It never removes a channel. */
+export function eventPatch({ presales, ...rest }: Patch): Patch {
+  const channels = mapValues(presales as Record<string, Partial<Presale> | null>, (one) => ({ key: one?.key, presale: one && { ...one, key: undefined } }));
+  return isEmpty(channels) ? rest : { ...rest, channels };
+}
 
 /** What the fields of a form get. */
 export interface Editing {

@@ -32,7 +32,7 @@ export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   return {
     ...newPlan(source.timezone, chart),
     ...(relative && { saleEnd: 'before', minutes }),
-    settings: { ...settings, onsale_at: undefined, offsale_at: undefined },
+    settings: { ...settings, onsale_at: undefined, offsale_at: undefined, presales: {} },
     room: source.waiting_room,
     source,
   };

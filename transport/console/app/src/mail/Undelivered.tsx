@@ -40,7 +40,7 @@ export function Undelivered() {
       <PagedTable
         label={t('Undelivered mail')} pages={pages} rowKey={(_, i) => i} empty={<Empty icon={MailCheck} title={t('No undelivered mail')} />}
         columns={[
-          { title: t('About'), cell: ({ booking_id, event_id }) => <>{booking_id ? <OrderLink id={booking_id} /> : t('An offer from the waiting list')}<small class="orders-line"><EventName id={event_id} /></small></> },
+          { title: t('About'), cell: ({ booking_id, event_id }) => <>{booking_id ? <OrderLink id={booking_id} /> : t('An offer from the waiting list or a ballot')}<small class="orders-line"><EventName id={event_id} /></small></> },
           { title: t('Status'), cell: (message) => <MailStatus {...message} /> },
           { title: t('Last attempt'), minor: true, cell: ({ at }) => formatDateTime(at) },
         ]}

@@ -2,10 +2,11 @@
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import type { Api } from '../api/types';
-import { channelName } from '../counter/names';
+import { useChannelFields } from '../events/channelFields';
+import { channelsOf } from '../events/channels';
 import { localTimeOf } from '../text/format';
 import { plural, t } from '../text/t';
-import { Dialog, Form, InputError, Notice, NumberField, SelectField, TextField, toast } from '../ui';
+import { Dialog, Form, Notice, NumberField, TextField, toast } from '../ui';
 import { amountLabel, changePlaces, changeSeats, countPlaces, type Places } from './change';
 import type { Block, House, Kind } from './house';
 
@@ -18,36 +19,24 @@ interface Props {
   onDone(): void;
 }
 
-/** The value of the choice "New channel". A channel's name has no space. */
-const NEW = ' ';
-
 const idsOf = (house: House, seats: Iterable<number>, kinds: Kind[]) => [...seats].filter((seat) => kinds.includes(house.kindOf(seat))).map((seat) => house.chart.ids[seat]);
-
-/** Returns a key of 60 random bits, without letters that look alike. */
-function newChannelKey(): string {
-  const letters = [...crypto.getRandomValues(new Uint8Array(12))].map((byte) => 'ABCDEFGHJKLMNPQRSTUVWXYZ23456789'[byte % 32]);
-  return letters.join('').replace(/(.{4})(?=.)/g, '$1-');
-}
 
 /** Blocks seats and places, or with `allot` assigns them to a channel. */
 export function BlockDialog({ event, house, seats, places, allot, onClose, onDone }: Props & { places: Places; allot: boolean }) {
-  const [channels] = useState(() => [...new Set(house.blocks.value?.flatMap((block) => block.channel ?? []))].sort());
+  const [channels] = useState(() => channelsOf(event, house.blocks.value));
   const [counts] = useState(() => house.tally(seats));
-  const [chosen, setChosen] = useState(channels[0] ?? NEW);
-  const [name, setName] = useState('');
-  const [key, setKey] = useState(newChannelKey);
+  const choice = useChannelFields(channels);
   const [reason, setReason] = useState('');
   const [until, setUntil] = useState('');
   const [taken, kept] = [counts.held + counts.sold, counts.blocked + counts.channel];
   const amount = amountLabel(counts.free + kept, countPlaces(places));
 
   async function submit(attempt: Attempt) {
-    if (allot && chosen === NEW && channels.includes(name)) throw new InputError('channel', t('This channel exists. Choose it from the list.'));
-    const channel = chosen === NEW ? { channel: name, channel_key: key } : { channel: chosen };
-    const request = { action: allot ? 'allot' as const : 'block' as const, reason: reason.trim(), until: until || undefined, ...(allot && channel) };
+    const channel = allot && choice.read();
+    const request = { action: allot ? 'allot' as const : 'block' as const, reason: reason.trim(), until: until || undefined, ...channel };
     const changed = await changeSeats(event.event_id, request, idsOf(house, seats, ['free', 'blocked', 'channel']));
     const what = amountLabel(changed, await changePlaces(event.event_id, request, places, attempt));
-    toast(allot ? t('Assigned {what} to {channel}.', { what, channel: channel.channel }) : t('Blocked {what}.', { what }));
+    toast(channel ? t('Assigned {what} to {channel}.', { what, channel: channel.channel }) : t('Blocked {what}.', { what }));
     onDone();
   }
   return (
@@ -60,13 +49,7 @@ export function BlockDialog({ event, house, seats, places, allot, onClose, onDon
             {kept > 0 && <p>{plural('{n} seat leaves its present block or channel.', '{n} seats leave their present blocks or channels.', kept)}</p>}
           </Notice>
         )}
-        {allot && channels.length > 0 && <SelectField label={t('Channel')} value={chosen} onChange={setChosen} options={[...channels.map((one): [string, string] => [one, channelName(one)]), [NEW, t('New channel')]]} />}
-        {allot && chosen === NEW && (
-          <div class="fields">
-            <TextField label={t('Channel name')} name="channel" hint={t('Letters, digits, dots and dashes, such as fan-club.')} required pattern="[A-Za-z0-9._\-]+" maxLength={64} value={name} onChange={setName} />
-            <TextField label={t('Key')} name="channel_key" hint={t('Note it down: it cannot be shown again.')} required pattern="[ -~]{8,}" maxLength={128} value={key} onChange={setKey} />
-          </div>
-        )}
+        {allot && choice.fields}
         <TextField label={t('Reason')} name="reason" hint={allot ? t('Optional. Only staff see it.') : t('Only staff see it.')} required={!allot} maxLength={200} value={reason} onChange={setReason} />
         <TextField label={t('Ends')} name="until" type="datetime-local" min={localTimeOf(Date.now(), event.timezone)} value={until} onChange={setUntil}
           hint={t('Optional. What is left then goes on general sale. The time zone is {zone}.', { zone: event.timezone ?? 'UTC' })} />

@@ -22,8 +22,8 @@ const MAX = { people: 10_000_000, reason: 200, message: 500 };
 
 const MESSAGE_BUTTON = 'onsale-message';
 
-async function changeRoom({ eventId, onChange }: Props, change: Change, attempt: Attempt, done: string) {
-  onChange(await call('PATCH', '/v1/events/{event_id}/room', { path: { event_id: eventId }, body: change as Api['RoomChange'], ...attempt }));
+async function changeRoom({ eventId, room, onChange }: Props, change: Change, attempt: Attempt, done: string) {
+  onChange(await call('PATCH', '/v1/events/{event_id}/room', { path: { event_id: eventId }, query: { line: room.line_id }, body: change as Api['RoomChange'], ...attempt }));
   toast(done);
 }
 
@@ -72,7 +72,9 @@ export function Message(props: Props) {
 type DialogProps = Props & { onClose: () => void };
 
 function Shared({ room }: { room: Api['Room'] }) {
-  return room.events.length > 1 ? <Notice>{t('This applies to all {n} dates that share the queue.', { n: room.events.length })}</Notice> : null;
+  const dates = room.events.length > 1 && t('This applies to all {n} dates that share the queue.', { n: room.events.length });
+  const lines = room.channel ? t('This changes only the line of {name}.', { name: room.channel }) : room.lines && t('This also changes the lines of presales and channels.');
+  return dates || lines ? <Notice>{lines} {dates}</Notice> : null;
 }
 
 function PaceDialog(props: DialogProps) {

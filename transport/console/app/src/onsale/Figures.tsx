@@ -3,6 +3,7 @@ import type { Api } from '../api/types';
 import { formatDateTime, formatMoney, formatNumber, formatPercent, formatTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Stat } from '../ui';
+import type { Wanted } from './line';
 import { isOver, type Stage } from './stage';
 
 interface Props {
@@ -10,6 +11,7 @@ interface Props {
   sale: Api['OnSale'];
   stage: Stage;
   summary?: Api['SaleSummary'];
+  wanted?: Wanted;
 }
 
 const MINUTE = 60_000;
@@ -22,7 +24,7 @@ export function Figures(props: Props) {
   const [revenue, ...inOtherCurrencies] = summary?.revenue ?? [];
   return (
     <dl class="stats onsale-figures">
-      {room ? <People room={room} demand={summary?.demand} /> : (
+      {room ? <People room={room} demand={props.wanted} /> : (
         <>
           <Stat label={t('Available')} value={formatNumber(places.free)} note={plural('of {n} place', 'of {n} places', places.total)} />
           <Stat label={t('Held')} value={formatNumber(places.held)} note={t('being bought right now')} />
@@ -41,7 +43,7 @@ export function Figures(props: Props) {
 
 export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => formatPercent(total && booked / total);
 
-function People({ room, demand }: { room: Api['Room']; demand?: Api['SaleDemand'] }) {
+function People({ room, demand }: { room: Api['Room']; demand?: Wanted }) {
   const inside = room.admitted + room.in_shop;
   const full = inside >= room.max_active && room.waiting > 0;
   const waiting = room.in_lobby + room.waiting;
@@ -64,7 +66,7 @@ function People({ room, demand }: { room: Api['Room']; demand?: Api['SaleDemand'
   );
 }
 
-function leftWords({ tickets, places_left: n }: Api['SaleDemand'], shared: boolean): string {
+function leftWords({ tickets, places_left: n }: Wanted, shared: boolean): string {
   if (tickets > n) return shared ? t('only {n} left on all dates', { n }) : t('only {n} left', { n });
   return shared ? t('of {n} left on all dates', { n }) : t('of {n} left', { n });
 }
@@ -81,7 +83,11 @@ function Outlook({ event, sale, stage, summary }: Props) {
   const { places, server_time } = sale;
   const label = t('Expected sell-out');
   if (stage === 'before') {
-    return <Stat label={t('Sale opens in')} value={<Countdown until={event.onsale_at!} serverTime={server_time} />} note={formatDateTime(event.onsale_at!, event.timezone)} />;
+    const { opens_at = '', channel } = sale.room ?? {};
+    const presale = channel && Date.parse(opens_at) > Date.parse(server_time);
+    const opens = presale ? opens_at : event.onsale_at!;
+    const what = presale ? t('Presale opens in') : event.presale_at ? t('General sale in') : t('Sale opens in');
+    return <Stat label={what} value={<Countdown until={opens} serverTime={server_time} />} note={formatDateTime(opens, event.timezone)} />;
   }
   if (isOver(stage)) return <Stat label={label} value="–" note={t('the sale is over')} />;
   if (stage === 'all-held') return <Stat label={label} value={t('Any moment')} note={plural('the last place is held', 'the last {n} places are held', places.held)} />;

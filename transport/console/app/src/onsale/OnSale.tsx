@@ -3,17 +3,21 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { StaffMap } from '../map/StaffMap';
-import { useChoice } from '../reports/choice';
+import { useChoice, useParameter } from '../reports/choice';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
-import { Card, Loaded, Notice } from '../ui';
+import { Card, Loaded, Notice, SelectField } from '../ui';
 import { Categories } from './Categories';
 import { Controls, Message } from './Controls';
+import { Demand } from './Demand';
 import { Figures } from './Figures';
 import { Health } from './Health';
+import { loadRequests, wantedIn } from './line';
+import { Lines } from './Lines';
 import { minutesOf, PERIODS, Plots } from './Plots';
 import { stageOf } from './stage';
 import { Outdated, Status } from './Status';
+import { WaitingList } from './WaitingList';
 import './onsale.css';
 
 const POLL_EVERY = 2000;
@@ -28,41 +32,65 @@ export function OnSale({ event }: EventTabProps) {
   const [period, setPeriod] = useChoice('period', PERIODS);
   // The summary is a costly read. If it must wait for its turn, the counts and the controls do not.
   const sums = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale/summary', { path, query: { minutes: minutesOf(period) }, signal, attempts: 1 }), [path, period], { every: SUMMARY_EVERY });
+  const [view, setView] = useChoice('view', ['', 'sales', 'demand']);
+  const [channel, setChannel] = useParameter('line');
+  const line = load.value?.room?.lines?.find((one) => one.channel === channel)?.line_id;
+  const ofLine = useLoad(async (signal) => (line ? call('GET', '/v1/events/{event_id}/room', { path, query: { line }, signal, ...ONE_TRY }) : null), [path, line], { every: line ? POLL_EVERY : 0 });
+  const requests = useLoad(async (signal) => (event.waiting_room ? loadRequests(event.event_id, line, signal) : null), [path, line], { every: SUMMARY_EVERY });
+  const hadRequests = useRef(false); // so that the view stays when a line empties, or another one is chosen
+  hadRequests.current ||= Boolean(requests.value?.requests);
   const screen = useRef<HTMLDivElement>(null);
   // Tell the style sheet where this element starts. It runs after every render, since notices above it can appear and disappear.
   useLayoutEffect(() => screen.current?.style.setProperty('--top', `${Math.ceil(screen.current.getBoundingClientRect().top + scrollY)}px`));
-  const sale = load.value;
-  if (!sale) return <Loaded load={load}>{() => null}</Loaded>;
+  const general = load.value;
+  if (!general) return <Loaded load={load}>{() => null}</Loaded>;
+  const lines = general.room && <Lines room={general.room} timeZone={event.timezone} chosen={line ? channel : ''} onChoose={setChannel} />;
+  if (line && !ofLine.value) return <div ref={screen} class="onsale">{lines}<Loaded load={ofLine}>{() => null}</Loaded></div>;
 
+  const sale = { ...general, room: ofLine.value ?? general.room };
   const stage = stageOf(event, sale);
-  const outdated = Boolean(load.error || sale.stale_seconds);
+  const shown = view || (stage === 'before' && hadRequests.current ? 'demand' : 'sales');
+  const error = load.error ?? ofLine.error;
+  const outdated = Boolean(error || sale.stale_seconds);
+  const wanted = !line ? sums.value?.demand : requests.value ? wantedIn(requests.value) : undefined;
   const control = sale.room && {
     eventId: event.event_id,
     room: sale.room,
     onChange(room: Api['Room']) {
-      load.set({ ...sale, room });
+      if (line) ofLine.set(room);
+      else load.set({ ...sale, room });
       load.reload(); // a poll that is in flight has the room as it was
+      ofLine.reload();
       sums.reload();
     },
   };
   return (
-    <div ref={screen} class="onsale" data-outdated={outdated || undefined}>
+    <div ref={screen} class="onsale" data-view={shown} data-outdated={outdated || undefined}>
+      {lines}
       <div class="onsale-bar">
         <Status {...{ event, sale, stage, outdated }} />
+        <SelectField label={t('View')} hideLabel value={shown} onChange={setView} options={[['sales', t('Sales')], ['demand', t('Demand')]]} />
         {control && <Controls {...control} stage={stage} />}
       </div>
-      {outdated && <Outdated sale={sale} error={load.error} timeZone={event.timezone} />}
+      {outdated && <Outdated sale={sale} error={error} timeZone={event.timezone} />}
       {!outdated && Boolean(sums.error) && <Notice tone="warn">{t('Revenue, demand and history are out of date.')} {t('The screen keeps trying.')}</Notice>}
       {control && <Message {...control} />}
-      <Figures {...{ event, sale, stage }} summary={sums.value} />
-      <div class="onsale-panels">
-        <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} />
-        <div class="onsale-heat"><Card title={t('Heat')}><StaffMap eventId={event.event_id} heat height="6rem" /></Card></div>
-        <div class="onsale-side">
-          <Categories event={event} sale={sale} />
-          <Health sale={sale} />
+      <Figures {...{ event, sale, stage, wanted }} summary={sums.value} />
+      {shown === 'demand' ? (
+        <>
+          {sale.room && <Loaded load={requests}>{(loaded) => loaded && <Demand event={event} room={sale.room!} requests={loaded} />}</Loaded>}
+          {stage !== 'before' && <WaitingList event={event} />}
+        </>
+      ) : (
+        <div class="onsale-panels">
+          <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} />
+          <div class="onsale-heat"><Card title={t('Heat')}><StaffMap eventId={event.event_id} heat height="6rem" /></Card></div>
+          <div class="onsale-side">
+            <Categories event={event} sale={sale} />
+            <Health sale={sale} />
+          </div>
         </div>
-      </div>
+      )}
     </div>
   );
 }

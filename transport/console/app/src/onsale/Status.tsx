@@ -1,5 +1,6 @@
 import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
+import { runningPresales } from '../events/channels';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Badge, explain, Notice } from '../ui';
@@ -13,8 +14,8 @@ interface Props {
 }
 
 /** Says in one line what the waiting room is doing. */
-export function Status({ event, sale: { room }, stage, outdated }: Props) {
-  const [headline, detail] = wordsOf(event, room, stage);
+export function Status({ event, sale: { room, server_time }, stage, outdated }: Props) {
+  const [headline, detail] = wordsOf(event, room, stage, runningPresales(event, Date.parse(server_time)));
   return (
     <p class="onsale-status">
       {outdated ? <Badge tone="bad">{t('Out of date')}</Badge> : <Badge tone="good"><i class="onsale-dot" aria-hidden />{t('Live')}</Badge>}
@@ -25,12 +26,13 @@ export function Status({ event, sale: { room }, stage, outdated }: Props) {
   );
 }
 
-function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stage): [headline: string, detail?: string] {
+function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stage, presales: string[]): [headline: string, detail?: string] {
   if (stage === 'cancelled') return [t('The event is cancelled')];
   if (stage === 'ended') return [t('The sale has ended')];
+  const presale = presales.length > 0 && !room?.channel && t('Presale for {name}', { name: presales.join(', ') });
   if (!room) {
     const opens = stage === 'before' && t('Opens on {time}', { time: formatDateTime(event.onsale_at!, event.timezone) });
-    return [opens || (stage === 'selling' ? t('On sale') : t('No places are available')), t('This event has no waiting room.')];
+    return [presale || opens || (stage === 'selling' ? t('On sale') : t('No places are available')), t('This event has no waiting room.')];
   }
   const told = room.reason && t('Buyers see: “{reason}”', { reason: room.reason });
   if (room.state === 'paused') return [t('Admissions are paused'), told];
@@ -39,9 +41,11 @@ function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stag
   const pace = room.pace < room.new_per_minute
     ? t('Slowed automatically to {pace} of {most} a minute, at most {inside} inside', values)
     : t('Up to {pace} a minute, at most {inside} inside', values);
+  if (presale && room.phase === 'before' && room.state === 'open') return [presale, t('This line waits for the general sale.')];
   if (room.phase === 'before') return [room.state === 'draining' ? t('Nobody new can join') : t('Waiting for the sale to open'), pace];
   if (room.phase === 'drawing') return [t('Drawing the order of the line'), pace];
-  if (stage !== 'selling' && room.events.length === 1) return [t('No places are available'), t('People keep their place in line, in case some come back.')];
+  if (room.channel && stage === 'before' && room.events.length === 1 && !presales.includes(room.channel)) return [t('The presale is not running')];
+  if (!room.channel && stage !== 'selling' && room.events.length === 1) return [t('No places are available'), t('People keep their place in line, in case some come back.')];
   return [room.state === 'draining' ? t('Admitting, but nobody new can join') : t('Admitting'), pace];
 }
 

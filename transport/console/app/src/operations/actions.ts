@@ -22,6 +22,8 @@ const sentences = (): Record<string, string> => ({
   'DELETE /v1/events/{event_id}/room/invitations/{code}': t('Withdrew an invitation'),
   'POST /v1/events/{event_id}/queue': t('Put a buyer in line'),
   'DELETE /v1/queue/{ticket}': t('Took a buyer out of the line'),
+  'PUT /v1/queue/{ticket}/request': t('Changed what a buyer in line asks for'),
+  'DELETE /v1/queue/{ticket}/request': t('Withdrew the request of a buyer in line'),
   'POST /v1/events/{event_id}/waitlist': t('Put a buyer on the waiting list'),
   'DELETE /v1/waitlist/{entry_id}': t('Took a buyer off the waiting list'),
   'PUT /v1/waitlist/{entry_id}/tickets': t('Changed the tickets that a buyer is waiting for'),
@@ -32,6 +34,7 @@ const sentences = (): Record<string, string> => ({
   'PATCH /v1/reservations/{hold_id}': t('Changed held seats'),
   'DELETE /v1/reservations/{hold_id}': t('Released held seats'),
   'POST /v1/reservations/{hold_id}/extend': t('Held seats for longer'),
+  'POST /v1/reservations/{hold_id}/accept': t('Accepted the seats that were held for a buyer in line'),
   'DELETE /v1/reservations/{hold_id}/payment': t('Cancelled a pending payment'),
   'POST /v1/quotes': t('Asked for a price'),
 

@@ -31,7 +31,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'event_deleted': return t('This event has been deleted.');
     case 'event_in_use': return t('This event has orders, recent payments or baskets with other events, so it cannot be deleted. Cancel it instead.');
     case 'event_cancelled': return t('This event is cancelled.');
-    case 'not_on_sale': return error.sale_over ? t('The sale of this event has ended.') : t('The sale of this event has not begun.');
+    case 'not_on_sale': return error.sale_over ? t('The sale of this event has ended.') : t('The general sale of this event has not begun.');
     case 'too_many_changes': return t('The prices of this event have been changed too often, and must now stay as they are.');
     case 'unknown_chart': return t('This chart does not exist.');
     case 'unknown_draft': return t('This chart has no draft.');
@@ -43,6 +43,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'limit_exceeded': return plural('A buyer can have at most {n} ticket for this event.', 'A buyer can have at most {n} tickets for this event.', limit);
     case 'claim_size': return quantity < fewest ? t('An order needs at least {n} tickets.', { n: fewest }) : plural('An order can have at most {n} ticket.', 'An order can have at most {n} tickets.', most);
     case 'sold_whole': return t('This table or box is only sold as a whole. Add its other seats.');
+    case 'companion_needs_accessible': return t('A companion seat is only sold with a wheelchair place.');
     case 'orphan_seats': return t('This would leave a single empty seat, which the event does not allow. Add it, or move along the row.');
     case 'tickets_missing': return [
       needs ? t('{type} is only sold together with {others}.', { type, others: needs.join(' / ') }) : t('{type} is only sold together with another ticket.', { type }),

@@ -33,6 +33,12 @@ export function parseAmount(text: string, currency: string): number | undefined 
   return Number.isSafeInteger(amount) ? amount : undefined;
 }
 
+/** Formats seconds in the largest unit that divides them. */
+export function formatDuration(seconds: number): string {
+  const [unit, size] = Object.entries({ day: 86_400, hour: 3600, minute: 60 }).find(([, length]) => seconds % length === 0) ?? ['second', 1];
+  return (seconds / size).toLocaleString(undefined, { style: 'unit', unit, unitDisplay: 'long' });
+}
+
 type Moment = string | number | Date;
 
 // Making a formatter takes far longer than using it, and a table has a time in every row.

@@ -20,6 +20,7 @@ const QUOTED = /("(?:[^"\\]|\\.)*"|“[^”]*”)/;
 const ADVICE = /(?:^|[,;:.] )(?:(?![,;:.] ).)*?(?<!\S)(?:--[a-z]|\?\w+=|\/v1\/).*?(?=\. |\.?$)/g;
 const EVENT_ID = /(?:(?:the )?event )?[\w.-]+:\d{4}-\d\d-\d\d(?::\d\d:\d\d)?/g;
 const GUEST_ID = /(?:(?:the )?holder )?usher-guest-[\w-]+/g;
+const PENDING_ID = /(?:(?:the )?holder )?usher-queue-\w+/g;
 const OTHER_ID = /:? ?\b(?:[a-z]{2,5}_(?=[a-z]*\d)[0-9a-z]{12,}|counter-[0-9a-f-]{20,})/g;
 
 /** Replaces the API's terms, field names and ids, and leaves out advice about flags. Quoted text stays as it is. */
@@ -30,6 +31,7 @@ export function inStaffWords(text: string): string {
     .replace(ADVICE, '').replace(/^\.\s*/, '')
     .replace(EVENT_ID, 'the event')
     .replace(GUEST_ID, 'a guest')
+    .replace(PENDING_ID, 'a buyer from the waiting room')
     .replace(OTHER_ID, '')
     .replace(/\b[a-z]+(?:_[a-z]+)+\b/g, (name) => (labels.has(name) ? `“${labels.get(name)}”` : name.replace(/_id(s?)$/, '$1').replaceAll('_', ' ')))
     .replace(/(?<![\w-])[a-z]+(?![\w-])/g, (word) => TERMS.get(word) ?? word)
@@ -54,5 +56,7 @@ export function fieldName(path: string): string {
 export function warningText({ where, problem }: Api['Warning']): string {
   const text = inStaffWords(problem.replace(/^overridden: /, ''));
   if (where === 'waiting_room') return `${t('The waiting room')} ${text}`;
+  const name = /^channels\.(.+)\.presale$/.exec(where)?.[1];
+  if (name) return `${t('Presale for {name}', { name })} ${text}`;
   return /^(is|has|cannot) /.test(text) ? `${fieldName(where)} ${text}` : capitalized(text);
 }
