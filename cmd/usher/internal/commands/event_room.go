@@ -115,7 +115,8 @@ func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(line.On(client.EventPath(c.Event)+"/room"), body), func(t *cli.Term, r *engine.Room) { printRoom(t, c.Event, r) })
 }
 
-// lineQuery returns the query for a value of --line, which may be empty. Only staff can look up a channel's name.
+// lineQuery returns the query for a value of --line, which may be empty. If the lookup of channels fails, the query has the
+// value as an id.
 func lineQuery(ctx context.Context, server client.Target, eventID, line string) (client.Query, error) {
 	if line == "" {
 		return nil, nil

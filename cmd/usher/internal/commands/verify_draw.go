@@ -114,10 +114,10 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 	if c.server, err = server.API(); err != nil {
 		return id, err
 	}
-	line, err := lineQuery(ctx, server, c.Event, c.Line)
+	line, _ := lineQuery(ctx, server, c.Event, c.Line) // a buyer may not read the room, and gives the id
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
-	return id, err
+	return id, nil
 }
 
 func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawList, error) {
