@@ -1,6 +1,8 @@
 package main
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json"
 	"path/filepath"
 	"strings"
@@ -24,20 +26,26 @@ func components(sources string) (map[string][]byte, error) {
 		name, source, banner string
 		plugins              []api.Plugin
 	}
-	whole := []api.Plugin{stylesAsText, languagesFrom("./texts/")}
+	onsale, err := build(api.BuildOptions{EntryPoints: []string{sources + "/onsale/onsale.js"}})
+	if err != nil {
+		return nil, err
+	}
+	// The version is that of content.File, so that browsers keep the file, and never pair it with another release's.
+	sum := sha256.Sum256(onsale[0].Contents)
+	whole := []api.Plugin{stylesAsText, onDemand("./", "?v="+base64.RawURLEncoding.EncodeToString(sum[:16]))}
 	bundles := []bundle{
 		{"style.css", "style.css", "", nil},
 		{"app.js", "app.js", "", whole},
 		{"tickets-worker.js", "page/worker.js", "", nil},
 		{"elements.js", "elements.js", elementsBanner, whole},
-		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, languagesFrom("../texts/"), clientApart(sources)}},
+		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, onDemand("../", ""), clientApart(sources)}},
 		{"package/react.js", "react.js", `"use client";`, []api.Plugin{importsApart}},
 	}
 	for _, path := range languages {
 		name := "texts/" + filepath.Base(path)
 		bundles = append(bundles, bundle{name: name, source: name})
 	}
-	files := map[string][]byte{}
+	files := map[string][]byte{"onsale.js": onsale[0].Contents}
 	for _, b := range bundles {
 		made, err := build(api.BuildOptions{EntryPoints: []string{sources + "/" + b.source}, Plugins: b.plugins, Banner: map[string]string{"js": b.banner}})
 		if err != nil {
@@ -61,13 +69,16 @@ var stylesAsText = api.Plugin{Name: "styles as text", Setup: func(b api.PluginBu
 	})
 }}
 
-// languagesFrom leaves out what is imported on demand, which is the languages, and loads it from this folder.
-func languagesFrom(folder string) api.Plugin {
+// onDemand leaves out the languages and onsale.js, and loads them from below root. query follows the name of onsale.js.
+func onDemand(root, query string) api.Plugin {
 	return apart(func(i api.OnResolveArgs) string {
 		if i.Kind != api.ResolveJSDynamicImport {
 			return ""
 		}
-		return folder + filepath.Base(i.Path)
+		if name := filepath.Base(i.Path); name != "onsale.js" {
+			return root + "texts/" + name
+		}
+		return root + "onsale.js" + query
 	})
 }
 

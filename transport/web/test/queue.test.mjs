@@ -3,7 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { Live } from '../static/client/live.js';
 import { Queue } from '../static/client/queue.js';
-import { endWords, milestoneWords, spoken } from '../static/queue/queuewords.js';
+import { endWords, milestoneWords, spoken } from '../static/onsale/queuewords.js';
 import { nightsOf } from '../static/queue/waiting.js';
 import { Words } from '../static/texts/words.js';
 import { Socket, later, until } from './encode.mjs';

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { ServerClock } from '../static/event/clock.js';
 import { Words } from '../static/texts/words.js';
-import { spoken, titleWords } from '../static/queue/queuewords.js';
+import { spoken, titleWords } from '../static/onsale/queuewords.js';
 import { Sale, isOver } from '../static/event/sale.js';
 
 const words = new Words();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { statusWords } from '../static/queue/queuewords.js';
+import { statusWords } from '../static/onsale/queuewords.js';
 import { TabTitle } from '../static/sheet/tabtitle.js';
 import { Words } from '../static/texts/words.js';
 

@@ -163,6 +163,7 @@ export interface UsherSeatMap extends UsherElement {
  * room. Used on its own, it does not load the chart.
  *
  * @attr return-url - Where to send an admitted buyer, if the event's `return_urls` allow it.
+ * @attr requests - `on` or `off`: whether buyers can request seats while they wait. Default: on if the page has a checkout. Always off with `return-url`.
  * @attr sheet - `off` turns off the bottom sheet on phones, for both the queue and the checkout.
  * @attr tab-title - `off` keeps the buyer's status out of the tab's title, for both the queue and the checkout.
  * @attr data-queue - Read-only: `none`, `lobby`, `waiting`, `admitted`, `left` or `expired`. Absent without a waiting room.

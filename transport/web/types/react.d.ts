@@ -30,6 +30,8 @@ export interface SheetProps {
 export interface QueueProps extends UsherProps, SheetProps {
   /** Where an admitted buyer is sent, if the event's `return_urls` allow it. */
   returnUrl?: string;
+  /** Whether buyers can request seats while they wait. Default: `on` if the page has a checkout. */
+  requests?: 'on' | 'off';
 }
 
 export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'stripeMethods' | 'stripeReturnUrl' | 'pay' | 'resale' | 'waitlist'>> {}

@@ -3,7 +3,8 @@ import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { venueFacts } from '../elements/venue.js';
 import { signOut } from '../guests/signout.js';
-import { Leave, turnCountdown } from '../queue/turn.js';
+import { Leave, missWords, turnCountdown } from '../queue/turn.js';
+import { HOUR } from '../texts/words.js';
 import { BasketTickets } from '../tickets/inbasket.js';
 import { WaitlistView } from '../waitlist/view.js';
 import { actions } from './actions.js';
@@ -80,14 +81,29 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
-    fill(this.above, this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.#miss(), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
+    fill(this.above, c.phase === 'held' && c.requested && h('p.hint', {}, this.words.text('request.held')), this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.endTurn.render(), ...this.#forGuests());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
     this.#reveal(Boolean(focused));
     this.#tick();
+  }
+
+  /** Returns why the buyer's turn has come without seats for their request. */
+  #miss() {
+    const { checkout: c, visit: { room }, waitlist, words } = this;
+    const why = room?.isOpen() && c.phase === 'choosing' && c.choice.total === 0 && missWords(words, room.queue.place);
+    return why && h('div.notice.warn.problem.miss', {},
+      h('p', {}, words.sentences(why, waitlist.list.waits && words.text('waitlist.waiting'), c.sale.state === 'open' && words.text('request.choose_yourself'))),
+      room.queue.place.no_hold_reason === 'no_seats' && waitlist.moveButton('link'));
+  }
+
+  /** Returns the notice about presales, unless the queue has it. */
+  #presale() {
+    const { checkout: c, visit } = this;
+    return !visit.room && c.phase === 'choosing' && (c.choice.total === 0 || c.sale.state === 'before') && visit.onsale?.channelNotice(visit);
   }
 
   /** Returns who buys, and who sells: a guest has no shop's page to tell them. */
@@ -104,7 +120,9 @@ export class Basket {
     this.#lastRender = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
     const justHeld = holding && c.phase === 'held'; // a hold that is found again after a reload must not move anything
     const warns = c.notice !== notice && c.notice?.kind === 'warn';
-    if (!sheet.docked) {
+    if (c.requested && c.phase === 'held' && (phase === 'choosing' || !phase)) {
+      sheet.open();
+    } else if (!sheet.docked) {
       if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
       if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
     } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || holding))) {
@@ -137,7 +155,7 @@ export class Basket {
   /** Returns the text for the tab's title: the time left for the hold or the turn; '' if there is neither. @returns {string} */
   status() {
     const { checkout: c, words } = this;
-    if (this.#hasHoldCountdown()) return words.facts([c.offer && words.text('waitlist.offer_tab'), this.#countdown?.status]);
+    if (this.#hasHoldCountdown()) return words.facts([(c.offer || c.requested) && words.text('waitlist.offer_tab'), this.#countdown?.status]);
     const turn = c.phase !== 'booked' && this.visit.room?.queue.state === 'admitted';
     return turn ? words.facts([words.text('queue.title.admitted'), turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
   }
@@ -145,7 +163,7 @@ export class Basket {
   #title() {
     const { checkout: c, words } = this;
     const turn = this.#showsTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
-    const good = turn || c.phase === 'booked' || (c.phase === 'held' && c.offer);
+    const good = turn || c.phase === 'booked' || (c.phase === 'held' && (c.offer || c.requested));
     return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.waitlist.title() || this.#titleText());
   }
 
@@ -196,7 +214,7 @@ export class Basket {
       text: words.text(paying ? 'payment.timer' : 'hold.timer'), label: words.text(paying ? 'payment.timer_label' : 'hold.timer_label'),
       left: () => c.clock.left(c.held.hold?.expires_at ?? expires_at), // the hold may be extended while a render has to wait
       deadline: true, whole: (c.event.hold_seconds ?? 480) * 1000,
-      button: !paying && c.visitor.mayBuy && c.held.extendable && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
+      button: !paying && c.visitor.mayBuy && c.held.extendable && c.clock.left(expires_at) <= HOUR && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
     });
   }
 
@@ -250,7 +268,8 @@ export class Basket {
     const { words, checkout: { least, most } } = this;
     if (!this.visit.has('map') || !this.finder.best.seatsLeft) return '';
     const range = least === most ? 'exactly' : least > 1 ? 'between' : 'up_to';
-    return words.sentences(words.text(this.visit.showsSections() ? `basket.hint.${range}` : `basket.pick.${range}`, { least, count: most }), words.text('basket.hint.list'));
+    return words.sentences(words.text(this.visit.showsSections() ? `basket.hint.${range}` : `basket.pick.${range}`, { least, count: most }), words.text('basket.hint.list'),
+      this.checkout.event.pair_companions && this.finder.best.hasCompanion && words.text('error.companion_needs_accessible'));
   }
 
   #lost() {

@@ -111,7 +111,7 @@ export class Changing {
     await null; // edit() must see #sending while the checkout is busy
     await c.act(null, async () => {
       try {
-        const change = { seats, areas, ...(voucher !== c.held.voucher && { voucher }), ...(reprice && { reprice }) };
+        const change = { seats, areas, ...c.channel?.claim, ...(voucher !== c.held.voucher && { voucher }), ...(reprice && { reprice }) };
         const hold = await c.usher.changeHold(c.held.hold, change, { admissionToken: c.admission?.token() });
         if (keyOf(draft) === sent) this.draft = null;
         c.replaceHold(hold);

@@ -70,6 +70,7 @@ export class Checkout {
    * @param {import('../guests/guest.js').Guest} [o.guest]
    * @param {import('../guests/confirming.js').Confirming} [o.confirming]
    * @param {import('../guests/mail.js').Mail} [o.mail]
+   * @param {import('../onsale/channel.js').Channel} [o.channel]
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {() => void} o.onChange
@@ -77,7 +78,7 @@ export class Checkout {
    * @param {AbortSignal} [o.signal]  ends all timers and listeners
    * @param {() => void} [o.onDoubt]  called after something that a change of the event would explain
    * @param {(text: string, urgent?: boolean) => void} o.announce
-   * @param {{isOpen: () => boolean, showWhyClosed: () => void, token: () => string, refused: () => void}|null} [o.admission]  only for an event with a waiting room
+   * @param {import('../queue/waiting.js').WaitingRoom|null} [o.admission]  only for an event with a waiting room
    */
   constructor(o) {
     this.usher = o.usher;
@@ -90,6 +91,7 @@ export class Checkout {
     this.holderId = o.holderId;
     this.mine = o.mine;
     this.guest = o.guest;
+    this.channel = o.channel;
     this.confirming = o.confirming;
     this.mail = o.mail ?? NO_MAIL;
     this.confirmBuyer = o.confirmBuyer;
@@ -199,6 +201,12 @@ export class Checkout {
     return this.mine.entries.find((e) => e.hold_id && e.hold_id === this.held.hold?.hold_id) ?? null;
   }
 
+  /** The place in the queue, if the hold was made for its request; null for another hold. */
+  get requested() {
+    const place = this.admission?.queue?.place;
+    return place?.hold_id && place.hold_id === this.held.hold?.hold_id ? place : null;
+  }
+
   get tickets() {
     return this.bookings.tickets;
   }
@@ -266,7 +274,7 @@ export class Checkout {
     this.choice.forget();
     if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
     if (this.confirming?.needed) return void this.confirming.open({ claim: this.choice.withVoucher(wanted) });
-    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.choice.withVoucher(wanted) }));
+    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.channel?.claim, ...this.choice.withVoucher(wanted) }));
   }
 
   async #reserve(pending) {

@@ -32,8 +32,8 @@ export class Finder {
       this.#standingOffers());
   }
 
-  /** Returns the controls that describe a party. @param {number} most @param {boolean} seated  whether it may get seats, and not only standing places */
-  fields(most, seated) {
+  /** Returns the controls that describe a party. @param {number} most @param {boolean} seated  whether it may get seats, and not only standing places @param {boolean} [priced]  whether it chooses a category here */
+  fields(most, seated, priced = true) {
     const { checkout: c, best, words } = this;
     best.quantity = Math.min(best.quantity, most);
     best.seated = seated;
@@ -44,7 +44,7 @@ export class Finder {
     return [
       this.#stepperRow('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: most, text }, (quantity) => ({ quantity })),
       ...[...best.types].map(ofType),
-      ...(seated ? this.#criteria() : []),
+      ...(seated ? this.#criteria(priced) : []),
     ];
   }
 
@@ -64,11 +64,12 @@ export class Finder {
     if (seats.length > 0) this.show(seats);
   }
 
-  #criteria() {
+  /** @param {boolean} withCategory */
+  #criteria(withCategory) {
     const { checkout: c, best, words } = this;
     const priced = ({ name, label }) => /** @type {[string, string]} */ ([name, words.facts([label, words.price(c.prices.first({ category: name }))])]);
     return [
-      best.categories.length > 1 && field(words.text('best.category'), select('best-category', [['', words.text('best.any_category')], ...best.categories.map(priced)], best.category, (category) => this.#set({ category }), { id: 'best-category' })),
+      withCategory && best.categories.length > 1 && field(words.text('best.category'), select('best-category', [['', words.text('best.any_category')], ...best.categories.map(priced)], best.category, (category) => this.#set({ category }), { id: 'best-category' })),
       h('div.wish', {},
         best.quantity > 1 && checkbox('best-together', words.text('best.together'), best.together, (together) => this.#set({ together }), { id: 'best-together' }),
         best.hasAccessible && checkbox('best-wheelchair', words.text('best.wheelchair'), best.accessible > 0, (on) => this.#set({ accessible: Number(on), companion: 1 }))),

@@ -61,6 +61,7 @@ export class CheckoutPanel {
   /** Reports whether the buyer still needs an admission. The queue is then shown instead of the basket. */
   #waitsForTurn() {
     const { checkout: c, room } = this.visit;
+    if (room?.expectsHold && c.phase === 'choosing') return true;
     if (this.basket?.waitlist.leads && !room?.queue.waits) return false; // the waiting list needs no turn
     return !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing';
   }

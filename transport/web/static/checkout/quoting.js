@@ -6,7 +6,7 @@ import { billOf, billOfBooking, estimate } from './bill.js';
 const DEBOUNCE_MS = 250;
 
 /** Errors that say that a selection cannot be held as it is. The buyer can correct them. */
-export const BY_SELECTION = new Set(['tickets_missing', 'claim_size', 'orphan_seats', 'sold_whole', 'voucher_too_small']);
+export const BY_SELECTION = new Set(['tickets_missing', 'claim_size', 'orphan_seats', 'sold_whole', 'companion_needs_accessible', 'voucher_too_small']);
 
 /**
  * Provides the bill of the buyer's selection, hold or booking. A selection is priced by a quote from the server. Until the quote
@@ -105,10 +105,10 @@ export class Quoting {
    * @returns {Promise<import('../usher.js').Quote|UsherError>}
    */
   async request(wanted) {
-    const { usher, event, holderId, admission, confirming } = this.checkout;
+    const { usher, event, holderId, admission, confirming, channel } = this.checkout;
     if (confirming?.needed) return new UsherError({ code: 'confirmation_required' }); // a quote needs a token
     try {
-      return await usher.quote({ event_id: event.event_id, holder_id: holderId, ...wanted }, { admissionToken: admission?.token(), attempts: 2 });
+      return await usher.quote({ event_id: event.event_id, holder_id: holderId, ...channel?.claim, ...wanted }, { admissionToken: admission?.token(), attempts: 2 });
     } catch (error) {
       if (error instanceof UsherError) return error;
       throw error;

@@ -9,12 +9,13 @@ const MENTION_ENDED_MS = 10 * 60_000;
 /** The delay before retrying after an error, in milliseconds. */
 const RETRY_MS = 3000;
 
-/** Finds a hold that this buyer already has: from before a reload, another tab, another device, or the waiting list. */
+/** Finds a hold that this buyer already has: from before a reload, another tab, another device, the waiting list or the waiting room. */
 export class Recovery {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
     this.looking = false;
+    this.taking = false;
     /** Whether look() was called while it or a write was running, and so must run again. */
     this.due = false;
     /**
@@ -81,6 +82,22 @@ export class Recovery {
       this.looking = false;
       if (this.due && !c.busy) this.look();
     }
+  }
+
+  /** Adopts the hold that the waiting room has made for the buyer's request. */
+  async takeRequested() {
+    const { checkout: c, checkout: { admission } } = this;
+    if (this.taking || !this.restored) return;
+    this.taking = true;
+    try {
+      if (!c.held.hold) await this.#takeOver(admission.holdId);
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      c.mine.refresh(); // it retries, and lists the hold
+    }
+    admission.holdId = '';
+    this.taking = false;
+    c.onChange();
   }
 
   /** Adopts a hold that this browser has not stored, unless it has just ended. @param {string} id */

@@ -6,14 +6,17 @@ import { newKey } from '../client/backoff.js';
  * @typedef {string|(() => string|Promise<string>)} TokenSource
  */
 
-/** Returns the holder whom a token names; the token itself if it is not a JWT. The server checks the signature. @param {string} token */
-export function holderIn(token) {
+/** Returns the claims of a token; none if it is not a JWT. The server checks the signature. @param {string} token @returns {{sub?: string, channels?: string[]}} */
+export function claimsIn(token) {
   try {
-    return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))).sub ?? token;
+    return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))) ?? {};
   } catch {
-    return token;
+    return {};
   }
 }
+
+/** Returns the holder whom a token names; the token itself if it is not a JWT. @param {string} token */
+export const holderIn = (token) => claimsIn(token).sub ?? token;
 
 /** Returns a random name that the browser keeps, so that without keys everyone who uses this browser is one buyer. @param {Storage} store */
 export function browserHolder(store) {

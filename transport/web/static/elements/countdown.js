@@ -42,7 +42,7 @@ export class Countdown {
   /** @returns {string} e.g. `7:59` */
   get time() {
     const left = this.o.left();
-    return this.o.deadline ? this.words.minutes(left) : this.words.countdown(left);
+    return this.o.deadline ? this.words.deadline(left) : this.words.countdown(left);
   }
 }
 

@@ -16,7 +16,7 @@ import { Crowd } from '../queue/crowd.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
 import { PackedMap, Usher, UsherError } from '../usher.js';
-import { browserHolder, forgetOtherBuyer } from './buyer.js';
+import { browserHolder, claimsIn, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 import { Identity } from './identity.js';
 import { Topics } from './topics.js';
@@ -52,6 +52,7 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | seats      | seats have another state: their indexes, and whether first seen   |
  * | areas      | standing areas have more or fewer places                          |
  * | event      | the event's settings have changed                                 |
+ * | reach      | the buyer's channel opens other seats, as when its presale ends   |
  * | mine       | the buyer's holds, bookings or waiting list entry have changed    |
  * | tickets    | what a view of the tickets shows has changed                      |
  * | link       | `link`, `delayed` or `trouble` has changed                        |
@@ -71,6 +72,17 @@ export class Visit extends Topics {
   /** @type {Promise<void>|undefined} */
   #chartLoaded;
   #askedForVenue = false;
+  /** The shop's last token. */
+  #token = '';
+  #mapWanted = false;
+  /** @type {ReturnType<typeof feed>|undefined} */
+  #feed;
+  /** Only for an event with a waiting room or a presale, like `channel`. @type {typeof import('../onsale/onsale.js')|undefined} */
+  onsale;
+  /** @type {import('../onsale/channel.js').Channel|undefined} */
+  channel;
+  /** Set while the page has a checkout. @type {import('../waitlist/view.js').WaitlistView|undefined} */
+  waitlist;
   #session = pageStorage('sessionStorage');
   /** Set if the buyer's token comes from Usher and not from a shop. @type {Guest|undefined} */
   guest;
@@ -112,7 +124,7 @@ export class Visit extends Topics {
     this.clock = new ServerClock();
     this.visitor = new Visitor();
     this.identity = o.token && new Identity({ source: o.token, onOther: (asked) => (asked ? o.renew() : this.#buyerChanged()), signal: this.signal });
-    const token = o.token && (() => this.identity.token());
+    const token = o.token && (async () => (this.#token = await this.identity.token()));
     const beforeWrite = o.token && ((method, path) => this.identity.beforeWrite(method, path));
     this.usher = new Usher({ ...o.options, base: o.base, token, beforeWrite, onTokenEnd: () => this.visitor.end() });
     /** @type {import('../event/feed.js').Link} */
@@ -166,6 +178,20 @@ export class Visit extends Topics {
     }, () => {});
   }
 
+  /** Notes whether the buyer has turned to the map. @param {boolean} wanted */
+  wantMap(wanted) {
+    this.#mapWanted = wanted;
+    this.#feed?.rest(this.#mapRests);
+  }
+
+  /** A buyer whose seats the waiting room chooses needs no live map, which is the main cost of a large sale. */
+  get #mapRests() {
+    const { room } = this;
+    if (!room || this.#mapWanted) return false;
+    const { request, hold_id } = room.queue.place ?? {};
+    return room.restoring || room.expectsHold || (Boolean(request || hold_id) && !this.checkout.isChoosing);
+  }
+
   /** Makes this browser forget the guest, and begins a new visit. */
   signOut() {
     this.tell('sign-out');
@@ -199,9 +225,10 @@ export class Visit extends Topics {
     const series = event.waiting_room?.scope === 'series' && event.series;
     const guest = new Guest({ usher, event, store, offer: o.options?.ownPage?.offer(o.eventId) });
     if (this.#mayBeGuest && guest.possible) this.guest = guest;
-    const [others, mail] = await Promise.all([
+    const [others, mail, onsale] = await Promise.all([
       series ? this.#retry(() => usher.events({ series, limit: 100 }, { signal })).then(({ items }) => items) : [],
       mailAt(usher, event, Boolean(this.guest)),
+      event.waiting_room || event.presale_at ? import('../onsale/onsale.js') : undefined,
       this.guest && this.#startGuest(),
     ]);
     signal.throwIfAborted();
@@ -211,11 +238,14 @@ export class Visit extends Topics {
     this.live = this.usher.live();
     if (visitor.holderId) forgetOtherBuyer(this.store, event, visitor.holderId);
     this.holderId = visitor.holderId || browserHolder(store);
+    this.onsale = onsale;
+    this.channel = onsale && new onsale.Channel(this, pageStorage('sessionStorage'));
+    if (onsale) await this.#retry(() => this.channel.start(guest.hasChannel || claimsIn(this.#token).channels?.length > 0 || (visitor.state === 'buyer' && Boolean(event.presales))));
     this.#reportEvent();
     this.room = event.waiting_room && visitor.mayBuy
       ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
-    this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.queue.join(this.intent.wish) : undefined));
+    this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.join(this.intent.wish) : undefined));
     if (this.confirming?.needed) Promise.resolve(this.#saleLoaded).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content
     // The user may have logged in or out in another tab.
     document.addEventListener('visibilitychange', () => this.#isLookedAt() && this.identity?.check(), { signal });
@@ -292,7 +322,8 @@ export class Visit extends Topics {
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, guest: this.guest, confirming: this.confirming, mail: this.mail, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
+    if (this.channel?.access) this.seats.setReach(this.channel.reach());
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, confirming: this.confirming, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);
@@ -303,13 +334,15 @@ export class Visit extends Topics {
 
   /** What the waiting room and the checkout both need. */
   #shared() {
-    const { usher, live, event, words, holderId, store, clock, signal, o: { announce, report } } = this;
-    return { usher, live, event, words, holderId, store, clock, signal, announce, report, onChange: () => this.#changed() };
+    const { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, o: { announce, report } } = this;
+    return { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, announce, report, onChange: () => this.#changed() };
   }
 
   #changed() {
     this.crowd?.update();
     if (this.checkout && !this.signal.aborted) {
+      if (this.room?.holdId) this.checkout.recovery.takeRequested();
+      this.#feed?.rest(this.#mapRests);
       this.live.setPriority(this.event.event_id, this.checkout.isChoosing ? 'normal' : 'low');
       const { seat_ids, ...chosen } = this.checkout.choice.request();
       const request = { event_id: this.o.eventId, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
@@ -325,7 +358,7 @@ export class Visit extends Topics {
     this.checkout?.eventChanged(before);
     // A guest who has a token may be paying, and keeps it.
     const differs = before.guest_checkout !== this.event.guest_checkout || before.confirm_email !== this.event.confirm_email;
-    if (differs && this.#mayBeGuest && !this.guest?.holderId) this.#loadAnew();
+    if ((differs && this.#mayBeGuest && !this.guest?.holderId) || (this.event.presale_at && !this.channel)) this.#loadAnew();
   }
 
   #reportEvent() {
@@ -339,8 +372,13 @@ export class Visit extends Topics {
       choosing.seatsChanged();
       this.tell('seats', indexes, isFirst);
     };
-    feed({
-      usher, live, event, signal, first,
+    this.on('reach', () => {
+      changed(seats.setReach(this.channel.reach()), false);
+      this.tell('areas');
+      this.#changed();
+    }, signal);
+    this.#feed = feed({
+      usher, live, event, signal, first, resting: this.#mapRests,
       onMap: (packed, version) => {
         const isFirst = !seats.known;
         const moved = seats.replace(new PackedMap(chart.n, packed.slice(0, Math.ceil(chart.n / 4))), version);

@@ -20,6 +20,7 @@ const CONNECT_WAIT_MS = 1500;
  * @param {import('../usher.js').EventInfo} o.event
  * @param {AbortSignal} o.signal  ends the polling
  * @param {Promise<import('../usher.js').PackedSeats|null>} o.first  the seats over HTTP, which are here before a live connection can be
+ * @param {boolean} [o.resting]  whether to begin without a subscription
  * @param {(packed: Uint8Array, version: number) => void} o.onMap
  * @param {() => void} o.onEpoch  the event has another epoch than `o.event`, and perhaps another chart: nothing more is reported
  * @param {(changes: [number, number][], version: number) => void} o.onDelta
@@ -27,10 +28,13 @@ const CONNECT_WAIT_MS = 1500;
  * @param {(delayed: boolean) => void} o.onDelayed  whether the server has no contact with the cluster's leader
  * @param {(state: Link) => void} o.onState
  * @param {(error: {code: string, message?: string}) => void} o.onError
+ * @returns {{rest: (on: boolean) => void}} a map that rests has no subscription, and is polled as rarely as in a crowd
  */
 export function feed(o) {
   let current = false; // whether the websocket is keeping the map up to date
   let timer = null;
+  let watch = null;
+  let { resting = false } = o;
   let etag = '';
   let known = false; // whether a map has been reported
   let over = false; // whether the epoch has changed
@@ -48,7 +52,7 @@ export function feed(o) {
     clearTimeout(timer);
     o.onState('live');
   };
-  const inCrowd = () => o.live.state === 'idle'; // the client has closed its websocket on purpose
+  const inCrowd = () => resting || o.live.state === 'idle'; // the client has closed its websocket on purpose
   const pollIn = (ms, error) => {
     clearTimeout(timer);
     timer = later(poll, pollDelay(inCrowd() && known ? CROWD_POLL_INTERVAL_MS : ms, error), o.signal);
@@ -100,7 +104,8 @@ export function feed(o) {
     show(seats);
     if (inCrowd()) pollIn(POLL_INTERVAL_MS);
   });
-  o.live.watchEvent(o.event.event_id, {
+  /** @type {import('../client/live.js').EventHandlers} */
+  const handlers = {
     onSnapshot: ({ map, version, epoch }) => {
       Object.assign(streamed, { map, version, shown: true });
       show({ packed: map.bytes, version, epoch });
@@ -118,7 +123,20 @@ export function feed(o) {
     onLive: live,
     onStale: (why) => notLive(why.final ? 'closed' : 'reconnecting'),
     onError: o.onError,
-  });
-  if (!current) notLive('connecting');
+  };
+  const follow = () => {
+    watch?.close();
+    current = false;
+    watch = resting ? null : o.live.watchEvent(o.event.event_id, handlers);
+    if (!current) notLive('connecting');
+  };
+  follow();
   o.live.onState((state) => (state === 'idle' || state === 'connecting') && notLive('connecting'));
+  return {
+    rest(on) {
+      if (on === resting || o.live.state === 'closed') return;
+      resting = on;
+      follow();
+    },
+  };
 }

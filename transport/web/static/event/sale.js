@@ -27,8 +27,10 @@ export class Sale {
    * @param {import('./clock.js').ServerClock} o.clock
    * @param {import('../texts/words.js').Words} o.words
    * @param {Visitor} [o.visitor]  default: one who may do everything
+   * @param {import('../onsale/channel.js').Channel} [o.channel]
    */
-  constructor({ event, chart, seats, clock, words, visitor = new Visitor() }) {
+  constructor({ event, chart, seats, clock, words, channel, visitor = new Visitor() }) {
+    this.channel = channel;
     this.words = words;
     this.visitor = visitor;
     this.event = event;
@@ -44,13 +46,15 @@ export class Sale {
     if (this.visitor.state === 'guest' || this.visitor.state === 'ended') return this.visitor.state;
     if (this.opensIn > 0) return 'before';
     if (!this.seats.known || this.#free() > 0) return 'open';
+    if (this.channel?.only) return 'nothing'; // the event itself may be far from sold out
     const { total } = this.seats;
     return total[HELD] + total[BOOKED] > 0 || this.chart.areas.length > 0 ? 'out' : 'nothing';
   }
 
   /** Milliseconds until sales open, 0 once they have. */
   get opensIn() {
-    return this.event.onsale_at ? this.clock.left(this.event.onsale_at) : 0;
+    const at = this.channel?.opensAt ?? this.event.onsale_at;
+    return at ? this.clock.left(at) : 0;
   }
 
   get over() {

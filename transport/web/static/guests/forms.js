@@ -1,4 +1,3 @@
-import { UsherError } from '../client/errors.js';
 import { field } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 import { EMAIL_INPUT, addressIn, addressProblem } from './address.js';
@@ -32,7 +31,7 @@ export class CheckedField {
     try {
       await request();
     } catch (error) {
-      if (!(error instanceof UsherError)) throw error;
+      if (error.name !== 'UsherError') throw error; // not instanceof: see onsale/onsale.js
       this.complain(this.#explain(error));
       if (error.code === 'code_invalid') this.input.select();
     } finally {
@@ -46,7 +45,7 @@ export class CheckedField {
     this.input.form.setAttribute('aria-busy', String(busy));
   }
 
-  /** @param {UsherError} error */
+  /** @param {import('../client/errors.js').UsherError} error */
   #explain(error) {
     const { words } = this;
     if (error.code === 'bad_request' && error.field === 'email') return words.text('order.email_wrong');

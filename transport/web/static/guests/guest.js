@@ -1,4 +1,4 @@
-import { wasBuyer } from '../elements/buyer.js';
+import { claimsIn, wasBuyer } from '../elements/buyer.js';
 import { hintKey } from '../event/mine.js';
 import { KeptGuests } from './keptguests.js';
 import { guestStore } from './store.js';
@@ -11,6 +11,10 @@ export class Guest {
   email = '';
   /** Whether the page was opened with an offer's link that no longer works. */
   offerEnded = false;
+  /** The queue ticket, if that link is from a ballot's mail. */
+  ticket = '';
+  /** Whether the token names a channel, as that of such a link may. */
+  hasChannel = false;
   /** The token from start(), until the client has taken it. */
   #first = '';
   /** @type {import('./keptguests.js').Kind} */
@@ -21,7 +25,7 @@ export class Guest {
    * @param {import('../usher.js').Usher} o.usher
    * @param {import('../usher.js').EventInfo} o.event
    * @param {Storage} o.store
-   * @param {string} [o.offer]  the link of a waiting list offer, which names the guest in place of the browser
+   * @param {string} [o.offer]  the link of a waiting list offer or of a turn, which names the guest in place of the browser
    */
   constructor({ usher, event, store, offer = '' }) {
     this.usher = usher;
@@ -47,6 +51,7 @@ export class Guest {
     if (!granted) return;
     this.#first = granted.token;
     this.holderId = granted.holder_id;
+    this.hasChannel = claimsIn(granted.token).channels?.length > 0;
     this.email = (!this.offer && this.kept.get(this.#kind)?.email) || '';
   }
 
@@ -78,7 +83,8 @@ export class Guest {
 
   async #openOffer() {
     const granted = await this.usher.openLink(this.offer).catch((error) => (error.retryable ? Promise.reject(error) : null));
-    if (granted?.entry_id && granted.event_id === this.event.event_id) return granted;
+    this.ticket = granted?.ticket ?? '';
+    if (this.ticket || (granted?.entry_id && granted.event_id === this.event.event_id)) return granted;
     this.offer = '';
     this.offerEnded = true;
     return null;

@@ -109,6 +109,7 @@ export class MapPanel {
     visit.on('event', () => this.#eventChanged(), signal);
     visit.on('show', (seats) => this.#showSeats([seats].flat()), signal);
     visit.on('covered', () => this.map.uncover(), signal);
+    if (visit.room) for (const type of ['pointerdown', 'focusin', 'wheel']) this.frame.addEventListener(type, () => visit.wantMap(true), { signal, passive: true });
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
     this.#showList(chart.n === 0); // a chart with only standing areas starts with the list open
     this.#foldWhenLeft();

@@ -1,8 +1,7 @@
-import { h } from '../elements/dom.js';
+import { Finder } from '../checkout/finder.js';
+import { focusAgain, h } from '../elements/dom.js';
 import { signOut } from '../guests/signout.js';
 import { Sheet } from '../sheet/sheet.js';
-import { QueueJoin, invitationIn } from './queuejoin.js';
-import { QueueView } from './queueview.js';
 
 /**
  * Builds the inside of <usher-queue>. It stays empty if the event has no waiting room. Why a visitor cannot join is said here only if no
@@ -24,23 +23,31 @@ export async function queuePanel(element, frame, visit, signal) {
   showTrouble();
   if (!(await visit.whenOpen) || signal.aborted || !visit.event.waiting_room) return;
 
-  const { room, event, visitor, clock } = visit;
+  const { room, event, visitor, clock, onsale } = visit;
   if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: visitor.refusal || words.text('queue.sign_in') });
-  const { tiers = {}, invited_only } = event.waiting_room;
-  const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
-  const view = new QueueView(box, {
-    words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, open: () => sheet.open(), over: () => room.isOver(),
+  // A page with a checkout of its own would not know of the hold, so it has to opt in.
+  const requests = () => !room.returnUrl && (element.getAttribute('requests')?.trim().toLowerCase() ?? (visit.has('checkout') && 'on')) === 'on';
+  const stock = new onsale.StockView(visit);
+  const show = (key) => {
+    render();
+    sheet.open();
+    box.querySelector('.details').scrollTop = 0;
+    focusAgain(box, key);
+  };
+  const view = new onsale.QueueView(box, {
+    words, clock, signal, room, stock, announce: visit.announce, open: () => sheet.open(), presale: () => !room.isOpen() && onsale.channelNotice(visit),
+    request: new onsale.RequestView(visit, { stock, show, enabled: requests, newFinder: () => new Finder(visit.checkout, () => {}) }),
     // The button that leads to the checkout's tickets is needed only while the queue is a bottom sheet. Otherwise they are in view.
     hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
     confirming: visit.confirming, account: visit.guest?.email ? signOut(visit) : undefined,
-    wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
+    wish: new onsale.QueueJoin(visit),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
   });
   const sheet = new Sheet(element, frame, visit, { rank: () => 1, status: () => view.status(), yields: true, onDock: () => signal.aborted || render() }, signal);
   const render = () => {
-    if (element.dataset.queue !== room.queue.state) sheet.open(false);
+    if (element.dataset.queue !== room.queue.state && !view.request.form) sheet.open(false);
     element.dataset.queue = room.queue.state;
-    view.draw = room.draw;
+    if (room.queue.place && !visit.checkout && requests()) visit.openSale();
     view.render();
     sheet.update();
   };

@@ -12,8 +12,14 @@ import { focusAgain, focusedKey, h } from '../elements/dom.js';
 /** Returns the time left of the turn; null if it is not the buyer's turn, or has no end. @param {Words} words @param {Queue} queue @param {import('../event/clock.js').ServerClock} clock @param {boolean} [choosing]  whether the buyer is known to hold no seats */
 export function turnCountdown(words, { state, place }, clock, choosing = false) {
   if (state !== 'admitted' || !place.expires_at) return null;
-  const [text, label] = place.session_started && !choosing ? ['queue.shop_timer', 'queue.shop_timer_label'] : ['queue.begin_timer', 'queue.begin_timer_label'];
+  const [text, label] = (place.session_started || place.hold_id) && !choosing ? ['queue.shop_timer', 'queue.shop_timer_label'] : ['queue.begin_timer', 'queue.begin_timer_label'];
   return new Countdown(words, { text: words.text(text), label: words.text(label), left: () => clock.left(place.expires_at), deadline: true });
+}
+
+/** Returns why no seats were held for a request; '' if that is not so. @param {Words} words @param {import('../client/queue.js').Place} place */
+export function missWords(words, { no_hold_reason: reason }) {
+  const key = `request.miss.${reason}`;
+  return reason ? words.text(words.has(key) ? key : 'request.miss.no_seats') : '';
 }
 
 /** The link that leaves the queue. It asks for confirmation: one wrong tap must not lose a place that took an hour to reach. */

@@ -1,6 +1,12 @@
 import { Queue } from '../client/queue.js';
 import { UsherError } from '../client/errors.js';
+import { later } from '../elements/dom.js';
 import { isOver } from '../event/sale.js';
+
+/** The delay before a hold is accepted again after an error, in milliseconds. */
+const RETRY_MS = 3000;
+/** With a longer `first_use_seconds`, the server can announce a turn by mail. */
+const BALLOT_ABOVE = 300;
 
 /**
  * Returns the events that share the queue: those of the series. None if the event has a queue of its own. Events without `scope`
@@ -17,6 +23,16 @@ export function nightsOf(event, others) {
  * The buyer's place in an event's waiting room. It draws nothing. Until it is the buyer's turn, seats can only be looked at.
  */
 export class WaitingRoom {
+  /** Whether the place that the browser has stored is yet to be read. */
+  restoring = true;
+  /** The accepted hold of the buyer's request, until the checkout has looked at it. */
+  holdId = '';
+  /** The ticket whose hold is being accepted, and the one for which that is done. */
+  #accepting = '';
+  #accepted = '';
+  /** Whether a person is known to be there. Mail scanners open links too, and must not use up a turn. */
+  #present;
+
   /**
    * @param {object} o
    * @param {import('../usher.js').Usher} o.usher
@@ -27,6 +43,10 @@ export class WaitingRoom {
    * @param {Storage} o.store
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {string} [o.returnUrl]
+   * @param {import('../texts/words.js').Words} o.words
+   * @param {import('../onsale/channel.js').Channel} o.channel
+   * @param {import('../guests/guest.js').Guest} [o.guest]
+   * @param {import('../guests/mail.js').Mail} o.mail
    * @param {boolean} o.begins  whether the page may begin an admitted buyer's session; else the first hold does.
    * @param {AbortSignal} o.signal
    * @param {(name: string, detail: unknown, identity?: string) => void} o.report  tells the shop's page
@@ -48,13 +68,54 @@ export class WaitingRoom {
     this.nights = nightsOf(o.event, o.others);
     /** @type {import('../usher.js').Draw|null} */
     this.draw = null;
-    this.queue = new Queue({ ...o, eventId: o.event.event_id, room: this.nights.length > 0 ? `series/${o.event.series}` : `event/${o.event.event_id}`, onChange: () => this.#changed() });
+    this.words = o.words;
+    this.channel = o.channel;
+    this.guest = o.guest;
+    /** What the waiting list need not ask for again. @type {{email?: string, invitation?: string}} */
+    this.given = { email: o.guest?.email };
+    this.#present = !o.guest?.ticket;
+    /** Whether the buyer can be told of their turn by mail. */
+    this.mails = o.mail.toBuyer && o.event.waiting_room.first_use_seconds > BALLOT_ABOVE;
+    const room = this.nights.length > 0 ? `series/${o.event.series}` : `event/${o.event.event_id}`;
+    const line = (own) => new Queue({ ...o, eventId: o.event.event_id, room: own ? `${room}/${o.channel.name}` : room, onChange: () => this.#changed() });
+    this.queue = line(o.channel.inLine);
+    /** A buyer with a channel can wait in two lines, and must not miss their turn in the one that is not shown. */
+    this.other = o.channel.name && this.#present ? line(!o.channel.inLine) : null;
     document.addEventListener('visibilitychange', () => this.#enter(), { signal: o.signal });
-    o.signal.addEventListener('abort', () => this.queue.close());
+    o.signal.addEventListener('abort', () => this.#changed());
   }
 
   async start() {
-    await Promise.all([this.queue.restore(), this.#fetchDraw()]);
+    const mailed = this.guest?.ticket;
+    await Promise.all([mailed ? this.queue.ask(mailed) : this.queue.restore(), this.other?.restore(), this.#fetchDraw()]);
+    this.restoring = false;
+    this.#changed();
+  }
+
+  /** @param {Parameters<Queue['join']>[0]} wish */
+  join({ email = this.guest?.email, ...wish }) {
+    this.given = { email, invitation: wish.invitation };
+    return this.queue.join({ ...wish, ...this.channel.join(), ...(this.mails && { email, language: this.words.lang }) });
+  }
+
+  /** When the line that is shown opens. */
+  get opensAt() {
+    return this.channel.opensAt;
+  }
+
+  /** Whether the admission has made a hold that the checkout does not have yet. */
+  get expectsHold() {
+    const { place, state } = this.queue;
+    return state === 'admitted' && Boolean(place.hold_id) && (this.#accepted !== place.ticket || this.holdId !== '');
+  }
+
+  /** Whether that hold is accepted only after tapped(). */
+  get needsTap() {
+    return this.expectsHold && !this.#present && !this.queue.place.session_started;
+  }
+
+  tapped() {
+    this.#present = true;
     this.#changed();
   }
 
@@ -66,7 +127,7 @@ export class WaitingRoom {
   // ---- called by the checkout
 
   isOpen() {
-    return this.queue.token !== '';
+    return this.queue.token !== '' && !this.needsTap;
   }
 
   token() {
@@ -81,7 +142,8 @@ export class WaitingRoom {
   // ---- changes of the queue
 
   #changed() {
-    if (this.signal.aborted) return this.queue.close(); // a late response would otherwise be tracked
+    if (this.signal.aborted) return [this.queue, this.other].forEach((queue) => queue?.close()); // a late response would otherwise be tracked
+    if (this.other?.token && !this.queue.token && !this.restoring) this.channel.useLine(!this.channel.inLine);
     this.#syncClock();
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
@@ -106,15 +168,34 @@ export class WaitingRoom {
     const { place } = queue;
     if (queue.state !== 'admitted' || this.gone || document.visibilityState === 'hidden') return;
     if (this.returnUrl) return this.#redirectToShop();
-    if (place.session_started) return;
+    if (place.session_started && !place.hold_id) return;
     if (place.event_id && place.event_id !== event.event_id) {
       this.gone = true;
       return this.openEvent(place.event_id);
     }
     if (queue.busy) return; // begin() would be ignored. The end of the request leads here again
+    if (place.hold_id && this.#accepted !== place.ticket) return this.needsTap || this.#accept(place.ticket);
     if (!this.begins || this.begun === place.ticket) return; // the request is in flight or has completed; an error is shown
     this.begun = place.ticket;
     queue.begin();
+  }
+
+  /** Accepts the hold of the request. That is safe to repeat, as after a reload. @param {string} ticket */
+  async #accept(ticket) {
+    if (this.#accepting === ticket) return;
+    this.#accepting = ticket;
+    const hold = await this.queue.accept();
+    if (!hold && this.queue.error?.retryable) {
+      later(() => {
+        this.#accepting = '';
+        this.#enter();
+      }, RETRY_MS, this.signal);
+      return;
+    }
+    if (!hold) this.queue.ask(); // the place says why
+    this.#accepted = ticket;
+    this.holdId = hold?.hold_id ?? '';
+    this.#changed();
   }
 
   /** Sends the buyer back to the shop. The server makes the URL with the token, because it knows which URLs are allowed. */
@@ -130,9 +211,11 @@ export class WaitingRoom {
   }
 
   async #fetchDraw() {
-    if (!this.event.waiting_room.lobby || !this.event.onsale_at || this.draw?.seed) return; // without an opening time there is no draw
+    const line = this.queue.place?.line_id;
+    if (this.channel.inLine && !line) return; // only a place names the line of a channel
+    if (!this.event.waiting_room.lobby || !this.opensAt || this.draw?.seed) return; // without an opening time there is no draw
     try {
-      const options = { attempts: 2, shared: true }; // the whole lobby asks, and a token would cost each buyer a preflight
+      const options = { attempts: 2, shared: true, line }; // the whole lobby asks, and a token would cost each buyer a preflight
       this.draw = await this.usher.draw(this.event.event_id, options);
       this.onChange();
     } catch (error) {

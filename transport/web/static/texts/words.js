@@ -32,6 +32,9 @@ const SAYS_ITS_KIND = /(^|\P{L})(table|tisch|mesa|booth|box|loge|palco)(\P{L}|$)
 /** Matches the name of a section that needs no prefix "Section". */
 const SAYS_SECTION = /^(section|sect(eu|o)r|sektor|block?|bloque|box|loge|palco)(\P{L}|$)/iu;
 
+/** In milliseconds. Only the turn of a ballot, and its hold, last longer. */
+export const HOUR = 3_600_000;
+
 const VALUE = /\{(\w+)\}/;
 const FORMS = ['zero', 'one', 'two', 'few', 'many', 'other'];
 const ENGLISH_PLURALS = new Intl.PluralRules('en');
@@ -183,7 +186,7 @@ export class Words {
   /** Returns a ticket type's name and the last minute of its sale, in the device's time zone; '' if it has no end. @param {string} type */
   typeUntil(type) {
     const last = Date.parse(this.#event?.()?.ticket_type_info?.[type]?.until) - 1;
-    return last ? this.text('price.until', { type: this.name('type', type), date: new Date(last).toLocaleString(this.#locales, { day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' }) }) : '';
+    return last ? this.text('price.until', { type: this.name('type', type), date: this.moment(last) }) : '';
   }
 
   /** Returns a text for each tax in an amount: `includes VAT 7 %: €1.64`. @param {import('../event/tax.js').Tax[]|undefined} taxes @param {{currency: string}} of */
@@ -195,6 +198,18 @@ export class Words {
   minutes(ms) {
     const s = Math.ceil(ms / 1000);
     return `${this.number(Math.floor(s / 60))}:${this.#twoDigits.format(s % 60)}`;
+  }
+
+  /** Like minutes(), but a long time has its two largest units, rounded down. @param {number} ms @returns {string} e.g. `2 days 3 hr` */
+  deadline(ms) {
+    if (ms <= HOUR) return this.minutes(ms);
+    const all = Object.entries({ day: ms / HOUR / 24, hour: (ms / HOUR) % 24, minute: ms < 24 * HOUR ? (ms / 60_000) % 60 : 0 });
+    return all.filter(([, n]) => n >= 1).map(([unit, n]) => Math.floor(n).toLocaleString(this.#locales, { style: 'unit', unit })).join(' ');
+  }
+
+  /** Writes a day and a time in the device's time zone. @param {string|number} time */
+  moment(time) {
+    return new Date(time).toLocaleString(this.#locales, { day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' });
   }
 
   /** Writes a time that may be long. @param {number} ms @returns {string} e.g. `2 days 3:04:05`, `12:05` */
@@ -209,6 +224,7 @@ export class Words {
   /** Returns the time left to book as a sentence: below 90 seconds in seconds, else in minutes. Rounds down. @param {number} ms */
   timeToBook(ms) {
     const s = Math.floor(ms / 1000);
+    if (ms > HOUR) return `${this.deadline(ms)} ${this.text('hold.timer')}`;
     if (s < 90) return this.text('hold.seconds_left', { count: s });
     return this.text('hold.minutes_left', { count: Math.floor((s + 1) / 60) }); // +1: a hold of 8 minutes has a little less left when its response arrives
   }
@@ -309,7 +325,7 @@ export class Words {
 
   /** @param {number} flags  of a seat @returns {string[]} */
   flags(flags) {
-    return [flags & ACCESSIBLE && 'seat.accessible', flags & COMPANION && 'seat.companion', flags & RESTRICTED && 'seat.restricted'].filter(Boolean).map((key) => this.text(key));
+    return [flags & ACCESSIBLE && 'seat.accessible', flags & COMPANION && (this.#event?.()?.pair_companions ? 'seat.companion_paired' : 'seat.companion'), flags & RESTRICTED && 'seat.restricted'].filter(Boolean).map((key) => this.text(key));
   }
 
   /** @param {{viewers: number, chance: number}|null} look @returns {string} e.g. `1,842 people are looking at this seat, chance 0.05 %` */

@@ -26,6 +26,8 @@ export class WaitlistView {
       if (this.list.waits) this.#opened = false;
     };
     visit.on('mine', follow, signal);
+    visit.waitlist = this;
+    signal.addEventListener('abort', () => visit.waitlist === this && (visit.waitlist = undefined));
     follow();
     /** Where the offer is sent. A shop can reach its buyers without it. */
     this.email = checkout.mail.toBuyer && !checkout.confirming?.needed && new AddressField(this.words, 'wait-email', checkout.guest?.email, Boolean(checkout.guest));
@@ -38,6 +40,19 @@ export class WaitlistView {
   #join(party) {
     const email = this.email ? this.email.read() : '';
     if (email !== null) this.list.join({ ...party, ...(email && { email }) });
+  }
+
+  /** Returns the button that puts the request of the buyer's place in the queue on the list; null if that is not possible. @param {string} kind */
+  moveButton(kind) {
+    const { checkout: c, checkout: { admission: { queue } } } = this;
+    const { request, events } = queue.place;
+    if (!request || !this.#joinable || (events?.length && !events.includes(c.event.event_id))) return null;
+    return button(kind, 'request-list', this.words.text('request.to_list'), () => {
+      const { apart, ...party } = queue.place.request;
+      const email = c.mail.toBuyer && c.admission.given.email;
+      this.list.invitation ??= c.admission.given.invitation ?? null;
+      this.list.join({ ...party, adjacent: !apart, ...(email && { email }) });
+    }, { disabled: c.busy });
   }
 
   /** Returns the field that follows the form. Unlike the form, it is not rebuilt. */
@@ -65,21 +80,23 @@ export class WaitlistView {
 
   /** Whether the waiting list is shown even to a buyer whom the waiting room has not admitted. */
   get matters() {
+    const queue = this.checkout.admission?.queue;
+    if (queue?.waits && queue.place.request && !this.list.waits && this.list.invitation === null) return false; // the queue has moveButton()
     return this.list.waits || (this.#joinable && this.checkout.sale.state === 'out');
   }
 
   /** @returns {string} the basket's title; '' if the waiting list has no say in it */
   title() {
     const { checkout: c, words } = this;
-    if (c.phase === 'held' && c.offer) return words.text('waitlist.offer', { what: c.held.word() });
+    if (c.phase === 'held' && (c.offer || c.requested)) return words.text('waitlist.offer', { what: c.held.word() });
     if (this.leads) return words.text(this.list.waits ? 'waitlist.waiting' : 'sale.title.out');
     return this.#basketEmpty && this.matters && !c.isOpen() && !this.basket.tickets.any ? words.text('waitlist.title') : '';
   }
 
   /** Returns the warning of an offer that lacks ticket types that the party asked for. */
   droppedTypes() {
-    const { phase, offer } = this.checkout;
-    return phase === 'held' && offer?.pricing?.types_dropped && h('p.notice.warn', {}, this.words.text('waitlist.types_dropped'));
+    const { phase, offer, requested } = this.checkout;
+    return phase === 'held' && (offer?.pricing ?? requested)?.types_dropped && h('p.notice.warn', {}, this.words.text('waitlist.types_dropped'));
   }
 
   /** Returns the buyer's position, for the head of the basket. */

@@ -1,39 +1,46 @@
 import { icon } from '../elements/controls.js';
 import { focusAgain, h } from '../elements/dom.js';
+import { AddressField } from '../guests/forms.js';
 
 /**
  * Returns the code in an address such as `…#invitation=CODE`; '' without one. Browsers send this part of an address to no server.
  *
  * @param {string} hash  of the page's address
  */
-export function invitationIn(hash) {
+function invitationIn(hash) {
   return new URLSearchParams(hash.slice(1)).get('invitation')?.trim() ?? '';
 }
 
 /**
- * The form that a buyer fills in before joining a queue. It asks for what the event needs: an invitation, a tier, and the wanted
- * events of a series ("nights") in order of preference. It is built once, and so keeps the buyer's input.
+ * The form that a buyer fills in before joining a queue. It asks for what the event needs: an invitation, a tier, an address, and
+ * the wanted events of a series ("nights") in order of preference. It is built once, and so keeps the buyer's input.
  */
 export class QueueJoin {
-  /** @param {{words: import('../texts/words.js').Words, tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */
-  constructor({ words, tiers, nights, eventId, invited = false, code = '' }) {
+  /** @param {import('../elements/visit.js').Visit} visit */
+  constructor({ words, event, room, guest, confirming }) {
+    const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
+    const { event_id: eventId, waiting_room: { tiers = {}, invited_only: invited } } = event;
     this.words = words;
-    this.tiers = tiers;
+    this.tiers = Object.keys(tiers).sort();
     this.tier = '';
     // The event of this page comes first.
     this.nights = [...nights].sort((a, b) => Number(b.event_id === eventId) - Number(a.event_id === eventId)).map((night) => ({ ...night, wanted: true }));
-    this.code = invited && h('input', { id: 'queue-invitation', type: 'text', value: code, autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, maxlength: 80 });
+    this.code = invited && h('input', { id: 'queue-invitation', type: 'text', value: invitationIn(location.hash), autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, maxlength: 80 });
+    this.email = room.mails && !confirming?.needed && new AddressField(words, 'queue-email', guest?.email, false);
+    if (this.email) this.email.element.append(h('p.hint', {}, words.text('queue.email_hint')));
     this.list = h('ol.nights');
     this.#renderNights();
-    this.element = h('div.wish-list', {}, this.code && this.#invitation(), this.tiers.length > 0 && this.#tierSelect(), this.nights.length > 1 && this.#nightList());
+    this.element = h('div.wish-list', {}, this.code && this.#invitation(), this.tiers.length > 0 && this.#tierSelect(), this.nights.length > 1 && this.#nightList(), this.email && this.email.element);
     /** Whether the form has any field. */
     this.asks = this.element.hasChildNodes();
   }
 
-  /** @returns {{tier?: string, nights?: string[], invitation?: string}} for Queue.join() */
+  /** @returns {{tier?: string, nights?: string[], invitation?: string, email?: string}|null} for Queue.join(); null if the form shows an error */
   wish() {
+    const email = this.email ? this.email.read() : undefined;
+    if (email === null) return null;
     const nights = this.nights.filter((n) => n.wanted).map((n) => n.event_id);
-    return { ...(this.code ? { invitation: this.code.value.trim() } : {}), ...(this.tier ? { tier: this.tier } : {}), ...(this.nights.length > 1 ? { nights } : {}) };
+    return { email, ...(this.code ? { invitation: this.code.value.trim() } : {}), ...(this.tier ? { tier: this.tier } : {}), ...(this.nights.length > 1 ? { nights } : {}) };
   }
 
   #invitation() {

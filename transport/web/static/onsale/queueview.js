@@ -1,8 +1,8 @@
 import { button, fold } from '../elements/controls.js';
 import { HURRY, untilSalesOpen } from '../elements/countdown.js';
-import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
+import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
+import { Leave, turnCountdown } from '../queue/turn.js';
 import { endWords, milestoneWords, spoken, statusWords, titleWords } from './queuewords.js';
-import { Leave, turnCountdown } from './turn.js';
 
 /** A new position is announced at most this often, milliseconds. */
 const SPEAK_EVERY = 15_000;
@@ -16,13 +16,14 @@ export class QueueView {
    * @param {HTMLElement} host
    * @param {object} o
    * @param {import('../texts/words.js').Words} o.words
-   * @param {import('../client/queue.js').Queue} o.queue
+   * @param {import('../queue/waiting.js').WaitingRoom} o.room
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('./queuejoin.js').QueueJoin} o.wish
+   * @param {import('./requestview.js').RequestView} o.request
+   * @param {import('./stockview.js').StockView} o.stock
+   * @param {() => HTMLElement|null} o.presale
    * @param {AbortSignal} o.signal
    * @param {string} o.entrantsUrl  URL of the list of all who were in the draw
-   * @param {string|undefined} o.opensAt
-   * @param {() => boolean} o.over  whether the sale of all events of the queue has ended
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {import('../guests/confirming.js').Confirming} [o.confirming]
    * @param {HTMLElement} [o.account]  lets a guest sign out
@@ -33,39 +34,46 @@ export class QueueView {
   constructor(host, o) {
     this.host = host;
     this.words = o.words;
-    this.queue = o.queue;
+    this.room = o.room;
+    this.queue = o.room.queue;
     this.clock = o.clock;
     this.wish = o.wish;
-    /** @type {import('../usher.js').Draw|null} */
-    this.draw = null;
+    this.request = o.request;
+    this.stock = o.stock;
+    this.presale = o.presale;
     this.entrantsUrl = o.entrantsUrl;
-    this.opensAt = o.opensAt;
-    this.over = o.over;
+    this.over = () => o.room.isOver();
     this.announce = o.announce;
     this.open = o.open;
-    this.join = (wish) => (o.confirming?.needed ? o.confirming.open({ wish }) : o.queue.join(wish));
+    this.join = (wish) => wish && (o.confirming?.needed ? o.confirming.open({ wish }) : o.room.join(wish));
     this.hasTickets = o.hasTickets;
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
     this.facts = h('div.piece.queue-facts');
-    this.notes = h('div.piece');
+    [this.news, this.wanted, this.limit, this.left, this.notes] = Array.from({ length: 5 }, () => h('div.piece'));
     this.form = h('div', {}, this.wish.element);
     this.proof = h('div.piece');
-    this.leave = new Leave(o.words, o.queue, o.announce);
+    this.leave = new Leave(o.words, this.queue, o.announce);
     this.foot = h('div.foot');
     /** @type {import('../elements/countdown.js').Countdown|null} */
     this.countdown = null;
-    this.ended = this.over();
+    /** Whether a part was not rebuilt, because it was being pressed. */
+    this.due = false;
     this.shown = {};
     this.spokenAt = -Infinity;
     this.spokenState = '';
     this.spokenMessage = '';
-    host.replaceChildren(h('div.head', {}, this.title, this.facts), h('div.details', {}, this.notes, this.form, this.proof, this.leave.element, o.account), this.foot);
+    this.spokenNews = '';
+    this.isPressed = watchPress(host);
+    host.replaceChildren(h('div.head', {}, this.title, this.facts, this.news), h('div.details', {}, this.wanted, this.limit, this.left, this.notes, this.form, this.proof, this.leave.element, o.account), this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
 
   render() {
-    const { queue } = this;
+    const { queue, request, stock, room: { draw } } = this;
+    const { form } = request;
+    this.due = false;
+    this.host.classList.toggle('asking', Boolean(form));
     this.host.dataset.state = queue.state;
     this.host.dataset.phase = queue.place?.phase ?? '';
     this.host.setAttribute('aria-busy', String(queue.busy));
@@ -73,12 +81,16 @@ export class QueueView {
     this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
-    this.#part('notes', this.notes, this.#factsKey(), () => this.#notes());
-    this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, this.draw?.commitment, this.draw?.seed], () => [this.#proof()]);
-    this.#part('foot', this.foot, [queue.state, queue.place?.reason, queue.busy, this.over(), this.#early(), this.hasTickets()], () => [this.#actions()]);
+    this.#built('news', this.news, !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.listed(), !form && this.presale());
+    this.#built('wanted', this.wanted, request.view());
+    fill(this.limit, form?.currency && form.limit.element);
+    this.#built('left', this.left, !form && stock.tables());
+    this.#built('notes', this.notes, ...(form ? [] : this.#notes()));
+    this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, draw?.commitment, draw?.seed], () => [this.#proof()]);
+    this.#built('foot', this.foot, this.#actions());
     this.leave.render();
     this.#speak();
-    this.#tick();
+    this.#countDown();
   }
 
   /** @returns {string} for the tab's title */
@@ -104,20 +116,26 @@ export class QueueView {
     focusAgain(host, focused);
   }
 
+  /** Like #part, for content that is cheap to build and compare. @param {string} name @param {HTMLElement} host @param {...(HTMLElement|''|false|null|undefined)} nodes */
+  #built(name, host, ...nodes) {
+    if (this.isPressed() && host.matches(':active')) this.due = true;
+    else this.#part(name, host, nodes.map((node) => node && [node.textContent, ...[...node.querySelectorAll('button')].map((b) => b.className + b.disabled)]), () => nodes);
+  }
+
   #canJoin() {
     return ['none', 'expired', 'left'].includes(this.queue.state);
   }
 
   #factsKey() {
     const { server_time, admission_token, milestone, ...rest } = this.queue.place ?? {};
-    return [rest, this.over(), this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
+    return [rest, this.over(), this.#early(), this.room.opensAt, this.room.needsTap, this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
   }
 
   /** Returns the countdown, the position and any messages. On a phone, these stay visible while the bottom sheet is closed. */
   #facts() {
     const { queue, words } = this;
     const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : queue.state === 'none' && this.#early() && !this.over();
-    const opensAt = queue.place?.opens_at ?? this.opensAt;
+    const opensAt = queue.place?.opens_at ?? this.room.opensAt;
     this.countdown = opens && opensAt ? untilSalesOpen(words, () => this.clock.left(opensAt)) : turnCountdown(words, queue, this.clock);
     return [this.countdown?.element, ...this.#state(), queue.message && h('p.notice.info.queue-message', { dir: 'auto' }, queue.message), queue.error && h('p.notice.warn', {}, words.explain(queue.error))];
   }
@@ -128,7 +146,7 @@ export class QueueView {
     switch (state) {
       case 'lobby': return [place.in_lobby > 0 && h('p.outlook', {}, ...words.marked(place.in_lobby === 1 ? 'queue.alone' : 'queue.in_lobby', { count: place.in_lobby }, (n) => h('strong', {}, n)))];
       case 'waiting': return place.sale_over ? notice(words.text('queue.sale_over')) : this.#line();
-      case 'admitted': return [];
+      case 'admitted': return this.room.needsTap && place.hold_id ? notice(words.text('request.ready')) : [];
       case 'none': return this.over() ? notice(words.text('queue.sale_over')) : [];
       default: return notice(endWords(words, place));
     }
@@ -144,7 +162,6 @@ export class QueueView {
         h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, words.wait(place.eta_seconds)))),
       h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') }),
       place.paused && h('p.notice.warn', {}, words.sentences(place.paused_reason, words.text('queue.place_kept'))),
-      place.nothing_left && h('p.notice.warn', {}, words.text('queue.nothing_left')),
     ];
   }
 
@@ -153,20 +170,21 @@ export class QueueView {
     const { queue: { state, place }, words } = this;
     const hint = (...keys) => h('p.hint', {}, words.sentences(...keys.map((key) => words.text(key))));
     if (state === 'none' && !this.over()) return [hint(this.#early() ? 'queue.hint.before' : 'queue.hint.open', 'queue.hint.kept')];
-    if (state === 'lobby') return [hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
+    const mailed = place?.has_email && hint('queue.email_kept');
+    if (state === 'lobby') return [mailed, hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
     if (state !== 'waiting' || place.sale_over) return [];
     const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
-    return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), hint('choice.wait_for_turn', 'queue.hint.kept')];
+    return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), mailed, place.request ? hint('queue.hint.kept') : hint('choice.wait_for_turn', 'queue.hint.kept')];
   }
 
   /** Reports whether sales have yet to open. */
   #early() {
-    return Boolean(this.opensAt) && this.clock.left(this.opensAt) > 0;
+    return Boolean(this.room.opensAt) && this.clock.left(this.room.opensAt) > 0;
   }
 
   /** Returns what anyone needs to check the draw; null if there was none. */
   #proof() {
-    const { draw, words, queue: { place } } = this;
+    const { room: { draw }, words, queue: { place } } = this;
     if (!draw?.commitment || (draw.done && !draw.entrants)) return null;
     const line = (key, value) => value && h('p', {}, ...words.marked(key, { value: String(value) }, (text) => h('code', {}, text)));
     return fold('proof', 'proof', words.text('draw.title'), {},
@@ -175,12 +193,15 @@ export class QueueView {
       line('draw.seed', draw.seed),
       line('draw.entrant', place?.entrant),
       line('draw.place', draw.seed && place?.drawn_place),
-      draw.seed && h('p', {}, h('a', { href: this.entrantsUrl, download: '' }, words.text('draw.entrants', { count: draw.entrants ?? 0 }))),
+      draw.seed && h('p', {}, h('a', { href: this.entrantsUrl + (place?.line_id ? `?line=${encodeURIComponent(place.line_id)}` : ''), download: '' }, words.text('draw.entrants', { count: draw.entrants ?? 0 }))),
     );
   }
 
   #actions() {
     const { queue, words } = this;
+    if (this.room.needsTap) return h('div.actions', {}, button('primary', 'show-seats', words.text('request.show'), () => this.room.tapped()));
+    const asking = this.request.buttons();
+    if (asking.some(Boolean)) return h('div.actions', {}, ...asking);
     const tickets = this.hasTickets() && (this.#canJoin() || this.over()) && button('primary', 'queue-tickets', words.text('sheet.tickets'), this.showTickets);
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
@@ -191,10 +212,13 @@ export class QueueView {
   }
 
   #tick() {
-    if (this.over() !== this.ended) {
-      this.ended = this.over();
-      this.render();
-    }
+    const times = [this.over(), this.#early()].join();
+    if (this.due || times !== this.times) this.render();
+    this.times = times;
+    this.#countDown();
+  }
+
+  #countDown() {
     const left = this.countdown?.tick();
     const { state, place } = this.queue;
     if (state !== 'admitted' || !left || left > HURRY || this.warned === place.expires_at) return;
@@ -202,7 +226,7 @@ export class QueueView {
     this.announce(this.words.text('queue.last_minute'), true);
   }
 
-  /** Announces changes of state, milestones and messages at once, and positions now and then. */
+  /** Announces changes of state, milestones, messages and bad news at once, and positions now and then. */
   #speak() {
     const { queue } = this;
     const state = [queue.state, queue.place?.phase, Boolean(queue.place?.paused), Boolean(queue.place?.sale_over), queue.milestone].join(' ');
@@ -211,7 +235,9 @@ export class QueueView {
       return;
     }
     const now = performance.now();
-    const message = queue.message !== this.spokenMessage && queue.message;
+    const news = this.stock.news();
+    const message = this.words.sentences(queue.message !== this.spokenMessage && queue.message, news !== this.spokenNews && news);
+    this.spokenNews = news;
     this.spokenMessage = queue.message;
     const same = state === this.spokenState && !message;
     if (same && (queue.state !== 'waiting' || now - this.spokenAt < SPEAK_EVERY)) return;

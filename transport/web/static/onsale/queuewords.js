@@ -1,3 +1,5 @@
+import { missWords } from '../queue/turn.js';
+
 /**
  * Chooses the waiting room's texts by the state of a place. Nothing here changes the page.
  *
@@ -37,7 +39,7 @@ export function spoken(words, queue) {
     const outlook = place.paused ? [title, place.paused_reason] : [words.wait(place.eta_seconds)];
     return words.sentences(milestoneWords(words, place.milestone), words.text('queue.position_spoken', { position: place.position }), ...outlook);
   }
-  if (state === 'admitted') return words.text('queue.admitted');
+  if (state === 'admitted') return place.hold_id ? words.sentences(title, words.text('request.ready')) : words.sentences(words.text('queue.admitted'), missWords(words, place));
   return words.sentences(title, (state === 'expired' || (state === 'left' && place.reason !== 'left')) && endWords(words, place));
 }
 

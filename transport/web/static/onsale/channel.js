@@ -1,0 +1,155 @@
+import { AVAILABLE, BLOCKED } from '../client/packed.js';
+import { every } from '../elements/dom.js';
+import { takeToken } from '../event/visitor.js';
+
+/**
+ * The channel that a buyer's code or token opens, if any: when its presale runs, which seats they can have, and which line of the
+ * waiting room they use. Draws nothing. Another code or line begins a new visit.
+ */
+export class Channel {
+  /** Absent without a channel. @type {Awaited<ReturnType<import('../usher.js').Usher['channel']>>|undefined} */
+  access;
+  /** Whether the page shows the channel's line, and not the general one. */
+  inLine = false;
+  /** Whether the stored code opens nothing at this event. */
+  rejected = false;
+  #code = '';
+  #key;
+
+  /** @param {import('../elements/visit.js').Visit} visit @param {Storage} session  has the code until the visitor has a token */
+  constructor(visit, session) {
+    const { event } = visit;
+    this.visit = visit;
+    this.session = session;
+    this.#key = `usher.channel.${event.series ? `series/${event.series}` : event.event_id}`;
+  }
+
+  /** It may be called again after an error. @param {boolean} byToken  whether the buyer's token names channels */
+  async start(byToken) {
+    const { visit, visit: { store, signal } } = this;
+    const given = takeToken(this.session, 'presale', this.#key).trim();
+    if (!visit.visitor.isHolder) return;
+    this.#code = given || store.getItem(`${this.#key}.code`) || '';
+    if (this.#code) this.access = await this.#read(this.#code);
+    this.rejected = Boolean(given) && !this.access;
+    if (!this.access) this.#code = '';
+    else if (given) this.#store('code', given);
+    if (!this.access && byToken) this.access = await this.#read('');
+    this.session.removeItem(this.#key);
+    signal.throwIfAborted();
+    const line = this.access && store.getItem(`${this.#key}.line.${this.name}`);
+    this.inLine = Boolean(visit.event.waiting_room) && (line ? line === 'own' : this.early);
+    this.#follow();
+  }
+
+  /** Returns what a code opens, or without one the token; undefined if nothing. @param {string} code */
+  #read(code) {
+    const { usher, event } = this.visit;
+    return usher.channel(event.event_id, code ? { channel_key: code } : {}).catch((error) => (error.retryable ? Promise.reject(error) : undefined));
+  }
+
+  #follow() {
+    const { visit, visit: { signal } } = this;
+    let { phase } = this;
+    every(() => {
+      const queue = visit.room?.queue;
+      // A line is followed for as long as the buyer has a place in it that can lead to seats.
+      if (this.inLine && queue?.place?.sale_over && !visit.guest?.ticket) this.useLine(false);
+      if (phase === this.phase) return;
+      ({ phase } = this);
+      if (this.inLine && !this.early && !queue?.waits && !queue?.token) this.useLine(false);
+      else visit.tell('reach');
+    }, 500, signal);
+    visit.on('event', async () => {
+      if (this.access) this.access = await this.#read(this.#code).catch(() => this.access);
+      visit.tell('reach');
+    }, signal);
+  }
+
+  get name() {
+    return this.access?.channel ?? '';
+  }
+
+  /** @param {string} [time] */
+  #isAhead(time) {
+    return Boolean(time) && this.visit.clock.left(time) > 0;
+  }
+
+  /** The state of the buyer's presale; `none` if they have none, and `general` once the general sale has opened. @returns {"general"|"none"|"before"|"open"|"over"} */
+  get phase() {
+    const { onsale_at } = this.visit.event;
+    const { from, until } = this.access?.presale ?? {};
+    if (!this.#isAhead(onsale_at)) return 'general';
+    if (!(Date.parse(from) < Date.parse(onsale_at))) return 'none';
+    if (this.#isAhead(from)) return 'before';
+    return !until || this.#isAhead(until) ? 'open' : 'over';
+  }
+
+  /** Whether the buyer's presale runs, or is yet to. */
+  get early() {
+    return this.phase === 'before' || this.phase === 'open';
+  }
+
+  /** When the sale that the page shows opens. */
+  get opensAt() {
+    const { event } = this.visit;
+    return ((event.waiting_room ? this.inLine : this.early) && this.access?.presale?.from) || event.onsale_at;
+  }
+
+  /** Whether the buyer cannot have the seats of the general sale. */
+  get only() {
+    return (this.visit.event.waiting_room ? this.inLine : this.early) && !(this.early && this.access.presale.all_seats);
+  }
+
+  /** A channel may start after the general sale. Until then, its key would fail every claim. */
+  get #usable() {
+    return Boolean(this.access) && (this.early || !this.#isAhead(this.access.presale?.from));
+  }
+
+  /** The fields for a claim or a quote. */
+  get claim() {
+    return this.#code && this.#usable ? { channel_key: this.#code } : {};
+  }
+
+  /** Returns the fields for a join, and keeps the page at this line from now on. */
+  join() {
+    if (!this.access) return {};
+    this.#store(`line.${this.name}`, this.inLine ? 'own' : 'general');
+    return this.inLine ? { channel: this.name, channelKey: this.#code } : { channel: '' };
+  }
+
+  /** Returns what turns the public states of seats and areas into this buyer's. @returns {import('../event/seats.js').Reach} */
+  reach() {
+    const { only, visit: { chart } } = this;
+    const { seat_ids = [], areas = [] } = this.#usable ? this.access : {};
+    const own = new Set(chart.seatsOf(seat_ids));
+    return {
+      seat: (i, state) => (state === BLOCKED && own.has(i) ? AVAILABLE : state === AVAILABLE && only ? BLOCKED : state),
+      area: (k, left) => (only ? 0 : left) + (areas.find((a) => a.area_id === chart.areas[k].id)?.quantity ?? 0),
+    };
+  }
+
+  /** Shows the channel's line or the general one. The buyer keeps a place in the other. @param {boolean} own */
+  useLine(own) {
+    if (this.#store(`line.${this.name}`, own ? 'own' : 'general')) this.visit.o.renew();
+  }
+
+  /** Uses a code. It rejects if the code is wrong. @param {string} code */
+  async enter(code) {
+    const { usher, event, confirming, o } = this.visit;
+    if (!confirming?.needed) await usher.channel(event.event_id, { channel_key: code });
+    this.session.setItem(this.#key, code);
+    if (confirming?.needed) confirming.open({});
+    else o.renew();
+  }
+
+  /** @param {string} name @param {string} value @returns {boolean} false if storage is full */
+  #store(name, value) {
+    try {
+      this.visit.store.setItem(`${this.#key}.${name}`, value);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import { h } from '../elements/dom.js';
+
+/** Tells a buyer who waits what the tickets cost, and how many are left. It states facts, and promises nothing. */
+export class StockView {
+  /** The categories that have had tickets while the buyer waited. @type {Set<string>} */
+  #seen = new Set();
+
+  /** @param {import('../elements/visit.js').Visit} visit */
+  constructor(visit) {
+    this.visit = visit;
+    this.words = visit.words;
+    this.queue = visit.room.queue;
+  }
+
+  /** The stock of the nights that the buyer waits for. */
+  get #nights() {
+    const { stock, place } = this.queue;
+    return stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
+  }
+
+  /** Returns each category's sum and range of prices over those nights; none if the stock is unknown. */
+  categories() {
+    const all = this.#nights.flatMap(({ currency, categories }) => categories.map((c) => ({ ...c, currency })));
+    return [...new Set(all.map((c) => c.name))].map((name) => {
+      const same = all.filter((c) => c.name === name);
+      const priced = same.filter((c) => c.currency === same[0].currency);
+      return { ...same[0], left: same.reduce((n, c) => n + c.left, 0), price: Math.min(...priced.map((c) => c.price)), max_price: Math.max(...priced.map((c) => c.max_price ?? c.price)) };
+    });
+  }
+
+  /** @param {string} name  of a category */
+  label(name) {
+    return this.visit.chart?.categories.find((c) => c.name === name)?.label ?? name;
+  }
+
+  /** @param {{price: number, max_price?: number, currency?: string, plus_tax?: boolean, ticket_type?: string}} category */
+  price({ price, max_price, currency, plus_tax, ticket_type }) {
+    if (!currency) return '';
+    const { words } = this;
+    const low = words.money({ amount: price, currency });
+    const range = max_price > price ? words.text('filter.between', { low, high: words.money({ amount: max_price, currency }) }) : low;
+    return words.list([range, ...words.priceNotes({ amount: price, currency, plusTax: plus_tax, type: ticket_type })]);
+  }
+
+  /** Whether nothing is left that the buyer's request accepts. */
+  get exhausted() {
+    const { nothing_left, request } = this.queue.place ?? {};
+    const wanted = this.categories().filter((c) => request?.categories?.includes(c.name) ?? true);
+    return Boolean(nothing_left) || (wanted.length > 0 && wanted.every((c) => c.left === 0));
+  }
+
+  /** Returns the sentence that names the categories that have gone, or that the buyer wants and are empty; '' if there are none. */
+  news() {
+    const { words, queue: { place, waits } } = this;
+    if (!waits || place.sale_over) return '';
+    if (place.nothing_left) return words.text('queue.nothing_left');
+    const all = this.categories();
+    for (const { name, left } of all) if (left > 0) this.#seen.add(name);
+    const gone = all.filter(({ name, left }) => left === 0 && (this.#seen.has(name) || place.request?.categories?.includes(name)));
+    return gone.length > 0 ? words.text('stock.gone', { categories: words.list(gone.map((c) => this.label(c.name))) }) : '';
+  }
+
+  /** Returns the sentence that compares the requests ahead with what is left; '' if there are none. */
+  odds() {
+    const { words, queue: { stock, place } } = this;
+    if (!stock?.requestedAhead || place.nothing_left) return '';
+    return words.text('stock.ahead', { count: stock.requestedAhead, left: words.text('stock.left', { count: stock.left }) });
+  }
+
+  /** Returns a table for each night. */
+  tables() {
+    const { words, visit: { room }, queue: { stock } } = this;
+    const row = (c) => h(c.left > 0 ? 'tr' : 'tr.gone', {}, h('th', { scope: 'row' }, h('bdi', {}, this.label(c.name))), h('td', {}, this.price(c)), h('td', {}, c.left > 0 ? words.left(c.left) : words.text('stock.none')));
+    const tables = this.#nights.map(({ event_id, currency, categories }) => {
+      const night = room.nights.length > 1 && room.nights.find((e) => e.event_id === event_id);
+      return h('table', {}, night && h('caption', {}, words.when(night)), h('tbody', {}, ...categories.map((c) => row({ ...c, currency }))));
+    });
+    return tables.length > 0 && h('div.stock', {}, h('h3', {}, words.text('stock.title')), ...tables,
+      h('p.hint', {}, words.sentences(words.text('stock.hint'), this.odds() && words.text(stock.nights.length > 1 ? 'stock.counted_nights' : 'stock.counted'))));
+  }
+}
