@@ -9,7 +9,7 @@ import { decimalsOf } from '../event/money.js';
 export function amountIn(text, currency) {
   const decimals = decimalsOf(currency);
   const plain = text.normalize('NFKC').replace(/[٠-٩۰-۹]/g, (digit) => String(digit.charCodeAt(0) % 16)).replace('٫', '.').replace(/[\s'’٬\p{Cf}]/gu, '')
-    .replace(/^[\p{L}\p{Sc}]+(?:(?<=\p{L})\.)?|(?:[.,][-–]*)?(?:\p{Sc}|\p{L}{2,}\.?)?$/gu, '');
+    .replace(/^[\p{L}\p{Sc}]+(?:(?<=\p{L})\.)?|(?:[.,][-–]*)?(?:[\p{Sc}円元원]|\p{L}{2,}\.?)?$/gu, '');
   // Three digits after a separator are thousands, unless the currency has three decimals.
   const match = new RegExp(`^(\\d*|[1-9]\\d{0,2}([.,])(?:\\d{2,3}\\2)*\\d{3})(?:[.,](\\d{0,${decimals}}))?$`).exec(plain);
   const amount = match && /\d/.test(plain) && Number(match[1].replace(/\D/g, '') + (match[3] ?? '').padEnd(decimals, '0'));

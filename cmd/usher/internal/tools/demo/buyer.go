@@ -31,13 +31,14 @@ var habits = buyer.Habits{
 // shopper is a buyer at one of the shows.
 type shopper struct {
 	buyer.Buyer
-	hold  engine.Hold
-	crowd *crowd
-	show  *show
-	no    int // index of the show in crowd.shows
-	rng   *rand.Rand
-	name  string
-	token string // of the admission, if there is a waiting room
+	hold    engine.Hold
+	crowd   *crowd
+	show    *show
+	no      int // index of the show in crowd.shows
+	rng     *rand.Rand
+	name    string
+	token   string // of the admission, if there is a waiting room
+	offered string // the hold that the admission has made, until the buyer has seen it
 }
 
 // visit takes the buyer through the shop. The first buyers decide sooner, so that seats are sold from the first second.
@@ -48,6 +49,8 @@ func (b *shopper) visit(ctx context.Context) {
 	b.crowd.add(func(t *crowdCounts) { t.Buyers++ })
 	b.crowd.failed(ctx, b.Visit(ctx, &h, b.rng, func(step buyer.Step) (_ buyer.Outcome, err error) {
 		switch {
+		case step == buyer.Claim && b.offered != "":
+			return b.accept(ctx)
 		case step == buyer.Claim:
 			return b.claim(ctx)
 		case b.crowd.limit.Wait(ctx) != nil: // the demo is ending
@@ -60,6 +63,21 @@ func (b *shopper) visit(ctx context.Context) {
 		}
 		return buyer.Done, err
 	}))
+}
+
+// accept takes the seats that were held for the buyer's request.
+func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
+	r := engine.AcceptRequest{HoldID: b.offered, HolderID: b.name}
+	b.offered = ""
+	if b.Intent == buyer.Abandon { // the hold ends when the buyer leaves the queue
+		b.crowd.add(func(t *crowdCounts) { t.Held++; t.Abandoned++ })
+		return buyer.Done, nil
+	}
+	if b.hold, err = b.crowd.engine.AcceptHold(ctx, r); err != nil {
+		return buyer.Done, err
+	}
+	b.crowd.add(func(t *crowdCounts) { t.Held++ })
+	return buyer.Held, nil
 }
 
 // claim looks at the map, and tries once to get seats.

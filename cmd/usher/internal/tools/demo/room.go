@@ -18,6 +18,7 @@ const (
 	roomInside   = 60
 	roomPerMin   = 90
 	roomNeverUse = 0.08 // share of admitted people who never enter the shop
+	roomRequests = 0.7  // share of people who say which seats they want
 	// roomLine is how many simulated people wait at most, so that somebody who joins the line to
 	// try it is not too far behind.
 	roomLine = 4000
@@ -70,9 +71,16 @@ func (l *demoLine) join(ctx context.Context) error {
 	if n == 0 {
 		return nil
 	}
+	m, err := l.crowd.shows[l.no].look(ctx)
+	if err != nil {
+		return err
+	}
 	rs := make([]engine.JoinRequest, n)
 	for i := range rs {
 		rs[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.joined)
+		if rand.Float64() < roomRequests {
+			rs[i].Request = drawRequest(m)
+		}
 		l.joined++
 	}
 	places, err := l.crowd.engine.JoinMany(ctx, l.crowd.shows[l.no].id, rs)
@@ -86,6 +94,16 @@ func (l *demoLine) join(ctx context.Context) error {
 	}
 	l.crowd.add(func(t *crowdCounts) { t.Joined += int64(n) })
 	return nil
+}
+
+// drawRequest returns a request with a first and a second choice of category.
+func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
+	r := &engine.SeatRequest{Quantity: int(habits.Parties[rand.IntN(len(habits.Parties))])}
+	categories := m.Chart.Chart().Categories
+	for _, i := range rand.Perm(len(categories))[:min(2, len(categories))] {
+		r.Categories = append(r.Categories, categories[i].Name)
+	}
+	return r
 }
 
 // letIn sends the people to the shop who were admitted since the last call.
@@ -123,7 +141,7 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 	if p.AdmissionToken == "" {
 		return // the admission has expired, as the machine was too busy
 	}
-	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken}
+	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken, offered: p.HoldID}
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.
