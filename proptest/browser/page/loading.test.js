@@ -46,7 +46,7 @@ test('a CDN that raises max-age to four hours freezes neither the queue’s prog
   const versions = await page.evaluate(async (base) => {
     const [{ Http }, { Polls }] = await Promise.all(['http', 'polls'].map((name) => import(`/client/${name}.js`)));
     const http = new Http({ base, fetch: fetch.bind(window), attempts: 1, timeout: 20_000, headers: () => ({}) });
-    const progress = async () => (await new Polls(http).progress('e')).doc;
+    const progress = async () => (await new Polls(http).progress({ event_id: 'e' })).doc;
     const event = () => http.json('GET', '/v1/events/e');
     const chart = () => http.json('GET', '/v1/charts/c', { immutable: true });
     const read = [];

@@ -22,7 +22,7 @@ const mail = new Mailbox();
 const venue = await Venue.start({ after }, { keys: true, flags: mail.flags });
 const sale = (settings) => venue.night(HOUSE, { name: 'Hamlet', show_time: '19:30', guest_checkout: true, ...settings });
 /** @param {Night} night @param {string} rows */
-const block = (night, rows) => night.call('POST', '/blocks', { action: 'block', seat_ids: seatsIn(rows) });
+const block = (night, rows) => night.call('POST', '/seats', { action: 'block', seat_ids: seatsIn(rows) });
 
 /** Returns an event whose line moves only after `admit()`. */
 async function stoppedLine(settings = {}) {
@@ -165,7 +165,7 @@ test('the mail of a ballot opens the seats on another device', async (t) => {
 });
 
 test('a code opens the seats of its presale, and no others', async (t) => {
-  const night = await sale({ onsale_at: inDays(3), pair_companions: true, channels: { fans: { key: 'Sesame', seat_ids: seatsIn('E'), presale: { from: inDays(-1) } } } });
+  const night = await sale({ onsale_at: inDays(3), pair_companions: true, channels: { fans: { key: 'OpenSesame', seat_ids: seatsIn('E'), presale: { from: inDays(-1) } } } });
   const ada = await arrive(t, night);
   ada.expected.push(/status of 40[39]/);
   await ada.reads('#basket-title', 'Sales have not opened yet');
@@ -174,7 +174,7 @@ test('a code opens the seats of its presale, and no others', async (t) => {
   await ada.press('presale-apply');
   await ada.reads('#presale-code-error', /not valid/);
   await ada.inspect('presale-code');
-  await ada.page.fill('[data-key=presale-code]', ' Sesame ');
+  await ada.page.fill('[data-key=presale-code]', ' OpenSesame ');
   await ada.press('presale-apply');
   await ada.reads('#basket-title', 'Choose your seats');
   await ada.open(night);
@@ -191,8 +191,8 @@ test('a code opens the seats of its presale, and no others', async (t) => {
 });
 
 test('a buyer waits in the lobby of a presale and in the general one, and is shown the line that admits them', async (t) => {
-  const night = await sale({ onsale_at: inDays(3), waiting_room: OPEN_ROOM, channels: { fans: { key: 'Sesame', presale: { from: inDays(0.5), all_seats: true } } } });
-  const ada = await arrive(t, night, '#presale=Sesame');
+  const night = await sale({ onsale_at: inDays(3), waiting_room: OPEN_ROOM, channels: { fans: { key: 'OpenSesame', presale: { from: inDays(0.5), all_seats: true } } } });
+  const ada = await arrive(t, night, '#presale=OpenSesame');
   await ada.reads('#queue .timer', /^1[12]:\d\d:\d\d$/);
   await ada.press('join');
   await ada.queueIs('lobby');
@@ -210,10 +210,10 @@ test('a buyer waits in the lobby of a presale and in the general one, and is sho
 });
 
 test('when the general line has nothing left, a token’s channel leads to its own', async (t) => {
-  const night = await sale({ waiting_room: OPEN_ROOM, channels: { fans: { key: 'Sesame', seat_ids: seatsIn('A') } } });
+  const night = await sale({ waiting_room: OPEN_ROOM, channels: { fans: { key: 'OpenSesame', seat_ids: seatsIn('A') } } });
   await block(night, 'BCDE');
-  const { secret } = await venue.server.createKey('shop');
-  const ada = await arrive(t, night, `#token=${await buyerToken(secret, { holder_id: 'ada', channels: ['fans'] })}`);
+  const key = await venue.server.createKey('shop', { venues: ['venue'] });
+  const ada = await arrive(t, night, `#token=${buyerToken(key, { holder_id: 'ada', venues: ['venue'], channels: ['fans'] })}`);
   for (const key of ['join', 'other-line']) await ada.press(key);
   await ada.passQueue();
   await seesFree(ada, 8);

@@ -118,11 +118,9 @@ export class Basket {
     const { checkout: c, sheet } = this;
     const { phase, notice, busy, holding } = this.#lastRender;
     this.#lastRender = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
-    const justHeld = holding && c.phase === 'held'; // a hold that is found again after a reload must not move anything
+    const justHeld = (holding || (c.requested && (phase === 'choosing' || !phase))) && c.phase === 'held'; // another hold that is found after a reload must not move anything
     const warns = c.notice !== notice && c.notice?.kind === 'warn';
-    if (c.requested && c.phase === 'held' && (phase === 'choosing' || !phase)) {
-      sheet.open();
-    } else if (!sheet.docked) {
+    if (!sheet.docked) {
       if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
       if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
     } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || holding))) {

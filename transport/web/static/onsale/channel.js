@@ -1,6 +1,9 @@
 import { AVAILABLE, BLOCKED } from '../client/packed.js';
-import { every } from '../elements/dom.js';
+import { every, later } from '../elements/dom.js';
 import { takeToken } from '../event/visitor.js';
+
+/** The window over which pages spread their reads after a change of the event, in milliseconds. */
+const REREAD_SPREAD_MS = 5000;
 
 /**
  * The channel that a buyer's code or token opens, if any: when its presale runs, which seats they can have, and which line of the
@@ -51,19 +54,35 @@ export class Channel {
   #follow() {
     const { visit, visit: { signal } } = this;
     let { phase } = this;
+    let version = visit.event.settings_version;
     every(() => {
-      const queue = visit.room?.queue;
-      // A line is followed for as long as the buyer has a place in it that can lead to seats.
-      if (this.inLine && queue?.place?.sale_over && !visit.guest?.ticket) this.useLine(false);
-      if (phase === this.phase) return;
+      const changed = phase !== this.phase;
       ({ phase } = this);
-      if (this.inLine && !this.early && !queue?.waits && !queue?.token) this.useLine(false);
-      else visit.tell('reach');
+      if (changed) visit.tell('reach');
+      if (this.inLine && this.#isLineOver(changed)) this.useLine(false);
     }, 500, signal);
-    visit.on('event', async () => {
-      if (this.access) this.access = await this.#read(this.#code).catch(() => this.access);
-      visit.tell('reach');
+    visit.on('event', () => {
+      if (!this.access || version === visit.event.settings_version) return;
+      version = visit.event.settings_version;
+      later(async () => {
+        const { access } = this;
+        this.access = await this.#read(this.#code).catch(() => access);
+        if (this.access?.channel === access?.channel) visit.tell('reach');
+        else visit.o.renew();
+      }, Math.random() * REREAD_SPREAD_MS, signal);
     }, signal);
+  }
+
+  /** Reports whether the channel's line is of no more use to the buyer. @param {boolean} changed  whether the phase has just changed */
+  #isLineOver(changed) {
+    const { room, guest } = this.visit;
+    if (!room || room.restoring || room.queue.token || guest?.ticket) return false;
+    return room.queue.waits ? room.queue.place.sale_over : !this.early && (changed || !this.hasSeats);
+  }
+
+  /** Whether the channel has seats or places of its own. */
+  get hasSeats() {
+    return this.access?.seat_ids.length > 0 || this.access?.areas?.length > 0;
   }
 
   get name() {
@@ -131,6 +150,7 @@ export class Channel {
 
   /** Shows the channel's line or the general one. The buyer keeps a place in the other. @param {boolean} own */
   useLine(own) {
+    if (this.visit.checkout?.held.hold) return; // a new visit would empty the payment form
     if (this.#store(`line.${this.name}`, own ? 'own' : 'general')) this.visit.o.renew();
   }
 

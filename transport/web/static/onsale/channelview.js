@@ -8,7 +8,7 @@ import { CheckedField, form } from '../guests/forms.js';
 export function channelNotice(visit) {
   const { channel, words, event, room, visitor } = visit;
   if (!visitor.mayBuy || event.status === 'cancelled') return null;
-  const { phase, inLine, access } = channel;
+  const { phase, inLine, access, hasSeats } = channel;
   const place = room?.queue.place;
   const link = (key, text, onclick) => button('link', key, words.text(text), onclick);
   const general = phase !== 'general' && words.text('presale.general_at', { date: words.moment(event.onsale_at) });
@@ -16,7 +16,6 @@ export function channelNotice(visit) {
     : phase === 'none' || phase === 'general' ? inLine && words.text('presale.own_line')
       : words.sentences(words.text(`presale.phase.${phase}`, { date: words.moment(access.presale.from) }), room && channel.early && words.text(inLine ? 'presale.own_line' : 'presale.general_line'), phase === 'over' && general);
   const needsCode = (event.presale_at && general && !channel.early) || (!access && (channel.rejected || (event.presale_at && place?.nothing_left)));
-  const hasSeats = access?.seat_ids.length > 0 || access?.areas?.length > 0;
   const mayChange = room && !room.isOpen() && !visit.guest?.ticket && (inLine || channel.early || (hasSeats && place?.nothing_left));
   const links = [
     needsCode && link('presale-open', 'presale.have_code', () => askForCode(visit)),

@@ -81,7 +81,7 @@ export class QueueView {
     this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
-    this.#built('news', this.news, !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.listed(), !form && this.presale());
+    this.#built('news', this.news, !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
     this.#built('wanted', this.wanted, request.view());
     fill(this.limit, form?.currency && form.limit.element);
     this.#built('left', this.left, !form && stock.tables());

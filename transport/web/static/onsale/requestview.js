@@ -1,5 +1,6 @@
 import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { missWords } from '../queue/turn.js';
 import { RequestForm } from './requestform.js';
 
 /** The request of a buyer who waits. It is asked for only after the join, so that filling it in costs nobody a place. */
@@ -54,9 +55,11 @@ export class RequestView {
     return [!nothing_left && this.#button('primary', 'request-open', 'request.ask', () => this.#open())];
   }
 
-  /** Returns what has come of the move to the waiting list. The basket says it too, but may be out of sight. */
-  listed() {
+  /** Returns what has come of the request, or of its move to the waiting list. The basket may be absent or out of sight. */
+  outcome() {
     const { waitlist, checkout } = this.visit;
+    const miss = this.queue.token && !this.visit.has('checkout') && missWords(this.words, this.queue.place);
+    if (miss) return h('p.notice.warn', {}, miss);
     if (!this.#possible || !this.queue.place.request || !waitlist) return null;
     if (waitlist.list.waits) return h('p.notice.good', {}, this.words.text('request.listed'));
     return checkout.notice?.kind === 'warn' && h('p.notice.warn', {}, checkout.notice.text);

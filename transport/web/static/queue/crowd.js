@@ -36,7 +36,7 @@ export class Crowd {
     const { live, eventId, queue, signal } = this.o;
     let failure;
     try {
-      const { doc } = await live.polls.progress(eventId);
+      const { doc } = await live.polls.progress({ event_id: eventId });
       this.#crowded = doc.in_lobby + doc.waiting > CROWD;
     } catch (error) {
       failure = error;

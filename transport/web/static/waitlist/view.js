@@ -48,10 +48,9 @@ export class WaitlistView {
     const { request, events } = queue.place;
     if (!request || !this.#joinable || (events?.length && !events.includes(c.event.event_id))) return null;
     return button(kind, 'request-list', this.words.text('request.to_list'), () => {
-      const { apart, ...party } = queue.place.request;
       const email = c.mail.toBuyer && c.admission.given.email;
       this.list.invitation ??= c.admission.given.invitation ?? null;
-      this.list.join({ ...party, adjacent: !apart, ...(email && { email }) });
+      this.list.join({ ...queue.place.request, ...(email && { email }) });
     }, { disabled: c.busy });
   }
 
