@@ -108,12 +108,14 @@ test('a request that nothing fits goes to the waiting list with one tap, before 
 });
 
 test('a hold for another night waits until the tab is visible, and says that it lacks a ticket type', async (t) => {
-  const { night, admit } = await stoppedLine({ series: 'tour', ticket_types: { child: { Front: eur(40) } } });
-  const second = await sale({ series: 'tour', waiting_room: (await night.call('GET', '')).waiting_room });
+  const child = { Front: eur(40) };
+  const { night, admit } = await stoppedLine({ series: 'tour', ticket_types: { apprentice: child, child } }); // only types of both nights are offered
+  const second = await sale({ series: 'tour', ticket_types: { child }, waiting_room: (await night.call('GET', '')).waiting_room });
   await block(night, 'A');
   const ada = await arrive(t, night);
   await request(ada, 'queue-open', 'join', 'request-open', 'best-type-0-more', 'request-category-0');
   await ada.counts('.stock caption', 2);
+  await second.change({ ticket_types: { child: null } });
   const turnTab = (state) => ada.run((_, value) => Object.defineProperty(document, 'visibilityState', { value, configurable: true }).dispatchEvent(new Event('visibilitychange')), state);
   await turnTab('hidden');
   await admit();

@@ -26,7 +26,7 @@ export function actions(basket) {
       const amount = c.bill?.amount;
       const text = amount && (c.held.hold.price?.fees || c.held.hold.price?.tax) ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
-      if (c.requested) return row(...pay, make('quiet', 'release', words.text('request.give_back'), () => c.release().then(() => c.held.hold || sheet.open(false))));
+      if (c.requested) return row(...pay, make('quiet', 'release', words.text('request.give_back'), () => c.release().then(() => sheet.open(c.phase === 'held'))));
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
     case 'paying':

@@ -21,6 +21,8 @@ export class Best {
   companion = 0;
   /** @type {Map<string, number>} how many of the seats are of each ticket type */
   types = new Map();
+  /** Ticket types that are neither offered nor preselected. @type {string[]} */
+  barred = [];
   /** Whether the last search found no seats. */
   failed = false;
   /** @type {number[]} the seats that it found */
@@ -56,7 +58,7 @@ export class Best {
     this.accessible = Math.min(this.accessible, this.quantity);
     this.companion = this.hasCompanion && this.accessible ? Math.min(this.companion, this.quantity - this.accessible) : 0;
     let left = this.quantity;
-    this.types = new Map(this.#offeredTypes().filter((type) => prices.isOnSale(type) && !prices.isPreselected(type)).map((type) => {
+    this.types = new Map(this.#offeredTypes().filter((type) => prices.isOnSale(type) && !prices.isPreselected(type) && !this.barred.includes(type)).map((type) => {
       const count = Math.min(this.types.get(type) ?? 0, left);
       left -= count;
       return [type, count];
@@ -87,7 +89,7 @@ export class Best {
     const { chart, prices } = this.checkout;
     const names = this.category ? [this.category] : this.categories.map(({ name }) => name);
     const each = this.seated ? names.map((category) => prices.preselected({ category })) : chart.areas.map((_, area) => prices.preselected({ area }));
-    return [...each.flat().filter((type) => each.every((types) => types.includes(type))), ...each.flat()];
+    return [...each.flat().filter((type) => each.every((types) => types.includes(type))), ...each.flat()].filter((type) => !this.barred.includes(type));
   }
 
   /** Returns #seatTypes() with the preselected type. */

@@ -27,7 +27,7 @@ export class Polls {
   /**
    * Returns the progress document of a place's line. An older gateway, or a cache that ignores the query, may send that of another.
    *
-   * @param {import('./queue.js').Place} place
+   * @param {{event_id: string, line_id?: string}} place
    * @returns {Promise<{doc: import('./progress.js').Progress, age: number}>} `age`: the milliseconds that caches and the server report.
    *   It is a lower bound, since a page of another origin cannot read the Age header
    */

@@ -50,7 +50,11 @@ export class QueueView {
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
     this.facts = h('div.piece.queue-facts');
-    [this.news, this.wanted, this.limit, this.left, this.notes] = Array.from({ length: 5 }, () => h('div.piece'));
+    this.news = h('div.piece');
+    this.wanted = h('div.piece');
+    this.limit = h('div.piece');
+    this.left = h('div.piece');
+    this.notes = h('div.piece');
     this.form = h('div', {}, this.wish.element);
     this.proof = h('div.piece');
     this.leave = new Leave(o.words, this.queue, o.announce);

@@ -1,5 +1,7 @@
 import { checkbox } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { entry } from '../event/prices.js';
+import { isOver } from '../event/sale.js';
 import { CheckedField } from '../guests/forms.js';
 import { amountIn, amountText } from './amount.js';
 
@@ -22,10 +24,23 @@ export class RequestForm {
     this.seated = finder.best.categories;
     /** The wanted categories, in the order in which they were ticked. */
     this.ranked = categories;
+    finder.best.barred = finder.checkout.prices.types.filter((type) => !this.#isRequestable(type));
     finder.best.set({ quantity, together: !apart, accessible, companion, types: new Map(Object.entries(ticket_types)) });
-    this.currency = this.#categories().find((c) => c.currency)?.currency;
+    const currencies = [...new Set([...stock.nights, ...this.#categories()].map((c) => c.currency).filter(Boolean))];
+    /** Of the maximum price; '' if the nights have none, or several. */
+    this.currency = currencies.length === 1 ? currencies[0] : '';
     this.limit = new CheckedField(words, 'request-price', words.text('order.optional', { label: words.text('request.max_price', { currency: this.currency }) }), {
       type: 'text', inputMode: 'decimal', autocomplete: 'off', maxLength: 24, value: max_price ? amountText(max_price, words.lang) : '',
+    });
+  }
+
+  /** Reports whether all of the buyer's nights sell a ticket type to their line, as the server requires. @param {string} type */
+  #isRequestable(type) {
+    const { event, clock, admission: { nights, queue: { place } } } = this.finder.checkout;
+    const others = nights.filter((e) => e.event_id !== event.event_id && !isOver(e, clock.now()) && (place.events?.includes(e.event_id) ?? true));
+    return [event, ...others].every((e) => {
+      const reserved = entry(e.reserved_types, type);
+      return entry(e.ticket_types, type) && (!reserved || reserved.channels?.includes(place.channel));
     });
   }
 
@@ -75,7 +90,7 @@ export class RequestForm {
   /** Returns the request. If something is wrong, the form says so, and it returns null. @returns {import('../usher.js').SeatRequest|null} */
   read() {
     const { limit, currency, ranked } = this;
-    const typed = limit.input.value.trim();
+    const typed = currency && limit.input.value.trim();
     const amount = typed ? amountIn(typed, currency) : 0;
     if (amount === undefined) limit.complain(this.words.text('request.bad_price'));
     if (amount === undefined || this.#hasTooManyTypes) return null;

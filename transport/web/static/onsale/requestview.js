@@ -81,7 +81,7 @@ export class RequestView {
         categories.length > 0 ? categories.map((name) => stock.label(name)).reduce((first, next) => words.text('request.or_else', { first, next })) : words.text('request.any_category'),
         max_price && words.text('request.up_to', { price: words.money(max_price) }),
       ])),
-      wanted.length > 0 && wanted.every((c) => c.price > max_price?.amount || (c.max_price > max_price?.amount && this.queue.stock.nights.length === 1)) && h('p.notice.warn', {}, words.text('request.too_low')),
+      wanted.length > 0 && wanted.every((c) => c.price > max_price?.amount || (c.max_price > max_price?.amount && stock.nights.length === 1)) && h('p.notice.warn', {}, words.text('request.too_low')),
       h('p.hint', {}, words.text('request.no_promise')),
       h('div.spread', {}, this.#button('link', 'request-open', 'request.change', () => this.#open()), this.#button('link', 'request-withdraw', 'request.withdraw', () => this.#send(null))));
   }

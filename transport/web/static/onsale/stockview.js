@@ -13,14 +13,14 @@ export class StockView {
   }
 
   /** The stock of the nights that the buyer waits for. */
-  get #nights() {
+  get nights() {
     const { stock, place } = this.queue;
     return stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
   }
 
   /** Returns each category's sum and range of prices over those nights; none if the stock is unknown. */
   categories() {
-    const all = this.#nights.flatMap(({ currency, categories }) => categories.map((c) => ({ ...c, currency })));
+    const all = this.nights.flatMap(({ currency, categories }) => categories.map((c) => ({ ...c, currency })));
     return [...new Set(all.map((c) => c.name))].map((name) => {
       const same = all.filter((c) => c.name === name);
       const priced = same.filter((c) => c.currency === same[0].currency);
@@ -71,7 +71,7 @@ export class StockView {
   tables() {
     const { words, visit: { room }, queue: { stock } } = this;
     const row = (c) => h(c.left > 0 ? 'tr' : 'tr.gone', {}, h('th', { scope: 'row' }, h('bdi', {}, this.label(c.name))), h('td', {}, this.price(c)), h('td', {}, c.left > 0 ? words.left(c.left) : words.text('stock.none')));
-    const tables = this.#nights.map(({ event_id, currency, categories }) => {
+    const tables = this.nights.map(({ event_id, currency, categories }) => {
       const night = room.nights.length > 1 && room.nights.find((e) => e.event_id === event_id);
       return h('table', {}, night && h('caption', {}, words.when(night)), h('tbody', {}, ...categories.map((c) => row({ ...c, currency }))));
     });

@@ -567,8 +567,8 @@ export default {
   'presale.general_at': 'Der allgemeine Verkauf beginnt am {date}.',
   'presale.own_line': 'Dies ist die Warteschlange für Ihre Gruppe.',
   'presale.general_line': 'Dies ist die Warteschlange für den allgemeinen Verkauf.',
-  'presale.to_general': 'Zur allgemeinen Warteschlange (Sie können in beiden warten)',
-  'presale.to_own': 'Zur Warteschlange Ihrer Gruppe (Sie können in beiden warten)',
+  'presale.to_general': 'Auch im allgemeinen Verkauf anstellen',
+  'presale.to_own': 'Auch bei Ihrer Gruppe anstellen',
 
   'draw.title': 'So lässt sich die Auslosung prüfen',
   'draw.before': 'Die Zahl, die die Auslosung entscheidet, steht schon fest und ist noch geheim; dies ist ihr SHA-256. Sie wird nach der Auslosung mit der Liste aller Teilnehmenden veröffentlicht, damit alle nachrechnen können.',

@@ -591,8 +591,8 @@ export default {
   'presale.general_at': 'The general sale opens on {date}.',
   'presale.own_line': 'This is the queue for your group.',
   'presale.general_line': 'This is the queue for the general sale.',
-  'presale.to_general': 'Show the general queue (you can wait in both)',
-  'presale.to_own': 'Show your group’s queue (you can wait in both)',
+  'presale.to_general': 'Also wait for the general sale',
+  'presale.to_own': 'Also wait in your group’s queue',
 
   'draw.title': 'How the draw can be checked',
   'draw.before': 'The number that decides the draw is fixed already and still secret; this is its SHA-256. It is published after the draw, with the list of all who took part, so that anyone can repeat it.',

@@ -567,8 +567,8 @@ export default {
   'presale.general_at': 'La venta general empieza el {date}.',
   'presale.own_line': 'Esta es la cola de su grupo.',
   'presale.general_line': 'Esta es la cola de la venta general.',
-  'presale.to_general': 'Ver la cola general (puede esperar en ambas)',
-  'presale.to_own': 'Ver la cola de su grupo (puede esperar en ambas)',
+  'presale.to_general': 'Esperar también la venta general',
+  'presale.to_own': 'Esperar también en la cola de su grupo',
 
   'draw.title': 'Cómo comprobar el sorteo',
   'draw.before': 'El número que decide el sorteo ya está fijado y aún es secreto; este es su SHA-256. Se publicará tras el sorteo, con la lista de participantes, para que cualquiera pueda repetirlo.',

@@ -567,8 +567,8 @@ export default {
   'presale.general_at': 'La vente générale ouvre le {date}.',
   'presale.own_line': 'Voici la file de votre groupe.',
   'presale.general_line': 'Voici la file de la vente générale.',
-  'presale.to_general': 'Voir la file générale (vous pouvez attendre dans les deux)',
-  'presale.to_own': 'Voir la file de votre groupe (vous pouvez attendre dans les deux)',
+  'presale.to_general': 'Attendre aussi la vente générale',
+  'presale.to_own': 'Attendre aussi dans la file de votre groupe',
 
   'draw.title': 'Comment vérifier le tirage au sort',
   'draw.before': 'Le nombre qui décide du tirage est déjà fixé et encore secret\u00a0; voici son empreinte SHA-256. Il sera publié après le tirage, avec la liste des participants, pour que chacun puisse le refaire.',
