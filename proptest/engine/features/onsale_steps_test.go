@@ -89,12 +89,16 @@ func (s *onsale) changeRequest() {
 
 func (s *onsale) leave() {
 	if v, ok := pick(s, where(s.visitors, (*visitor).live)); ok {
-		s.log("leave", v.String())
-		check(s.e.LeaveQueue(buyer(v.holder), v.id))
-		s.sawIf(v.isPending(), "holder leaves an offer")
-		s.end(v, engine.QueueLeft)
-		s.admit(v.channel) // in the same command, and so before the other line
+		s.giveUp(v)
 	}
+}
+
+func (s *onsale) giveUp(v *visitor) {
+	s.log("leave", v.String())
+	check(s.e.LeaveQueue(buyer(v.holder), v.id))
+	s.sawIf(v.isPending(), "holder leaves an offer")
+	s.end(v, engine.QueueLeft)
+	s.admit(v.channel) // in the same command, and so before the other line
 }
 
 // touch accepts an offer: by the shop's call, or because its buyer reads it. Nobody else can.
@@ -187,24 +191,48 @@ func (s *onsale) wait() {
 		}, n.limits(p.holder, r.Quantity))
 		if ok {
 			p.behind = s.line("", func(v *visitor) bool { return v.holder != p.holder && slices.Contains(v.shows, n) })
-			p.id, n.waiter = entry.EntryID, p
+			if p.id, n.waiter = entry.EntryID, p; property.OneIn(s, 2) {
+				s.compete(n, p)
+			}
 		}
 		return
 	}
+}
+
+// compete gives a party and a later request the same criteria, and makes both due in one command. Random steps almost never do that.
+func (s *onsale) compete(n *show, p *waiter) {
+	s.whilePaused(func() {
+		for _, v := range s.line("", (*visitor).live) {
+			s.giveUp(v)
+		}
+		r := engine.JoinRequest{EventID: n.id, HolderID: p.holder, Nights: []string{n.id}, Request: p.request, Invitation: invitationOf(p.holder)}
+		r.Request.Types = nil
+		s.log("join", r)
+		s.visitors = append(s.visitors, &visitor{
+			id: must(s.e.Join(buyer(p.holder), r)).Ticket, holder: p.holder, shows: []*show{n}, ranked: true,
+			request: p.request, askedAt: s.shows[0].prices, state: engine.QueueWaiting,
+		})
+	})
 }
 
 func (s *onsale) tick() { s.pass(time.Minute) }
 
 // pause stops both lines while requests pile up and an event changes. One entry then admits them.
 func (s *onsale) pause() {
+	s.whilePaused(func() {
+		s.crowd()
+		property.Pick(s, s.changeEvent, s.tick)()
+	})
+}
+
+func (s *onsale) whilePaused(do func()) {
 	set := func(state string) {
 		s.log("the room is", state)
 		must(s.e.SetRoom(staff, s.shows[0].id, engine.RoomChange{State: &state}))
 		s.paused = state == "paused"
 	}
 	set("paused")
-	s.crowd()
-	property.Pick(s, s.changeEvent, s.tick)()
+	do()
 	s.verify()
 	set("open")
 	for _, channel := range s.channels {
