@@ -36,6 +36,8 @@ type Plan struct {
 	Room, Gateway, Backup, Webhooks, Erasure, Mail bool // the optional workloads
 	// Pricing gives all events taxes, and a ticket type with a cap.
 	Pricing bool
+	// Requests adds an event with a presale, whose buyers wait with requests.
+	Requests bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
 	Disaster string
 
@@ -109,7 +111,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	for name, v := range map[string]*bool{
 		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
-		"mail": &p.Mail, "pricing": &p.Pricing,
+		"mail": &p.Mail, "pricing": &p.Pricing, "requests": &p.Requests,
 	} {
 		s.BoolVar(v, name, *v, "")
 	}

@@ -42,6 +42,7 @@ func RarePaths() []string {
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
 		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
 		"mail deferred", "mail repeated after a lost reply", "mail repeated after a failover", "postponement mailed",
+		"request changed", "nothing fitted", "offer in a presale", "offer after a failover", "offer accepted", "offer booked", "offer expired",
 		"kept money refunded", "ticket type sold out", "tax refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {

@@ -24,7 +24,7 @@ func audit() {
 			b.resolveClaim()
 		case b.unsureMove != 0:
 			_, _ = b.tryMove() // a rejection changes nothing
-		case b.hold.HoldID != "" && kernel.OneIn(16):
+		case b.hold.HoldID != "" && b.request.HolderID != "" && kernel.OneIn(16):
 			b.retryLate()
 		}
 	}
@@ -116,6 +116,9 @@ func (b *buyer) matchesBooking(booking engine.Booking) bool {
 // compare checks a seat map against what the buyers have. The pit is their standing area; the lawn has only short test holds.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, pit := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount), map[engine.SeatStatus]int{}
+	for no := firstClubSeat; ev == requestEvent && no < seatCount; no++ {
+		want[no] = engine.SeatBlocked
+	}
 	for _, b := range buyers {
 		for _, p := range b.parts {
 			if p.EventID != ev.id {

@@ -60,9 +60,10 @@ type event struct {
 }
 
 var (
-	events    []*event // the nights, and last roomEvent
-	nights    []*event // without a waiting room
-	roomEvent *event   // nil unless the plan has that workload
+	events []*event // the nights, and then those with a waiting room
+	nights []*event // without a waiting room
+
+	roomEvent, requestEvent *event // nil unless the plan has that workload
 )
 
 func eventByID(id string) *event {
@@ -94,6 +95,9 @@ func createEvents() {
 	}
 	if script.Room {
 		roomEvent = createEvent(withRoom)
+	}
+	if script.Requests {
+		requestEvent = createEvent(withPresale)
 	}
 }
 

@@ -84,6 +84,9 @@ func run() {
 	if script.Room {
 		clients.Go(runFans)
 	}
+	if script.Requests {
+		clients.Go(runAskers)
+	}
 	if script.Mail {
 		clients.Go(postpone)
 	}

@@ -1,0 +1,223 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+// This workload sells an event by requests: first in a presale for a club, which has the last row, and then to everybody.
+
+const (
+	askerCount    = 28
+	clubKey       = "members-only"
+	firstClubSeat = seatCount - seatsPerRow
+	offerTime     = 4 * time.Second // short enough to end during a fault
+)
+
+// asker is a buyer who waits with a request.
+type asker struct {
+	*buyer
+	member bool
+	place  engine.Place // the latest
+	// wanted is the request that was acknowledged last. It is nil if a delayed attempt may have replaced it.
+	wanted *engine.SeatRequest
+}
+
+var (
+	askers              []*asker
+	presaleAt, onsaleAt time.Time
+	presaleOfAllSeats   bool
+)
+
+func withPresale(spec *engine.EventSpec) {
+	presaleAt, presaleOfAllSeats = kernel.Start.Add(kernel.Now()+lobbyTime/2).Truncate(time.Second), kernel.OneIn(2)
+	onsaleAt = presaleAt.Add(lobbyTime / 2)
+	club := engine.Channel{Key: clubKey, Presale: &engine.Presale{From: presaleAt.Format(time.RFC3339), AllSeats: presaleOfAllSeats}}
+	for no := firstClubSeat; no < seatCount; no++ {
+		club.SeatIDs = append(club.SeatIDs, seatID(no))
+	}
+	spec.OnsaleAt, spec.HoldSeconds, spec.Channels = &onsaleAt, 3600, map[string]engine.Channel{"club": club}
+	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: maxActive, NewPerMinute: 6000, FirstUseSeconds: int(offerTime.Seconds()), SessionSeconds: 3600}
+}
+
+// runAskers returns when all have left.
+func runAskers() {
+	var wg sync.WaitGroup
+	for i := range askerCount {
+		askers = append(askers, &asker{buyer: newBuyer(), member: i%2 == 0})
+		wg.Go(askers[i].visit)
+	}
+	wg.Wait()
+}
+
+func randomRequest() *engine.SeatRequest {
+	r := &engine.SeatRequest{Quantity: 1 + rand.N(2), Categories: [][]string{{"seated"}, {"premium"}, {"premium", "seated"}}[rand.N(3)]}
+	if r.Quantity == 2 {
+		r.Types = map[string]int{"child": 1}
+	}
+	if kernel.OneIn(4) {
+		r.MaxPrice = new(euros(premiumPrice - 1))
+	}
+	return r
+}
+
+func (a *asker) visit() {
+	time.Sleep(rand.N(lobbyTime))
+	joined := a.join()
+	elections := kernel.Counters[plan.Elections]
+	for (a.place.State == engine.QueueLobby || a.place.State == engine.QueueWaiting) && !a.place.NothingLeft {
+		if a.poll(); kernel.OneIn(8) {
+			a.changeRequest()
+		}
+	}
+	if a.wanted != nil && !reflect.DeepEqual(a.place.Request, a.wanted) {
+		fail("requests", "%s has asked for %+v, but the place has %+v", a.holder, a.wanted, a.place.Request)
+	}
+	if a.place.HoldID != "" {
+		if kernel.Counters[plan.Elections] > elections {
+			count("offer after a failover")
+		}
+		a.useOffer(joined)
+	} else if a.place.State == engine.QueueAdmitted {
+		a.checkMiss()
+	}
+	a.leave()
+}
+
+func (a *asker) join() (s span) {
+	r := engine.JoinRequest{EventID: requestEvent.id, HolderID: a.holder, Request: randomRequest()}
+	if a.member {
+		r.ChannelKey = clubKey
+	}
+	if a.place, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) }); !s.unsure {
+		a.wanted = r.Request
+	}
+	return s
+}
+
+func (a *asker) poll() {
+	time.Sleep(kernel.Between(time.Second/4, time.Second))
+	a.place = read(a.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.QueuePlace(ctx, a.place.Ticket)
+	})
+}
+
+func (a *asker) changeRequest() {
+	c := engine.RequestChange{Ticket: a.place.Ticket, Request: randomRequest()}
+	p, s, err := call(a.holder+" changes the request", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.SetRequest(ctx, c) })
+	if expect(a.holder+"'s new request", err, engine.ErrNotWaiting); s.unsure {
+		a.wanted = nil
+	} else if err == nil && a.wanted != nil {
+		count("request changed")
+		a.place, a.wanted = p, c.Request
+	}
+}
+
+func (a *asker) leave() {
+	mustCall(a.holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.LeaveQueue(ctx, a.place.Ticket)
+	})
+}
+
+func (a *asker) readHold(id string) engine.Hold {
+	return read(a.holder+" reads the offer", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, id) })
+}
+
+// accepts reports whether a category fits the request.
+func (a *asker) accepts(category string) bool {
+	return slices.Contains(a.place.Request.Categories, category) && (category == "seated" || a.place.Request.MaxPrice == nil)
+}
+
+// checkMiss checks why nothing was held. The category "seated" never sells out.
+func (a *asker) checkMiss() {
+	count("nothing fitted")
+	want := engine.NoHoldSeats
+	if !a.accepts("seated") && !a.accepts("premium") {
+		want = engine.NoHoldPrice
+	}
+	if a.place.NoHold != want || !a.member && a.accepts("seated") {
+		fail("requests", "%s has asked for %+v, and got nothing because of %q", a.holder, a.place.Request, a.place.NoHold)
+	}
+}
+
+// checkOffer checks the hold against the request, the presale, and the order of the line.
+func (a *asker) checkOffer() {
+	admitted := a.place.ExpiresAt.Add(-offerTime) // by the log's clock
+	early := admitted.Before(onsaleAt)
+	if early {
+		count("offer in a presale")
+	}
+	fits := len(a.hold.SeatIDs) == a.place.Request.Quantity
+	allowed := !admitted.Before(presaleAt) && (a.member || !early)
+	for i, id := range a.hold.SeatIDs {
+		no, category := seatNumber(id), "seated"
+		if no >= firstPremium {
+			category = "premium"
+		}
+		fits = fits && a.accepts(category) && no == seatNumber(a.hold.SeatIDs[0])+i
+		allowed = allowed && (a.member == (no >= firstClubSeat) || early && presaleOfAllSeats)
+	}
+	if !fits || !allowed {
+		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.place.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
+	}
+	for _, b := range askers {
+		if b.member == a.member && b.hold.HoldID != "" && (b.place.Drawn < a.place.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
+			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.place.Drawn, b.holder, b.place.Drawn)
+		}
+	}
+}
+
+// useOffer accepts the hold, or leaves, or waits until the admission has expired.
+func (a *asker) useOffer(joined span) {
+	a.hold = a.readHold(a.place.HoldID)
+	a.got(a.hold, joined.start, kernel.Now())
+	a.checkOffer()
+	switch think(); {
+	case kernel.OneIn(5):
+		a.leave()
+	case kernel.OneIn(5) || !a.accept():
+		for a.place.State == engine.QueueAdmitted {
+			a.poll()
+		}
+		count("offer expired")
+	default:
+		if count("offer accepted"); !a.accept() {
+			fail("idempotency", "%s cannot accept the offer again", a.holder)
+		}
+		if !kernel.OneIn(3) && a.pay() {
+			count("offer booked")
+		} else if a.parts != nil {
+			a.release()
+		}
+		return
+	}
+	a.recordOp(free, joined.start, kernel.Now())
+	if h := a.readHold(a.hold.HoldID); h.Status == engine.HoldHeld {
+		fail("requests", "%s's admission has ended, but its offer is still held by %s", a.holder, h.HolderID)
+	}
+}
+
+// accept returns false if the offer has expired.
+func (a *asker) accept() bool {
+	h, _, err := call(a.holder+" accepts", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+		return e.AcceptHold(ctx, engine.AcceptRequest{HoldID: a.hold.HoldID, HolderID: a.holder})
+	})
+	if errors.Is(err, engine.ErrHoldExpired) {
+		return false
+	}
+	if expect(a.holder+"'s acceptance", err); h.HolderID != a.holder || h.ExpiresAt.Sub(*a.place.ExpiresAt) < time.Hour-offerTime {
+		fail("requests", "%s has accepted an offer, which %s now holds until %v", a.holder, h.HolderID, h.ExpiresAt)
+	}
+	return true
+}
