@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -34,16 +35,45 @@ type requestCodec struct {
 	allow        *waitroom.AllowRequests
 	withoutRules []*catalog.Event
 
-	categories, types map[string]numberedName
+	categories, types numberedNames
 	categoryNames     [1 + waitroom.MaxCategoryNames]string
 	typeNames         [1 + waitroom.MaxTypeNames]string
 	sizes             [1 + waitroom.MaxQuantity]uint16 // the nights that allow a party
 	existing, public  uint16
 }
 
+// numberedNames is a list, because a room has few names, and a scan of those is faster than a map.
+type numberedNames []numberedName
+
 type numberedName struct {
+	name   string
 	number uint8  // in waitroom.Names; 0: there was no room for it
 	nights uint16 // that have it
+}
+
+// isAt reports whether the name can be requested for all these nights.
+func (n numberedName) isAt(nights uint16) bool { return nights&^n.nights == 0 && n.number != 0 }
+
+// find returns the zero value for an unknown name.
+func (list numberedNames) find(name string) numberedName {
+	for _, n := range list {
+		if n.name == name {
+			return n
+		}
+	}
+	return numberedName{}
+}
+
+// with adds a night to a name. It keeps the list in the order of the numbers, so that a retry packs the same on any node.
+func (list numberedNames) with(name string, number uint8, night uint16) numberedNames {
+	at, known := slices.BinarySearchFunc(list, name, func(n numberedName, name string) int {
+		return cmp.Or(cmp.Compare(n.number, number), cmp.Compare(n.name, name))
+	})
+	if !known {
+		list = slices.Insert(list, at, numberedName{name: name, number: number})
+	}
+	list[at].nights |= night
+	return list
 }
 
 // codecOf returns the codec for a state of a room.
@@ -60,7 +90,7 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
 		return c, nil
 	}
-	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names, categories: map[string]numberedName{}, types: map[string]numberedName{}}
+	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names}
 	all := info.Names
 	for i, ref := range nights {
 		if ref == nil {
@@ -105,7 +135,7 @@ func (c *requestCodec) addNight(night uint16, ref *catalog.Event, rules *invento
 		name := all[category.Number-1].Name
 		current := inventory.NameHash(name) == category.Name
 		if current && ref.Prices.ByCategory().Has(name) {
-			c.categories[name], names.Categories = numberedName{number, c.categories[name].nights | night}, append(names.Categories, category.Name)
+			c.categories, names.Categories = c.categories.with(name, number, night), append(names.Categories, category.Name)
 		}
 		if number != 0 && (current || c.categoryNames[number] == "") {
 			c.categoryNames[number] = name
@@ -114,7 +144,7 @@ func (c *requestCodec) addNight(night uint16, ref *catalog.Event, rules *invento
 	for i, name := range rules.Types {
 		if hash := inventory.NameHash(name); rules.List(c.channel).Hidden>>i&1 == 0 {
 			number := uint8(1 + slices.Index(c.names.Types, hash))
-			c.types[name], c.typeNames[number], names.Types = numberedName{number, c.types[name].nights | night}, name, append(names.Types, hash)
+			c.types, c.typeNames[number], names.Types = c.types.with(name, number, night), name, append(names.Types, hash)
 		}
 	}
 	return names
@@ -162,20 +192,27 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	}
 }
 
-func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, group int) error {
+func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupNo int) error {
 	for _, ref := range c.withoutRules {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
 		cmd.Limits.Offers = ref.Prices.OfferRules()
-		if _, err := set.Commit(ctx, group, cmd); err != nil && !errors.Is(err, boxoffice.ErrSettingsChanged) && !errors.Is(err, ErrUnknownEvent) {
+		if _, err := set.Commit(ctx, groupNo, cmd); err != nil && !errors.Is(err, boxoffice.ErrSettingsChanged) && !errors.Is(err, ErrUnknownEvent) {
 			return err
 		}
 	}
 	if c.allow != nil {
-		if _, err := set.Commit(ctx, group, c.allow); err != nil {
+		for more := true; more; { // otherwise the first offer would index all holders in one long command
+			res, err := set.Commit(ctx, groupNo, &group.IndexHolders{Room: c.allow.Room})
+			if err != nil {
+				return err
+			}
+			more = res.More
+		}
+		if _, err := set.Commit(ctx, groupNo, c.allow); err != nil {
 			return err
 		}
 	}
-	return set.AwaitWrites(ctx, group)
+	return set.AwaitWrites(ctx, groupNo)
 }
 
 // packRequest checks and packs one request. It asks the leader before it rejects it.
@@ -232,15 +269,28 @@ func checkMaxPrice(ref *catalog.Event, price *Money) error {
 }
 
 func (c *requestCodec) checkParty(wanted uint16, r *SeatRequest) error {
-	if err := cmp.Or(
-		input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity),
-		input.InRange("accessible", r.Accessible, 0, min(r.Quantity, waitroom.MaxSpecialSeats)),
-		input.InRange("companion", r.Companion, 0, min(r.Quantity-r.Accessible, waitroom.MaxSpecialSeats)),
-	); err != nil || c.sizes[r.Quantity]&wanted != 0 {
+	err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity)
+	if err == nil && (r.Accessible != 0 || r.Companion != 0) {
+		err = c.checkSpecialSeats(wanted, r)
+	}
+	if err != nil || c.sizes[r.Quantity]&wanted != 0 {
 		return err
 	}
 	ref := c.first(wanted)
 	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.Limits.PerHolder))
+}
+
+func (c *requestCodec) checkSpecialSeats(wanted uint16, r *SeatRequest) (alone error) {
+	for ; wanted != 0; wanted &= wanted - 1 {
+		if alone = checkCompanions(c.first(wanted), r.Accessible, r.Companion); alone == nil {
+			break
+		}
+	}
+	return cmp.Or(
+		input.InRange("accessible", r.Accessible, 0, min(r.Quantity, waitroom.MaxSpecialSeats)),
+		input.InRange("companion", r.Companion, 0, min(r.Quantity-r.Accessible, waitroom.MaxSpecialSeats)),
+		alone,
+	)
 }
 
 func (c *requestCodec) packCategories(wanted uint16, names []string, q *waitroom.Request) error {
@@ -248,7 +298,7 @@ func (c *requestCodec) packCategories(wanted uint16, names []string, q *waitroom
 		return input.Invalid("categories", "%d categories, at most %d are allowed", len(names), waitroom.MaxRanked)
 	}
 	for i, name := range names {
-		switch category := c.categories[name]; {
+		switch category := c.categories.find(name); {
 		case category.nights&wanted == 0 && !c.first(wanted).Prices.ByCategory().Has(name):
 			return input.Invalid(fmt.Sprintf("categories[%d]", i), "the chart has no category %q", name)
 		case category.nights&wanted == 0 || category.number == 0:
@@ -267,23 +317,24 @@ func (c *requestCodec) packTypes(wanted uint16, r *SeatRequest, q *waitroom.Requ
 		return nil
 	}
 	types, untyped := q.Types[:0], r.Quantity
-	for name, count := range r.Types {
-		switch t := c.types[name]; {
-		case count < 0 || count > r.Quantity:
-			return input.InRange("ticket_types."+name, count, 0, r.Quantity)
-		case count == 0:
-		case wanted&^t.nights != 0 || t.number == 0:
-			return c.unknownType(c.first(cmp.Or(wanted&^t.nights, wanted)), name)
+	for i := 0; i < len(c.types) && len(types) < len(r.Types); i++ { // a few lookups cost less than ranging over the map
+		t := &c.types[i]
+		switch count := r.Types[t.name]; {
+		case count <= 0 || count > r.Quantity || !t.isAt(wanted):
 		case len(types) == waitroom.MaxTypes:
 			return input.Invalid("ticket_types", "has more than %d types", waitroom.MaxTypes)
 		default:
 			types, untyped = append(types, waitroom.TypeCount{Type: t.number, Count: uint8(count)}), untyped-count
 		}
 	}
+	if len(types) < len(r.Types) {
+		if err := c.checkTypes(wanted, r); err != nil {
+			return err
+		}
+	}
 	if untyped < 0 {
 		return input.Invalid("ticket_types", "has %d tickets, but quantity is %d", r.Quantity-untyped, r.Quantity)
 	}
-	slices.SortFunc(types, func(a, b waitroom.TypeCount) int { return cmp.Compare(a.Type, b.Type) }) // so that a retry packs the same
 	for ; wanted != 0; wanted &= wanted - 1 {
 		if ref := c.first(wanted); len(ref.Prices.TicketRules) > 0 {
 			count := maps.Clone(r.Types)
@@ -291,6 +342,19 @@ func (c *requestCodec) packTypes(wanted uint16, r *SeatRequest, q *waitroom.Requ
 			if missing := ref.Prices.Company(count); missing != nil {
 				return &TicketsMissingError{ref.ID, missing.Type, ref.Settings.TypesFor([]string{c.channel}).TicketRules[missing.Type]}
 			}
+		}
+	}
+	return nil
+}
+
+// checkTypes returns why packTypes has left out a type, or nil if that was only for a count of 0.
+func (c *requestCodec) checkTypes(wanted uint16, r *SeatRequest) error {
+	for name, count := range r.Types {
+		if count < 0 || count > r.Quantity {
+			return input.InRange("ticket_types."+name, count, 0, r.Quantity)
+		}
+		if t := c.types.find(name); count > 0 && !t.isAt(wanted) {
+			return c.unknownType(c.first(cmp.Or(wanted&^t.nights, wanted)), name)
 		}
 	}
 	return nil
