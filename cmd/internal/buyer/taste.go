@@ -165,7 +165,7 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 func (b *Buyer) ChoosePair(m Map, seats int) int {
 	found := -1
 	for seat, skip := 0, rand.IntN(64<<min(b.Refusals, 10)); seat+1 < seats && skip >= 0; seat += 2 {
-		if m.Free(seat, 1) {
+		if m.Free(seat, 2) {
 			found, skip = seat, skip-1
 		}
 	}

@@ -40,6 +40,20 @@ func (f *engineFlags) Setup() string {
 	return setup
 }
 
+// RequestsFlag is the flag of the benchmarks that have a waiting room.
+type RequestsFlag struct {
+	Requests float64 `json:"requests,omitempty" placeholder:"SHARE" help:"Share of the people who join with a request, so that their admission holds seats: 0 to 1. Default: none."`
+}
+
+// CheckRequests checks the value of the flag.
+func (f RequestsFlag) CheckRequests() error { return InRange("--requests", f.Requests, 0, 1) }
+
+// HasRequest reports whether the person with a number has a request. Multiples of the golden ratio spread these people evenly, and
+// use no random numbers, so the flag changes nothing else about a crowd.
+func (f RequestsFlag) HasRequest(person int) bool {
+	return float64(uint32(person)*2654435769) < f.Requests*(1<<32)
+}
+
 // Report has the results of a benchmark. With --json it is printed as JSON.
 type Report interface {
 	Print(*cli.Term)

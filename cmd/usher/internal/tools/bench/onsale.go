@@ -18,6 +18,7 @@ import (
 // waiting room and once without.
 type OnsaleCmd struct {
 	engineFlags
+	RequestsFlag
 
 	Scenario string        `json:"scenario" enum:"coldplay" default:"coldplay" help:"What is on sale. coldplay: three nights of 90,000 seats, for 5.5 million people."`
 	Scale    float64       `json:"scale" default:"0.01" placeholder:"S" help:"Share of the scenario's seats, people and admissions to simulate: above 0, up to 1."`
@@ -32,6 +33,8 @@ func (*OnsaleCmd) Help() string {
 	return `The engine is real: its replicas, disks, and log. The crowd is a model. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins complete.
 
 Three nights of one series share one waiting room. 2.1, 1.8 and 1.6 million people prefer night 1, 2 and 3; 35 % would take any other night, 15 % one other. 65 % come in the 45 minutes before the opening, 15 % within seconds of it, 20 % later. The waiting room admits enough people a minute for the sale to take about half an hour. Then the same crowd comes to three nights without a waiting room: everybody tries to get seats at once, and tries again while the map shows free ones.
+
+With --requests, that share of the same crowd asks for its seats, adjacent if possible, when it joins the waiting room. A buyer who gets a hold looks at it for as long as others take to choose seats. If nothing fitted, the buyer goes on like one whose first claim was rejected, and all their claims count.
 
 hold p50 and p99 are real time, measured by at most 512 callers at once. Arrivals and admissions are counted in seconds and minutes of the sale's clock. The estimated waits (eta) are those that people saw a minute after they learned their place. They are compared with the real waits of a minute or more.
 
@@ -60,6 +63,7 @@ func (c *OnsaleCmd) validate() error {
 		Fault(!(c.Scale > 0 && c.Scale <= 1), "--scale %v: want more than 0 and at most 1", c.Scale),
 		InRange("--speed", c.Speed, 1, 40),
 		InRange("--max-time", c.MaxTime, 1, time.Hour),
+		c.CheckRequests(),
 	)
 }
 

@@ -24,9 +24,9 @@ type engineCall struct {
 	req    engine.HoldRequest // for claimCall
 	joins  []engine.JoinRequest
 	ticket uint32
-	token  string
 
-	hold   engine.Hold // the granted hold, or the one to book or release
+	hold   engine.Hold  // the granted hold, or the one to book or release
+	place  engine.Place // of offerCall and enterCall
 	places []engine.Joined
 	took   time.Duration
 	err    error
@@ -36,6 +36,7 @@ type callKind uint8
 
 const (
 	joinCall callKind = iota
+	offerCall
 	enterCall
 	claimCall
 	bookCall
@@ -81,6 +82,8 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 	switch x.what {
 	case joinCall:
 		x.places, err = e.JoinMany(ctx, s.events[0], x.joins)
+	case offerCall:
+		x.place, x.hold, err = readOffer(ctx, e, s.line, x.ticket)
 	case enterCall:
 		var p engine.Place
 		if p, err = s.line.Place(ctx, x.ticket); err != nil {
@@ -89,7 +92,11 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 		if p.AdmissionToken == "" {
 			return engine.ErrAdmissionExpired
 		}
-		x.token = p.AdmissionToken
+		x.place = p
+		if p.HoldID != "" {
+			x.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.HoldID, HolderID: FanName(x.who[0])})
+			return err
+		}
 		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: FanName(x.who[0]), Token: p.AdmissionToken, Start: true})
 	case claimCall:
 		x.hold, err = e.Hold(ctx, x.req)

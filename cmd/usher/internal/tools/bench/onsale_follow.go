@@ -92,6 +92,9 @@ func (s *onsale) sendJoins() {
 					r.Nights = append(r.Nights, s.events[night])
 				}
 			}
+			if s.cmd.HasRequest(int(who)) {
+				r.Request = &engine.SeatRequest{Quantity: int(f.Party), Apart: true} // adjacent if possible, as in the shop
+			}
 			x.joins = append(x.joins, r)
 		}
 		s.pending = append(s.pending[:0], s.pending[n:]...)
@@ -185,7 +188,7 @@ func (s *onsale) pollRoom(now int64) error {
 	})
 }
 
-// recordAdmission records an admission at log time at, and schedules when the person comes.
+// recordAdmission records an admission at log time at.
 func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 	f.state = fanAdmitted
 	s.Admitted++
@@ -199,6 +202,15 @@ func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 			}
 		}
 	}
+	if s.cmd.HasRequest(int(who)) {
+		s.send(&engineCall{what: offerCall, who: []uint32{who}, ticket: f.ticket})
+	} else {
+		s.notify(who, now)
+	}
+}
+
+// notify schedules when an admitted person comes.
+func (s *onsale) notify(who uint32, now int64) {
 	if after, ok := reaction(s.rng); ok {
 		s.schedule.add(now+after, who, toEnterShop)
 	} else {

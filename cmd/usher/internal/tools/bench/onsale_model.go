@@ -16,7 +16,10 @@ import (
 //
 // In the shop (onsale_shop.go), buyers choose the first wanted night with free seats after a median of 25 s. Half pick adjacent seats
 // on the map. The others ask for the best available, as do those who find nothing in 16 rows. Rejected buyers retry after a
-// median of 6 s, and then accept seats that are not adjacent. Buyers with a hold decide after a median of 75 s.
+// median of 6 s, if the map shows enough free seats for their party, and then accept seats that are not adjacent.
+// Buyers with a hold decide after a median of 75 s.
+//
+// A request (onsale_requests.go) changes neither what a buyer wants nor how long they think.
 //
 // Without a waiting room, those who came early click a mean of 3 s after the opening, and retry up to 20 times.
 
@@ -27,6 +30,7 @@ const (
 	holdSeconds     = 480
 	firstUseSeconds = 120
 	sessionSeconds  = 600
+	longestDecision = 7 * time.Minute // buyers see their hold's countdown
 
 	second = int64(1000)
 	minute = 60 * second
@@ -58,7 +62,7 @@ func onsaleHabits(gated bool) *buyer.Habits {
 		Tries:   5, Shrinks: 0.5, Releases: 0.07, Abandons: 0.08,
 		Choosing: buyer.Thinking(25*time.Second, 3*time.Minute),
 		Retrying: buyer.Thinking(6*time.Second, time.Minute),
-		Deciding: buyer.Thinking(75*time.Second, 7*time.Minute),
+		Deciding: buyer.Thinking(75*time.Second, longestDecision),
 	}
 	if !gated {
 		h.Tries = 20

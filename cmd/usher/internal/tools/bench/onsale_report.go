@@ -37,7 +37,10 @@ type onsaleColumn struct {
 	P99          float64           `json:"hold_p99_ms"`
 	Attempts     int64             `json:"attempts"`
 	Refused      int64             `json:"refused"`
-	Sold         [onsaleNights]int `json:"sold"` // by night
+	RefusedNoFit int64             `json:"refused_after_no_fit"` // of those, attempts of the people in NoFit
+	Offers       int64             `json:"offers"`               // holds that admissions have made
+	NoFit        int64             `json:"no_fit"`               // admissions with a request that nothing fitted
+	Sold         [onsaleNights]int `json:"sold"`                 // by night
 	Buyers       int64             `json:"buyers"`
 	Audit
 	ETAs       int     `json:"etas"`
@@ -45,11 +48,12 @@ type onsaleColumn struct {
 	ETAMedian  float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
 	LeftLobby  int64   `json:"left_lobby"`
 	LeftLine   int64   `json:"left_line"`
-	Lapsed     int64   `json:"lapsed"`          // admitted, but did not come in time
-	Wasted     int64   `json:"left_shop_empty"` // entered the shop, and bought nothing
-	NoSeats    int64   `json:"nothing_left"`    // of those, because no seats were left
-	NoneFree   float64 `json:"none_free_s"`     // since the opening, when no seat was free for the first time; 0: never
-	SoldOut    float64 `json:"sold_out_s"`      // since the opening, when the last seat was booked; 0: never
+	Lapsed     int64   `json:"lapsed"`            // admitted, but did not come in time
+	Wasted     int64   `json:"left_shop_empty"`   // entered the shop, and bought nothing
+	NoSeats    int64   `json:"nothing_left"`      // of those, because no seats were left
+	NoneFree   float64 `json:"none_free_s"`       // since the opening, when no seat was free for the first time; 0: never
+	NearlySold float64 `json:"sold_99_percent_s"` // varies much less than SoldOut, which depends on the last few buyers
+	SoldOut    float64 `json:"sold_out_s"`        // since the opening, when the last seat was booked; 0: never
 	Real       float64 `json:"real_s"`
 }
 
@@ -101,7 +105,7 @@ func (r *onsaleReport) Verdict() (err error) {
 func (r *onsaleReport) Print(t *cli.Term) {
 	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s\n",
 		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, r.Setup())
-	t.Printf("The waiting room admits %d people a minute, and %d may be inside at once.\n\n", r.NewPerMinute, r.MaxActive)
+	t.Printf("The waiting room admits %d people a minute, and %d may be inside at once. %.4g %% have a request.\n\n", r.NewPerMinute, r.MaxActive, 100*r.Requests)
 	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\twith the room\twithout\t")
 	for _, row := range onsaleRows {
@@ -146,6 +150,9 @@ var onsaleRows = []struct {
 	{"hold p99, ms", false, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P99) }},
 	{"attempts", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Attempts) }},
 	{"refused", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Refused) }},
+	{"… after nothing fitted", true, func(c *onsaleColumn) string { return fmt.Sprint(c.RefusedNoFit) }},
+	{"requests with a hold", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Offers) }},
+	{"requests without", true, func(c *onsaleColumn) string { return fmt.Sprint(c.NoFit) }},
 	{"sold, night 1", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[0]) }},
 	{"sold, night 2", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[1]) }},
 	{"sold, night 3", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[2]) }},
@@ -161,6 +168,7 @@ var onsaleRows = []struct {
 	{"left the shop empty", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Wasted) }},
 	{"… as nothing was left", false, func(c *onsaleColumn) string { return fmt.Sprint(c.NoSeats) }},
 	{"no seat free after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.NoneFree) }},
+	{"99 % sold after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.NearlySold) }},
 	{"sold out after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.SoldOut) }},
 }
 

@@ -227,6 +227,9 @@ func (s *onsale) endIfOver(now int64) {
 	for _, n := range s.Sold {
 		left -= n
 	}
+	if s.NearlySold == 0 && 100*left <= len(s.heldUntil[0])*onsaleNights {
+		s.NearlySold = float64(now) / 1000
+	}
 	switch {
 	case left == 0:
 		s.SoldOut, s.Ended = float64(now)/1000, "all seats are sold"

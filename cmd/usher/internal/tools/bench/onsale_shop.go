@@ -19,6 +19,8 @@ func (s *onsale) returned(x *engineCall) {
 			return
 		}
 		s.joined(x, now)
+	case offerCall:
+		s.offered(x, who, now)
 	case enterCall:
 		s.entered(x, who, f, now)
 	case claimCall:
@@ -42,11 +44,16 @@ func isAdmissionEnded(err error) bool {
 // entered handles a person who has entered the shop, or came too late.
 func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
 	switch {
+	case x.err == nil && x.hold.HoldID != "":
+		s.accepted(x, who, f, now)
 	case x.err == nil:
 		f.state = fanInside
-		s.tokens[who] = x.token
+		s.tokens[who] = x.place.AdmissionToken
+		if x.place.NoHold != "" {
+			f.Refusals++ // the buyer knows as much as after a rejected claim
+		}
 		s.advance(who, f, buyer.Entered, now)
-	case isAdmissionEnded(x.err):
+	case isAdmissionEnded(x.err), isHoldEnded(x.err):
 		s.Lapsed++
 		f.state = fanGone
 		if s.rng.Float64() < rejoins {
@@ -63,12 +70,17 @@ func (s *onsale) choose(who uint32, f *fan, now int64) {
 	if f.state != fanInside {
 		return
 	}
+	tooFew := false
 	for i := range onsaleNights {
 		night, ok := f.wants(i)
 		if !ok {
 			break
 		}
 		if s.free[night] == 0 && s.maps[night] != nil {
+			continue
+		}
+		if f.Refusals > 0 && s.free[night] < int(f.Party) {
+			tooFew = true
 			continue
 		}
 		x := &engineCall{what: claimCall, who: []uint32{who}, night: night}
@@ -86,6 +98,10 @@ func (s *onsale) choose(who uint32, f *fan, now int64) {
 		s.send(x)
 		return
 	}
+	if tooFew {
+		s.advance(who, f, buyer.NoRoom, now)
+		return
+	}
 	s.NoSeats++
 	s.advance(who, f, buyer.Done, now)
 }
@@ -99,14 +115,14 @@ func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 		s.holds[who] = x
 		s.advance(who, f, buyer.Held, now)
 	case errors.Is(x.err, engine.ErrSeatsUnavailable), errors.Is(x.err, engine.ErrNotOnSale):
-		s.Refused++
+		s.countRefusal(who)
 		outcome := buyer.Refused
 		if x.req.Best != nil && x.req.Best.Apart {
 			outcome = buyer.NoRoom
 		}
 		s.advance(who, f, outcome, now)
 	case isAdmissionEnded(x.err):
-		s.Refused++
+		s.countRefusal(who)
 		s.Wasted++
 		f.state = fanGone
 		delete(s.tokens, who)

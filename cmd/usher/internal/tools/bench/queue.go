@@ -13,6 +13,7 @@ import (
 // admitted, and more join the line.
 type QueueCmd struct {
 	engineFlags
+	RequestsFlag
 
 	Tickets int `json:"tickets" required:"" placeholder:"N" help:"How many people join before the opening, up to 50000000. A tenth as many join after the draw."`
 }
@@ -24,6 +25,8 @@ func (*QueueCmd) Help() string {
 The benchmark steps the clock forward to the opening. draw_ms is the time from there until every place is drawn, first_admission_ms until somebody is admitted.
 
 bytes_per_ticket is the growth of the heap for each ticket and replica, measured after garbage collections; it includes Raft's caches of the newest entries. structure_bytes_per_ticket is what the line itself counts. position_ns is the time to find the place of a random ticket with a query of its own, position_shared_ns with a query for many tickets, as the websockets use it.
+
+With --requests, each request has one to six tickets, one to four categories, one or two ticket types, and one of 250,000 maximum prices. No request takes more memory. The command fails if one in a sample is read back differently, or if an admission holds seats that do not fit it or that somebody else holds.
 
 The command fails if somebody in a sample joins again and gets another ticket, if there are more or fewer tickets than people, if replicas disagree about a place in a sample of 100,000, or if the draw, replayed from the published list, gives other places.`
 }
@@ -47,7 +50,9 @@ type queueReport struct {
 	DrawDisagrees   string  `json:"draw_disagrees,omitempty"`
 	Sampled         int     `json:"sampled"`
 	JoiningSeconds  float64 `json:"joining_s"`
+	JoinCPU         float64 `json:"join_cpu_us"` // in the lobby, of all replicas and the callers
 	AdmittedAtCheck int     `json:"admitted"`
+	Offers          int     `json:"offers"` // holds that admissions have made
 }
 
 const (
@@ -65,14 +70,14 @@ const (
 
 // Run measures and reports. It fails on any error, and on any wrong place.
 func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
-	if err := InRange("--tickets", c.Tickets, 1, maxQueueTickets); err != nil {
+	if err := cmp.Or(InRange("--tickets", c.Tickets, 1, maxQueueTickets), c.CheckRequests()); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, queueTime+time.Duration(c.Tickets)*time.Second/queueRate)
 	defer cancel()
 	clock := newFastClock(time.Now())
 	return runBenchmark(ctx, t, &c.engineFlags, queueCallers, engine.Config{Clock: clock}, func(e *engine.Engine) (*queueReport, error) {
-		q, err := newQueueStage(ctx, e, clock)
+		q, err := newQueueStage(ctx, e, clock, c)
 		if err != nil {
 			return nil, err
 		}
@@ -85,7 +90,7 @@ func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
 func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
 	q.empty = heapInUse()
 	for _, step := range []func(context.Context, *queueReport) error{
-		q.joinLobby, q.joinAgain, q.open, q.joinLine, q.pause, q.measureMemory, q.timePositions, q.compare, q.redraw,
+		q.joinLobby, q.joinAgain, q.open, q.joinLine, q.pause, q.measureMemory, q.timePositions, q.compare, q.checkRequests, q.checkOffers, q.redraw,
 	} {
 		if err := step(ctx, rep); err != nil {
 			return err
@@ -112,6 +117,9 @@ func (r *queueReport) Print(t *cli.Term) {
 	t.Printf("  position  %12.0f ns; %.0f in a query for many\n", r.PositionNS, r.PositionShared)
 	t.Printf("  draw      %12.1f ms; the first person was admitted after %.1f ms\n", r.DrawMS, r.FirstAdmission)
 	t.Printf("  second tickets %d, tickets without people %d, places that replicas disagree about %d\n", r.SecondTickets, r.UnknownTickets, r.Disagreeing)
+	if r.Requests > 0 {
+		t.Printf("  %.4g %% have a request; %d of the %d admitted hold seats that fit it\n", 100*r.Requests, r.Offers, r.AdmittedAtCheck)
+	}
 	if r.DrawDisagrees == "" {
 		t.Printf("  The draw was replayed from its published list in %.1f s, with the same places.\n", r.VerifySeconds)
 	}

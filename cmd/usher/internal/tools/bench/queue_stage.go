@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 const (
@@ -20,28 +21,34 @@ const (
 
 // queueStage is an event with a waiting room, and a sample of its tickets.
 type queueStage struct {
-	engine *engine.Engine
-	clock  *fastClock
-	event  string
-	line   *engine.Line
-	joined int    // people who came
-	empty  uint64 // heap size before the first join
+	RequestsFlag
+	index   *chart.Index
+	parties *queueParties
+	engine  *engine.Engine
+	clock   *fastClock
+	event   string
+	line    *engine.Line
+	joined  int    // people who came
+	empty   uint64 // heap size before the first join
 
 	mu     sync.Mutex
 	sample map[int]string // person → ticket
 }
 
 // newQueueStage creates an event whose room opens when its clock is stepped.
-func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock) (*queueStage, error) {
-	stage, err := newStage(ctx, e, plainChart(1000), engine.EventSpec{
-		OnsaleAt:    new(clock.Wall().Add(queueLead)),
-		WaitingRoom: &engine.WaitingRoom{Scope: "event", MaxActive: queueActive, NewPerMinute: queuePerMinute, FirstUseSeconds: 300},
-	}, 1, 1)
+func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *QueueCmd) (*queueStage, error) {
+	layout, spec := queueEvent(min(1000+c.Tickets, onsaleSeats))
+	spec.OnsaleAt = new(clock.Wall().Add(queueLead))
+	spec.WaitingRoom = &engine.WaitingRoom{Scope: "event", MaxActive: queueActive, NewPerMinute: queuePerMinute, FirstUseSeconds: 300}
+	stage, err := newStage(ctx, e, layout, spec, 1, 1)
 	if err != nil {
 		return nil, err
 	}
 	line, err := e.LineOf(ctx, stage.Events[0].ID)
-	return &queueStage{engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{}}, err
+	return &queueStage{
+		RequestsFlag: c.RequestsFlag, index: stage.Index, parties: newQueueParties(),
+		engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{},
+	}, err
 }
 
 // nameAll sets holder ids as FanName does, but as parts of one string, so that allocations do not distort the measurement.
@@ -57,18 +64,21 @@ func nameAll(rs []engine.JoinRequest, from int) {
 	}
 }
 
-// join lets n people join, with numbers starting at from, and returns how long it took.
-func (q *queueStage) join(ctx context.Context, from, n int) (time.Duration, error) {
+// join lets n people join, with numbers starting at from, and returns the finished load.
+func (q *queueStage) join(ctx context.Context, from, n int) (*load, error) {
 	var l load
 	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit
-		rs := make([]engine.JoinRequest, queueBatch)
+		rs, buffers := make([]engine.JoinRequest, queueBatch), make([]requestBuffer, queueBatch)
 		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
+			for i := range rs {
+				rs[i].Request = q.request(from+at+i, &buffers[i])
+			}
 			err = q.call(ctx, rs[:min(queueBatch, n-at)], from+at, n)
 		}
 		return err
 	})
 	q.joined += n
-	return l.Elapsed, l.Err()
+	return &l, l.Err()
 }
 
 // call joins one batch of people, out of n in all, and keeps a sample of their tickets.
@@ -89,8 +99,9 @@ func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n 
 
 // joinLobby joins the people who come before the opening.
 func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
-	took, err := q.join(ctx, 0, rep.Tickets)
-	rep.JoiningSeconds, rep.JoinsPerSecond = took.Seconds(), float64(rep.Tickets)/took.Seconds()
+	l, err := q.join(ctx, 0, rep.Tickets)
+	rep.JoiningSeconds, rep.JoinsPerSecond = l.Elapsed.Seconds(), float64(rep.Tickets)/l.Elapsed.Seconds()
+	rep.JoinCPU = microsEach(l.CPU, int64(rep.Tickets))
 	return err
 }
 
@@ -142,8 +153,8 @@ func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
 	if rep.LineTickets == 0 {
 		return nil
 	}
-	took, err := q.join(ctx, rep.Tickets, rep.LineTickets)
-	rep.LineJoins = float64(rep.LineTickets) / took.Seconds()
+	l, err := q.join(ctx, rep.Tickets, rep.LineTickets)
+	rep.LineJoins = float64(rep.LineTickets) / l.Elapsed.Seconds()
 	return err
 }
 

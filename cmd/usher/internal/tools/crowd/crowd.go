@@ -40,6 +40,7 @@ type Cmd struct {
 	Profiles      string        `json:"-" placeholder:"DIR" help:"Save a CPU profile of each node and gateway for each phase in this directory."`
 	Dir           string        `json:"-" placeholder:"DIR" help:"A new or empty directory for the processes' data and logs. It is kept. Default: a temporary directory."`
 	cli.JSONFlag  `json:"-"`
+	bench.RequestsFlag
 }
 
 // Help explains the scenarios.
@@ -53,6 +54,8 @@ scaling: Compares the nodes' CPU time for the same sale to this crowd and to a h
 claims: Compares the nodes' CPU time for the claims of --connected buyers, each on a connection of its own, through gateways and directly.
 
 costs: Measures one thing at a time, without failures. --people join and fetch their places, both as the page does and by ticket. --connected of them open a websocket, and as many buyers claim. Then --watchers open the page's websocket and follow the seats, while --admissions buyers a second claim for --duration.
+
+With --requests, that share of the lobby asks for its pair when it joins. These buyers accept the hold that their admission has made, and pay without a live map, unless they are --watchers. One in 20 names too low a price, and then uses the map. The command fails if any other request gets no hold. In the costs scenario, only the joins and places have requests.
 
 The full size needs about 12 GB of memory and 20,000 open files per process:
 
@@ -103,10 +106,12 @@ func (c *Cmd) validate() error {
 		bench.InRange("--gateways", c.Gateways, 0, 100),
 		bench.Fault(c.Gateways == 0 && (c.TLS || c.GatewayBinary != ""), "--gateways 0: --tls and --gateway-binary need a gateway"),
 		bench.InRange("--callers", c.Callers, 1, 4096),
+		c.CheckRequests(),
 	)
 	if c.Scenario == "claims" {
 		return cmp.Or(err,
 			bench.Fault(c.Gateways == 0, "--gateways 0: the claims scenario needs a gateway"),
+			bench.Fault(c.Requests > 0, "--requests: nobody waits in the claims scenario"),
 			bench.InRange("--connected", c.Connected, 1, min(c.Seats/2, socketsPerProcess)),
 		)
 	}

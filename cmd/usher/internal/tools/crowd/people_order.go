@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -60,6 +61,7 @@ type crowdPlan struct {
 	Seats              int
 	People, Connected  int
 	Callers            int // calls in flight in this process
+	bench.RequestsFlag
 }
 
 // personRecord is what one person was told.
@@ -87,6 +89,8 @@ type Counts struct {
 	TopicFrames  int64 `json:"topic_frames"` // of settings and holders
 	Snapshots    int64 `json:"snapshots"`
 	Deltas       int64 `json:"deltas"`
+	MapBytes     int64 `json:"map_bytes"` // of snapshots and deltas
+	Offers       int64 `json:"offers"`    // accepted holds that admissions have made
 	Claims       int64 `json:"claims"`    // granted
 	Conflicts    int64 `json:"conflicts"` // claims for seats that another buyer had
 	Bookings     int64 `json:"bookings"`
@@ -131,6 +135,8 @@ func (t *tally) Add(o tally) {
 	t.QueueFrames += o.QueueFrames
 	t.Snapshots += o.Snapshots
 	t.Deltas += o.Deltas
+	t.MapBytes += o.MapBytes
+	t.Offers += o.Offers
 	t.Claims += o.Claims
 	t.Conflicts += o.Conflicts
 	t.Bookings += o.Bookings

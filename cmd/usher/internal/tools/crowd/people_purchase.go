@@ -10,12 +10,14 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think.
+// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. One whose
+// admission has made a hold accepts that instead.
 type purchase struct {
 	buyer.Buyer
 	admission string // the token; "" while waiting
 	holdID    string
-	pending   *call // the claim or payment whose outcome is not known yet
+	offered   bool  // the admission has made the hold
+	pending   *call // the call whose outcome is not known yet
 }
 
 func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
@@ -36,6 +38,14 @@ func (b *browser) onAdmission(frame []byte) error {
 			t.AwayDelays = append(t.AwayDelays, time.Since(admitted))
 		}
 	})
+	b.holdID = string(field(frame, `"hold_id":`))
+	if b.offered = b.holdID != ""; b.offered != b.share.getsOffer(b.person) {
+		return fmt.Errorf("%s has joined with %s, but got %s", b.holder(), b.share.joinBody(b.person), frame)
+	}
+	if b.offered {
+		b.start(call{method: http.MethodPost, path: "/v1/reservations/" + b.holdID + "/accept", key: "accept-" + b.holdID, body: "{}"})
+		return nil
+	}
 	if b.watcher {
 		b.prioritize()
 		return b.advance(buyer.Entered)
@@ -82,10 +92,10 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 				send(b.ws, b.pending.frame(callID))
 			}
 		})
-	case string(field(body, `"code":`)) == "seats_unavailable":
+	case string(field(body, `"code":`)) == "seats_unavailable", string(field(body, `"code":`)) == "orphan_seats":
 		s.record(func(t *tally) { t.Conflicts++ })
 		return b.advance(buyer.Refused)
-	case status != http.StatusCreated:
+	case status != http.StatusCreated && (status != http.StatusOK || !b.offered):
 		return b.pending.rejected(status, body)
 	case b.Seats == nil:
 		if b.holdID, err = s.granted(b.person, body); err != nil {
@@ -95,7 +105,7 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 	default:
 		b.Paid, b.pending = true, nil
 		s.record(func(t *tally) { t.Bookings++ })
-		if !b.watcher {
+		if !b.watcher && !b.offered {
 			b.low = false
 			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
 		}
@@ -116,7 +126,7 @@ func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	})
 }
 
-// granted records the seats that the response to a claim names.
+// granted records the seats that the response to a claim or an acceptance names.
 func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 	var hold struct {
 		HoldID     string    `json:"hold_id"`
@@ -139,6 +149,10 @@ func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 		p.Seats = append(p.Seats, int(seat))
 	}
 	s.record(func(t *tally) {
+		if s.getsOffer(p) {
+			t.Offers++
+			return
+		}
 		t.Claims++
 		t.Changes = append(t.Changes, seatChange{hold.Version, hold.ServerTime})
 	})

@@ -2,6 +2,7 @@ package crowd
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"strconv"
 
@@ -10,7 +11,7 @@ import (
 
 func (s *share) join(c *httpConn, p *person) error {
 	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
-	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: `{"holder_id":"` + p.holder() + `"}`})
+	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
 	if err != nil {
 		return err
 	}
@@ -18,6 +19,24 @@ func (s *share) join(c *httpConn, p *person) error {
 	s.record(func(t *tally) { t.Joins++ })
 	return nil
 }
+
+// joinBody has a request for the tickets that the person would otherwise claim, or none.
+func (s *share) joinBody(p *person) string {
+	if !s.HasRequest(p.No) {
+		return `{"holder_id":"` + p.holder() + `"}`
+	}
+	price := 10_000 + p.No%20_000
+	if p.bidsTooLow() {
+		price = 5000
+	}
+	return fmt.Sprintf(`{"holder_id":"%s","request":{"quantity":2,"categories":["seat"],"ticket_types":{"%s":1},"max_price":{"amount":%d,"currency":"EUR"}}}`,
+		p.holder(), buyer.ChildTicket, price)
+}
+
+// bidsTooLow reports whether the person's request, if any, rules out the prices of bench.RealSpec.
+func (p *person) bidsTooLow() bool { return p.No%20 == 19 }
+
+func (s *share) getsOffer(p *person) bool { return s.HasRequest(p.No) && !p.bidsTooLow() }
 
 func (p *person) placeCall() call { return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket} }
 

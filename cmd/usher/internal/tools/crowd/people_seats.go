@@ -36,7 +36,7 @@ func (m *seatMap) apply(f transport.BinFrame) error {
 	return nil
 }
 
-func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() }
+func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() && !b.offered }
 
 func (b *browser) seatsRequest() string {
 	since := ""
@@ -59,6 +59,7 @@ func (b *browser) onSeats(frame []byte) error {
 		if b.timed {
 			t.Arrivals = append(t.Arrivals, frameArrival{from, b.seats.Version, time.Now()})
 		}
+		t.MapBytes += int64(len(frame))
 		if f.Delta == nil {
 			t.Snapshots++
 		} else {

@@ -56,7 +56,7 @@ func (b *browser) request(requests ...string) {
 
 // prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
-	low, level := b.admission == "" || b.Seats != nil, "normal"
+	low, level := b.admission == "" || b.holdID != "", "normal"
 	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
 		return
 	}

@@ -109,6 +109,7 @@ func printPhases(t *cli.Term, phases []phase) {
 		}
 		t.Printf("  %s: %d polls, %d queue frames, %d deltas, %d claims lost to others, %d dropped connections, %d retries\n",
 			p.Name, p.Polls, p.QueueFrames, p.Deltas, p.Conflicts, p.Drops, p.Retries)
+		t.Printf("    %d holds from claims, %d from requests; %d bytes of live maps\n", p.Claims, p.Offers, p.MapBytes)
 		t.Printf("    from admission to %d connected holders: %s\n", p.Delay.Admissions, p.Delay.Text())
 		if p.AwayDelay.Admissions > 0 {
 			t.Printf("    to %d who had to connect first: %s\n", p.AwayDelay.Admissions, p.AwayDelay.Text())

@@ -53,6 +53,9 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 		Servers: servers.Addrs(), Shop: s.shop, EventID: event.EventID, Seats: s.Seats, People: crowd.people, Connected: crowd.connected,
 		Callers: max(1, s.Callers/len(s.loads.Tier)), Nodes: s.nodes.Addrs(), Browsing: !lobby,
 	}
+	if lobby {
+		plan.RequestsFlag = s.RequestsFlag
+	}
 	if slices.Contains(s.gateways, servers[0]) {
 		plan.Certificate = s.certificate
 	}

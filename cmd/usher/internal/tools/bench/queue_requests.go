@@ -1,0 +1,135 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+var (
+	queueCategories = []string{"upper tier", "corner", "lower tier", "side", "pitch", "premium"} // the cheapest first
+	queueTypes      = []string{"child", "student", "senior"}
+)
+
+// queuePrice is what any ticket of a category costs, in cents.
+func queuePrice(category string) int64 {
+	return 6000 * int64(1+slices.Index(queueCategories, category))
+}
+
+// queueEvent returns a chart whose rows take the categories in turn, and its prices.
+func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
+	c, spec := plainChart(seats), engine.EventSpec{Prices: map[string]engine.Money{}}
+	c.Categories, spec.TicketTypes = nil, map[string]map[string]engine.Money{}
+	for _, name := range queueCategories {
+		c.Categories, spec.Prices[name] = append(c.Categories, chart.Category{Name: name}), inEuros(queuePrice(name))
+	}
+	for _, name := range queueTypes {
+		spec.TicketTypes[name] = spec.Prices
+	}
+	for _, section := range c.Sections {
+		for n, row := range section.Rows {
+			for i := range row.Seats {
+				row.Seats[i].Category = queueCategories[n%len(queueCategories)]
+			}
+		}
+	}
+	return c, spec
+}
+
+// queueParties are requests without a price. People share their lists and maps, so that allocations do not distort the measurement.
+type queueParties [509]engine.SeatRequest
+
+func newQueueParties() *queueParties {
+	parties, rng, habits := new(queueParties), rand.New(rand.NewPCG(3, 3)), onsaleHabits(true)
+	for i := range parties {
+		r := engine.SeatRequest{Quantity: int(habits.New(rng).Party), Apart: rng.IntN(5) == 0, Types: map[string]int{}}
+		for _, n := range rng.Perm(len(queueCategories))[:1+rng.IntN(engine.MaxRequestCategories)] {
+			r.Categories = append(r.Categories, queueCategories[n])
+		}
+		for range min(r.Quantity, 1+rng.IntN(2)) {
+			r.Types[queueTypes[rng.IntN(len(queueTypes))]]++
+		}
+		parties[i] = r
+	}
+	return parties
+}
+
+type requestBuffer struct {
+	request engine.SeatRequest
+	price   engine.Money
+}
+
+// request returns a person's request, which it stores in b, or nil. No two people have the same, and no price needs rounding.
+func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
+	if !q.HasRequest(person) {
+		return nil
+	}
+	b.request, b.price = q.parties[person%len(q.parties)], inEuros(6000+int64(person)*7919%250_000)
+	b.request.MaxPrice = &b.price
+	return &b.request
+}
+
+// checkRequests reads the requests of the sample back.
+func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
+	for person, ticket := range q.sample {
+		p, err := q.engine.QueuePlace(ctx, ticket)
+		if err != nil {
+			return err
+		}
+		if want := q.request(person, new(requestBuffer)); !reflect.DeepEqual(p.Request, want) {
+			return fmt.Errorf("%s has requested %+v, but the place has %+v", FanName(uint32(person)), want, p.Request)
+		}
+	}
+	return nil
+}
+
+// checkOffers checks the holds that admissions have made. The room must be paused.
+func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
+	var admitted []uint32
+	if err := q.line.View(func(v engine.LineView) {
+		v.Admitted(func(n uint32, _ int64, _ bool) { admitted = append(admitted, n) })
+	}); err != nil {
+		return err
+	}
+	held := make([]bool, q.index.Len())
+	for _, n := range admitted {
+		p, h, err := readOffer(ctx, q.engine, q.line, n)
+		if err != nil {
+			return err
+		}
+		if h.Status != engine.HoldHeld {
+			continue
+		}
+		rep.Offers++
+		for _, id := range h.SeatIDs {
+			seat, _ := q.index.Find(id)
+			if held[seat] {
+				return fmt.Errorf("seat %s was allocated twice", id)
+			}
+			held[seat] = true
+			if c := q.index.Category(seat); !slices.Contains(p.Request.Categories, c) || queuePrice(c) > p.Request.MaxPrice.Amount {
+				return fmt.Errorf("a seat of the category %q is held for the request %+v", c, p.Request)
+			}
+		}
+	}
+	return nil
+}
+
+// readOffer returns the place of ticket n, and the hold that its admission has made, if any. It does not accept the hold.
+func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (p engine.Place, h engine.Hold, err error) {
+	if p, err = line.Place(ctx, n); err != nil || p.Request == nil || p.State != engine.QueueAdmitted {
+		return p, h, err
+	}
+	if p.HoldID == "" {
+		return p, h, Fault(p.NoHold == "", "the admission of ticket %d has ignored its request", n)
+	}
+	if h, err = e.HoldByID(ctx, p.HoldID); err != nil || h.Status != engine.HoldHeld {
+		return p, h, err
+	}
+	return p, h, Fault(len(h.SeatIDs) != p.Request.Quantity, "%d seats are held for a request of %d", len(h.SeatIDs), p.Request.Quantity)
+}
