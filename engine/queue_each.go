@@ -196,8 +196,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	var codec *requestCodec
 	for _, i := range indexes {
 		r := &c.rs[i]
-		if guests.IsHolder(r.HolderID) {
-			if r = c.asGuest(visitor, i, &sharing); r == nil {
+		if guests.IsHolder(r.HolderID) || len(r.Nights) == 0 && room.Shared() && identityFrom(c.callers[i]).Limited() {
+			if r = c.withNights(visitor, i, &sharing); r == nil {
 				c.alone(i)
 				continue
 			}
@@ -243,12 +243,12 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	}
 }
 
-// asGuest returns request i with the nights that its guest may wait for, or nil if Join must decide. sharing keeps the result of
+// withNights returns request i with the nights that its caller may wait for, or nil if Join must decide. sharing keeps the result of
 // sharingRoom for the room's other requests.
-func (c *joinCall) asGuest(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
+func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
 	r, caller := c.rs[i], identityFrom(c.callers[i])
 	ref := c.e.catalog.Cached(r.EventID)
-	if ref == nil || !caller.IsGuest() {
+	if ref == nil || guests.IsHolder(r.HolderID) != caller.IsGuest() {
 		return nil
 	}
 	var err error
@@ -257,7 +257,9 @@ func (c *joinCall) asGuest(ctx context.Context, i int, sharing *[]*catalog.Event
 			return nil
 		}
 	}
-	if r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights); err != nil {
+	if !caller.IsGuest() {
+		r.Nights = nightsInScope(caller, *sharing)
+	} else if r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights); err != nil {
 		return nil
 	}
 	return &r

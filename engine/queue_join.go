@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -24,7 +25,7 @@ type JoinRequest struct {
 	// it.
 	Tier string
 	// Nights are the room's events that the holder wants, in order of preference, none twice. Only the
-	// order of the first four is kept. Empty means all events.
+	// order of the first four is kept. Empty means all events in the caller's scope.
 	Nights []string
 	// Invitation is the code of an invitation. Only rooms with WaitingRoom.InvitedOnly need and read it.
 	Invitation string
@@ -49,6 +50,10 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	if err == nil && identityFrom(ctx).IsGuest() {
 		r.Nights, err = e.guestNights(ctx, ref, identityFrom(ctx).Holder, r.Nights)
+	} else if err == nil && len(r.Nights) == 0 && identityFrom(ctx).Limited() {
+		var sharing []*catalog.Event
+		sharing, err = e.sharingRoom(ctx, ref)
+		r.Nights = nightsInScope(identityFrom(ctx), sharing)
 	}
 	if err == nil && r.mayJoinChannel(ref) {
 		room, err = e.chooseLine(ctx, ref, room, &r)
@@ -84,6 +89,19 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	p, err := e.placeAfterWrite(ctx, room.Room, got.Ticket)
 	p.New = got.New
 	return p, err
+}
+
+// nightsInScope returns the events at which a caller could use a hold; nil: all of them.
+func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []string) {
+	if !slices.ContainsFunc(sharing, func(ref *catalog.Event) bool { return !i.Reaches(ref.ID) }) {
+		return nil
+	}
+	for _, ref := range sharing {
+		if i.Reaches(ref.ID) {
+			nights = append(nights, ref.ID)
+		}
+	}
+	return nights
 }
 
 // contact returns whom to tell of the admission; the zero value: nobody.

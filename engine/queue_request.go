@@ -129,7 +129,7 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 		return ref, n, false, err
 	}
 	caller := identityFrom(ctx)
-	if caller == nil || caller.Holder == "" {
+	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
 		return ref, n, false, nil
 	}
 	var pending inventory.HoldInfo

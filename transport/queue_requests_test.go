@@ -6,6 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
+
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -116,11 +118,11 @@ func TestOnlyItsBuyerAcceptsAHoldByReadingIt(t *testing.T) {
 		id, event := h.roomEvent("2030-06-01", `,"guest_checkout":true`, roomForTen)
 		admin := h.keyOf(access.Admin)
 		key, _, signing := h.key(`{"name":"web","role":"shop","venues":["hall"]}`, admin)
-		_, otherShop, _ := h.key(`{"name":"web","role":"shop","venues":["arena"]}`, admin)
+		otherKey, otherShop, otherSigning := h.key(`{"name":"web","role":"shop","venues":["arena"]}`, admin)
 		for _, buyer := range []string{bearer(key, signing, "ann", nil), h.guest(id, "").auth()} {
 			joined := h.post(event+"/queue", `{"request":{"quantity":1}}`, buyer)
 			hold := "/v1/reservations/" + h.placeSoon(joined, buyer).str("hold_id")
-			for _, stranger := range []string{bearer(key, signing, "bob", nil), otherShop} {
+			for _, stranger := range []string{bearer(key, signing, "bob", nil), bearer(otherKey, otherSigning, "ann", jwt.MapClaims{"venues": "arena"}), otherShop} {
 				h.get(hold, stranger).fails(404, "unknown_hold")
 				h.post(hold+"/accept", `{"holder_id":"ann"}`, stranger).fails(404, "unknown_hold")
 			}
@@ -129,6 +131,20 @@ func TestOnlyItsBuyerAcceptsAHoldByReadingIt(t *testing.T) {
 			h.get(hold, admin).lacks("usher-queue-")
 			h.post(hold+"/accept", `{}`, buyer).is(200)
 			h.placeSoon(joined, buyer).field("session_started", true)
+		}
+	})
+}
+
+func TestARequestHoldsNothingOutsideTheScopeOfItsToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		const room = `{"max_active":10,"new_per_minute":6000,"scope":"series"}`
+		h.roomEvent("2030-06-01", `,"series":"tour"`, room)
+		id, event := h.roomEvent("2030-06-02", `,"series":"tour"`, room)
+		key, _, signing := h.key(`{"name":"web","role":"shop"}`)
+		for _, holder := range []string{"ann", "bob"} { // behind a gateway, only the second join is batched
+			buyer := bearer(key, signing, holder, jwt.MapClaims{"events": []string{id}})
+			h.placeSoon(h.post(event+"/queue", `{"request":{"quantity":1}}`, buyer), buyer).present("hold_id").field("event_id", id)
 		}
 	})
 }

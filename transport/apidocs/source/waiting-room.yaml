@@ -533,7 +533,7 @@ components:
           type: array
           maxItems: 16
           items: {$ref: '#/components/schemas/EventID'}
-          description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.'
+          description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events that the token or key is for.'
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}
         return_url: {type: string, format: uri, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
         request: {$ref: '#/components/schemas/QueueRequest'}
