@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -93,7 +94,7 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 		switch {
 		case r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{}:
 			return ErrUnknownChannel
-		case ev.SaleOf(channel, v.Now).Over:
+		case isSpent(v, channel):
 			channel = ""
 		}
 		return nil
@@ -101,11 +102,27 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	if err != nil || channel == "" {
 		return general, err
 	}
-	if r.Nights, err = e.channelNights(ctx, ref, channel, r); err != nil {
+	nights, err := e.channelNights(ctx, ref, channel, r)
+	if err != nil {
 		return nil, err
 	}
 	room, err := general.OpenChannel(ctx, ref.No, channel)
+	if errors.Is(err, ErrTooManyLines) && r.ChannelKey+r.Channel == "" { // the holder has not asked for it
+		return general, nil
+	}
+	r.Nights = nights
 	return &catalog.Room{Room: room, Night: general.Night}, err
+}
+
+// isSpent reports whether a channel's buyers are better off in the general line: its sale is over or, outside a presale, only the
+// general sale has free seats.
+func isSpent(v txn.View, channel string) bool {
+	ev := v.Inventory()
+	sale := ev.SaleOf(channel, v.Now)
+	if sale.Over || v.Settings.NextPresale([]string{channel}, v.Now) != "" {
+		return sale.Over
+	}
+	return ev.HasSeatsLeft() && !ev.SaleOf(channel, max(v.Now, ev.OnsaleAt(), sale.OpensAt)).Left
 }
 
 // channelNights returns those wanted events at which the holder has a channel. Its name alone proves nothing: at another event it may

@@ -83,18 +83,23 @@ func TestAPresaleHasItsOwnLine(t *testing.T) {
 	if own, other := must(h.e.DrawOf(inLine, night))(t), must(h.e.DrawOf(ctx, night))(t); own.Entrants != 2 || other.Done || own.Commitment == other.Commitment {
 		t.Errorf("the draws are %+v and %+v", own, other)
 	}
+	for i, want := range []error{nil, engine.ErrAdmissionForeign} {
+		wantIs(t, "verifying it for "+h.nights[i], errOf(h.e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: h.nights[i], Token: ann.AdmissionToken})), want)
+	}
 	must(h.accept(ann, "ann"))(t)
-	grown := must(h.e.ChangeHold(ctx, engine.HoldChange{HoldID: ann.HoldID, Best: &engine.BestRequest{Quantity: 1}, ChannelKey: "fans-key", AdmissionToken: ann.AdmissionToken}))(t)
-	if b := book(t, h.e, grown); b.Amount.Amount != 4500 {
+	grown := must(h.e.ChangeHold(ctx, engine.HoldChange{HoldID: ann.HoldID, Best: &engine.BestRequest{Quantity: 2, Apart: true}, ChannelKey: "fans-key", AdmissionToken: ann.AdmissionToken}))(t)
+	if b := book(t, h.e, grown); b.Amount.Amount != 6000 {
 		t.Errorf("ann has paid %v for %v", b.Amount, b.SeatIDs)
 	}
 
 	h.clock.Advance(10 * time.Minute)
 	h.want(cat, "night 0: 2 seats, 100 €")
 	wantPlace(t, place(t, h.e, general.Ticket), engine.QueueLobby, 0)
-	h.clock.Advance(20 * time.Minute)
-	if late := joinWith(t, h.e, engine.JoinRequest{EventID: night, HolderID: "dan", ChannelKey: "bank-key"}); late.Channel != "" {
-		t.Errorf("after its presale, dan waits in the line %q", late.Channel)
+	for _, key := range []string{"bank-key", "fans-key"} { // the one has ended by 18:40, and the other is sold out at 19:00
+		h.clock.Advance(20 * time.Minute)
+		if late := joinWith(t, h.e, engine.JoinRequest{EventID: night, HolderID: "dan", ChannelKey: key}); late.Channel != "" {
+			t.Errorf("after its presale, dan waits in the line %q", late.Channel)
+		}
 	}
 }
 

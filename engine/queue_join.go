@@ -211,6 +211,8 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 	switch {
 	case err != nil || q.Request == nil:
 		return out, err
+	case e.cfg.Admission != nil:
+		return out, errOwnAdmission
 	case codec != nil:
 		out.Request, err = codec.pack(nights, q.Request)
 	default:

@@ -54,6 +54,9 @@ var noHoldReasons = [...]NoHoldReason{
 	waitroom.MissSeats: NoHoldSeats, waitroom.MissPrice: NoHoldPrice, waitroom.MissLimit: NoHoldLimit, waitroom.MissNotOnSale: NoHoldNotOnSale,
 }
 
+// errOwnAdmission keeps a request from getting seats without Config.Admission, which the log cannot ask.
+var errOwnAdmission = input.Invalid("request", "is not supported, because this application decides about admissions itself")
+
 // RequestChange replaces the request of a queue ticket.
 type RequestChange struct {
 	Ticket  string
@@ -74,6 +77,9 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 	}
 	cmd := &waitroom.SetRequest{Pass: room.Pass(n)}
 	if c.Request != nil {
+		if e.cfg.Admission != nil {
+			return Place{}, errOwnAdmission
+		}
 		cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Nights, c.Request)
 		if err := cmp.Or(err, checkInvitedSeats(room, s.Ticket.Entrant, "", c.Request)); err != nil {
 			return Place{}, err

@@ -284,3 +284,44 @@ func TestUntouchedSeatsGoToTheNextInLine(t *testing.T) {
 	wantEntry(t, h.e, "the stalls cost too much", dan, engine.WaitWaiting)
 	wantEntry(t, h.e, "the stalls are her second choice", eve, engine.WaitOffered)
 }
+
+func TestTicketRulesApplyAtTheAdmission(t *testing.T) {
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
+		s.TicketTypes = map[string]map[string]engine.Money{"child": {"circle": euros(500)}}
+	})
+	family := func(holder string, quantity, children int) engine.Place {
+		return h.ask(holder, &engine.SeatRequest{Quantity: quantity, Categories: []string{"circle"}, Types: map[string]int{"child": children}})
+	}
+	ann, ben, cat := family("ann", 2, 2), family("ben", 3, 2), family("cat", 4, 3)
+	must(change(t, h.e, h.nights[0], func(s *engine.EventSpec) { s.TicketRules = map[string]pricing.TicketRule{"child": {PerNeeded: 2}} }))(t)
+	h.clock.Advance(time.Hour)
+	h.want(ann, "night 0: 2 seats, 40 €")
+	h.want(ben, "night 0: 3 seats, 30 €")
+	h.want(cat, "night 0: 4 seats, 80 €")
+}
+
+func TestABallotsWinnerChangesSeats(t *testing.T) {
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
+		s.OnsaleAt, s.WaitingRoom.FirstUseSeconds, s.WaitingRoom.MaxActive = nil, 86_400, 1
+	})
+	ann := h.admitted(h.ask("ann", seatsIn(1, "circle")))
+	buyer := engine.WithCaller(t.Context(), engine.BuyerCaller("ann"))
+	must(h.e.ChangeHold(buyer, engine.HoldChange{HoldID: ann.HoldID, SeatIDs: &[]string{"A-1"}, AdmissionToken: ann.AdmissionToken}))(t)
+	h.clock.Advance(10 * time.Second)
+	if ben := h.ask("ben", nil); ben.ETA.Low < 3600 {
+		t.Errorf("behind an admission of a day, ben is told to wait %+v seconds", ben.ETA)
+	}
+}
+
+type admitsNobody struct{}
+
+func (admitsNobody) Admitted(context.Context, string, string, string) error {
+	return engine.ErrAdmissionInvalid
+}
+
+func TestARequestIsNoWayPastAnApplicationsAdmission(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Admission: admitsNobody{}}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
+	wantInvalid(t, "a join", errOf(e.Join(t.Context(), engine.JoinRequest{EventID: ids[0], HolderID: "ann", Request: seatsIn(1)})), "request")
+	wantInvalid(t, "a change", errOf(e.SetRequest(t.Context(), engine.RequestChange{Ticket: join(t, e, ids[0], "ann").Ticket, Request: seatsIn(1)})), "request")
+}

@@ -4,8 +4,12 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -60,14 +64,13 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 	if err != nil {
 		return v, err
 	}
-	// A shop with its own inventory cannot keep a buyer to a channel's seats, so that line would be a way past the general one.
-	if room.Channel != "" && ref.Settings.NextPresale([]string{room.Channel}, e.replicas.Reader(ref.Group).Now()) == "" {
-		return v, fmt.Errorf("%w: it is from the line of a channel that has no presale now", ErrAdmissionForeign)
-	}
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return v, err
 	}
 	s, err := room.Read(ctx, ref.ID, r.HolderID, r.Token)
+	if err == nil && room.Channel != "" {
+		err = checkPresaleAdmission(ctx, ref, room, general.Night, s.Ticket)
+	}
 	if err != nil {
 		return v, err
 	}
@@ -87,4 +90,17 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 		Ticket: room.TicketID(s.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane), Channel: room.Channel,
 		SessionStarted: started, ExpiresAt: unixMilli(until), ServerTime: unixMilli(s.Now),
 	}, nil
+}
+
+// checkPresaleAdmission accepts an admission from a channel's line only during its presale at one of the ticket's nights. A shop with
+// its own inventory cannot keep a buyer to a channel's seats, so the line would otherwise be a way past the general one.
+func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.Room, night int, ticket uint32) error {
+	s, err := room.ReadTicket(ctx, ticket)
+	running := func(p inventory.Presale) bool {
+		return p.Channel == room.Channel && p.From <= s.Now && s.Now < ref.Settings.Onsale() && (p.Until == 0 || s.Now < p.Until)
+	}
+	if err == nil && (s.Ticket.Nights.Set()>>night&1 == 0 || !slices.ContainsFunc(ref.Settings.StoredPresales(), running)) {
+		return fmt.Errorf("%w: it is from the line of a channel, and not for a presale of %s that is running", ErrAdmissionForeign, ref.ID)
+	}
+	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/group"
 )
 
 // IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
@@ -17,6 +18,8 @@ func IsGuestToken(token string) bool { return guests.IsToken(token) }
 // IsGuest reports whether the caller is a buyer without an account at a shop.
 func (i *Identity) IsGuest() bool { return i != nil && i.Role == Buyer && guests.IsHolder(i.Holder) }
 
+var errPendingSubject = errors.New("the token's sub begins with " + group.PendingPrefix + ", which is reserved for waiting rooms")
+
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
 // applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token out of the guests' namespace.
@@ -24,6 +27,9 @@ func (r *ring) applyIssuer(i *Identity, booking string) error {
 	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
 		if guests.IsHolder(i.Holder) {
 			return errGuestSubject
+		}
+		if strings.HasPrefix(i.Holder, group.PendingPrefix) {
+			return errPendingSubject
 		}
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 // entrantOf returns the function that gives a holder's id in the rooms with a key. It also reverses PendingHolder.
 func entrantOf(key waitroom.EntrantKey) func(holder []byte) [16]byte {
 	return func(holder []byte) (id [16]byte) {
-		if digits, ok := bytes.CutPrefix(holder, []byte(pendingPrefix)); ok && len(digits) == 2*len(id) {
+		if digits, ok := bytes.CutPrefix(holder, []byte(PendingPrefix)); ok && len(digits) == 2*len(id) {
 			if _, err := hex.Decode(id[:], digits); err == nil {
 				return id
 			}

@@ -18,12 +18,12 @@ import (
 
 // This file turns the request of an admitted buyer into a hold, and gives that to its holder. See waitroom/offer.go.
 
-// pendingPrefix begins the holder of a pending offer. The entrant's id follows in hex.
-const pendingPrefix = "usher-queue-"
+// PendingPrefix begins the holder of a pending offer. The entrant's id follows in hex.
+const PendingPrefix = "usher-queue-"
 
 // PendingHolder returns the holder that an offer to an entrant has until it is accepted.
 func PendingHolder(entrant [16]byte) []byte {
-	return hex.AppendEncode([]byte(pendingPrefix), entrant[:])
+	return hex.AppendEncode([]byte(PendingPrefix), entrant[:])
 }
 
 // seller implements waitroom.Seller.
@@ -111,19 +111,29 @@ func setCriteria(q *boxoffice.QueueOffer, rules *inventory.OfferRules, t *waitro
 			q.Categories = append(q.Categories, category)
 		}
 	}
-	typed := uint8(0)
-	for _, wanted := range r.Types {
-		if wanted.Count == 0 {
+	q.Types, q.TypesLost = typesOf(rules, t)
+	return len(q.Categories) > 0 || r.Categories[0] == 0
+}
+
+// typesOf returns a request's ticket types. If the event no longer sells them, or not together, all are lost.
+func typesOf(rules *inventory.OfferRules, t *waitroom.Turn) (types []boxoffice.TicketType, lost bool) {
+	tickets := [1 + inventory.MaxOfferTypes]uint32{uint32(t.Request.Quantity)}
+	for _, wanted := range t.Request.Types {
+		count := uint32(wanted.Count)
+		if count == 0 {
 			break
 		}
 		i := slices.IndexFunc(rules.Types, func(name string) bool { return inventory.NameHash(name) == t.Names.Type(wanted.Type) })
-		if typed += wanted.Count; i < 0 || rules.List(t.Channel).Hidden>>i&1 != 0 || typed > r.Quantity {
-			q.Types, q.TypesLost = nil, true // the others may be sold only together with it
-			break
+		if i < 0 || rules.List(t.Channel).Hidden>>i&1 != 0 || count > tickets[0] {
+			return nil, true
 		}
-		q.Types = append(q.Types, boxoffice.TicketType{Name: rules.Types[i], Count: uint32(wanted.Count)})
+		tickets[0], tickets[1+i] = tickets[0]-count, tickets[1+i]+count
+		types = append(types, boxoffice.TicketType{Name: rules.Types[i], Count: count})
 	}
-	return len(q.Categories) > 0 || r.Categories[0] == 0
+	if !rules.Accompanied(&tickets) {
+		return nil, true
+	}
+	return types, false
 }
 
 func (s seller) EndOffer(now int64, o waitroom.Offer) {

@@ -138,6 +138,10 @@ func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result
 			out.Event = event
 			return
 		}
+		if t, _ := g.Rooms.Room(pass.Room).Ticket(pass.Ticket, now); t.Offer.Hold != 0 && t.Offer.Hold == c.Hold && t.Offer.Event == event {
+			c = new(*c)
+			c.Long = true // the organizer has chosen how long a ballot's hold lasts
+		}
 	}
 	if g.Office.Apply(now, c, out); isNew(out) {
 		if g.Rooms.NoteReplacement(event, c.Hold, out.Number); presented {

@@ -25,8 +25,16 @@ type OfferRules struct {
 	Paired      bool   // companion seats need an accessible one
 	// Categories has the present names first, by number, and then those that categories had before they were renamed.
 	Categories []NamedCategory
-	Types      []string    // ticket types, ascending
-	Lists      []OfferList // that of the general sale, then those of the channels that differ from it
+	Types      []string      // ticket types, ascending
+	Lists      []OfferList   // that of the general sale, then those of the channels that differ from it
+	Company    []TypeCompany // by index in Types; empty: no type has a rule
+}
+
+// TypeCompany says that tickets of a type are sold only together with others, as pricing.TicketRule does.
+type TypeCompany struct {
+	Ruled     bool   // false: the type needs no others
+	Needs     uint32 // bit 0: the base type counts; bit i+1: OfferRules.Types[i] does
+	PerNeeded uint32 // most tickets for each one that counts; 0: any number
 }
 
 // NamedCategory has the NameHash of a category, and its number as in seating.Best.
@@ -77,6 +85,28 @@ func ListOfferRules(f *fields.Fields, rules **OfferRules) {
 		fields.List(f, &l.Prices, max(MaxOfferPrices-prices, 0), (*fields.Fields).I64)
 		prices += len(l.Prices)
 	})
+	fields.List(f, &r.Company, MaxOfferTypes, func(f *fields.Fields, c *TypeCompany) {
+		f.Bool(&c.Ruled)
+		f.U32(&c.Needs)
+		f.U32(&c.PerNeeded)
+	})
+}
+
+// Accompanied reports whether some tickets keep to Company. They are counted by type, in the order of TypeCompany.Needs.
+func (r *OfferRules) Accompanied(tickets *[1 + MaxOfferTypes]uint32) bool {
+	for i, c := range r.Company {
+		if !c.Ruled || tickets[1+i] == 0 {
+			continue
+		}
+		company := uint64(0)
+		for other, n := range tickets {
+			company += uint64(n * (c.Needs >> other & 1))
+		}
+		if company == 0 || c.PerNeeded != 0 && uint64(tickets[1+i]) > company*uint64(c.PerNeeded) {
+			return false
+		}
+	}
+	return true
 }
 
 // Category returns the number of the category with a NameHash; 0: there is none.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Change is a feed item or a webhook payload. One of Booking, Event and Offer is set, to its current state. None is set
+// Change is a feed item or a webhook payload. One of Booking, Event, Offer and Admission is set, to its current state. None is set
 // for a notification type that this package does not know.
 type Change struct {
 	ID        string          `json:"id"`   // the same in the feed and in webhooks, and for every delivery of the change
@@ -14,9 +14,10 @@ type Change struct {
 	Timestamp time.Time       `json:"timestamp"`
 	Data      json.RawMessage `json:"data"` // as received
 
-	Booking *Booking       `json:"-"` // for the types "booking.…"
-	Event   *Event         `json:"-"` // for the types "event.…"
-	Offer   *WaitlistEntry `json:"-"` // for "waitlist.offered"
+	Booking   *Booking        `json:"-"` // for the types "booking.…"
+	Event     *Event          `json:"-"` // for the types "event.…"
+	Offer     *WaitlistEntry  `json:"-"` // for "waitlist.offered"
+	Admission *QueueAdmission `json:"-"` // for "queue.admitted"
 }
 
 func (c *Change) UnmarshalJSON(text []byte) error {
@@ -32,6 +33,8 @@ func (c *Change) UnmarshalJSON(text []byte) error {
 		return json.Unmarshal(c.Data, &c.Event)
 	case c.Type == "waitlist.offered":
 		return json.Unmarshal(c.Data, &c.Offer)
+	case c.Type == "queue.admitted":
+		return json.Unmarshal(c.Data, &c.Admission)
 	}
 	return nil
 }

@@ -33,6 +33,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -279,6 +281,9 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 			return err
 		}
 		create.Limits.Offers = m.offerRules(&set, x)
+		if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
+			create.Limits.Offers = nil // the first request stores them with a command of their own
+		}
 	}
 	activate := &directory.ActivateEvent{EventID: create.ID}
 	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again

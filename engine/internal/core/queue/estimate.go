@@ -31,11 +31,12 @@ type estimateInput struct {
 	PerMin   float64       // the room's pace: planned admissions a minute
 	Free     int           // free places in the shop
 	Turnover float64       // sessions a minute that end while the shop is full
+	InBursts bool          // the last minute says nothing about the next
 }
 
 // rate returns the admissions a second, and whether that rate was measured.
 func (f *estimateInput) rate() (perSecond float64, measured bool) {
-	if f.Measured >= minMeasured && f.Admitted > 0 {
+	if f.Measured >= minMeasured && f.Admitted > 0 && !f.InBursts {
 		return float64(f.Admitted) / f.Measured.Seconds(), true
 	}
 	return min(f.PerMin, f.Turnover) / 60, false
@@ -45,7 +46,7 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 	return estimateInput{
 		Waiting: int(info.Waiting), Possible: int(info.Possible), Admitted: int(info.AdmittedMinute), Near: int(info.Near), GaveUp: int(info.GaveUpNear),
 		Measured: time.Duration(info.WindowMS) * time.Millisecond, PerMin: float64(info.Pace), Turnover: turnover(&info.Config),
-		Free: max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
+		InBursts: isBallot(&info.Config), Free: max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
 	}
 }
 
@@ -101,9 +102,16 @@ func LongestWait(info *waitroom.RoomInfo) *Span {
 	return f.eta()
 }
 
+// isBallot reports whether admissions last so long that buyers come when it suits them.
+func isBallot(c *waitroom.Config) bool { return c.FirstUse >= time.Hour.Milliseconds() }
+
 // turnover returns how many sessions a minute end while the shop is full.
 func turnover(c *waitroom.Config) float64 {
-	return float64(c.MaxActive) * 60_000 / float64(max(c.Session, 1))
+	stay := max(c.Session, 1)
+	if isBallot(c) { // most of it is the wait for the buyer
+		stay += c.FirstUse / 2
+	}
+	return float64(c.MaxActive) * 60_000 / float64(stay)
 }
 
 // PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
 )
 
 // CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
@@ -82,6 +83,9 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	r.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
 	r.Types = r.Types[:min(len(r.Types), inventory.MaxOfferTypes)]
 	types, room := append([]string{""}, r.Types...), inventory.MaxOfferPrices
+	for i := 0; i < len(r.Types) && len(s.TicketRules) > 0; i++ {
+		r.Company = append(r.Company, s.companyOf(r.Types[i], types))
+	}
 	for _, channel := range append([]string{""}, channels...) {
 		l := inventory.OfferList{Channel: inventory.NameHash(channel)}
 		for i, name := range r.Types {
@@ -95,6 +99,18 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		r.Lists = append(r.Lists, l)
 	}
 	return r
+}
+
+// companyOf converts the ticket rule of one of some types.
+func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany {
+	rule, ruled := s.TicketRules[name]
+	c := inventory.TypeCompany{Ruled: ruled, PerNeeded: uint32(min(rule.PerNeeded, waitroom.MaxQuantity))}
+	for i, other := range types {
+		if _, hasRule := s.TicketRules[other]; slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !hasRule {
+			c.Needs |= 1 << i
+		}
+	}
+	return c
 }
 
 // highest returns inventory.OfferList.Prices. Nobody can afford a category without seats.
