@@ -12,6 +12,11 @@ import (
 	"github.com/oapi-codegen/nullable"
 )
 
+// Defines values for AdmissionItemType.
+const (
+	AdmissionItemTypeQueueAdmitted AdmissionItemType = "queue.admitted"
+)
+
 // Defines values for BlockRequestAction.
 const (
 	BlockRequestActionAllot   BlockRequestAction = "allot"
@@ -642,6 +647,14 @@ const (
 	ProblemTypeAboutBlank ProblemType = "about:blank"
 )
 
+// Defines values for QueueAdmissionNoHoldReason.
+const (
+	QueueAdmissionNoHoldReasonLimit        QueueAdmissionNoHoldReason = "limit"
+	QueueAdmissionNoHoldReasonNoSeats      QueueAdmissionNoHoldReason = "no_seats"
+	QueueAdmissionNoHoldReasonNotOnSale    QueueAdmissionNoHoldReason = "not_on_sale"
+	QueueAdmissionNoHoldReasonTooExpensive QueueAdmissionNoHoldReason = "too_expensive"
+)
+
 // Defines values for QuoteRequestOrphans.
 const (
 	QuoteRequestOrphansAllow  QuoteRequestOrphans = "allow"
@@ -979,6 +992,18 @@ type AddVouchersResult struct {
 	// WithoutDiscount With `dry_run`: how many of them still need a `percent` or an `amount`.
 	WithoutDiscount *int64 `json:"without_discount,omitempty"`
 }
+
+// AdmissionItem A notification that it is a holder's turn in a ballot, for readers that have opted in.
+type AdmissionItem struct {
+	// Data The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets.
+	Data      QueueAdmission    `json:"data"`
+	ID        string            `json:"id"`
+	Timestamp time.Time         `json:"timestamp"`
+	Type      AdmissionItemType `json:"type"`
+}
+
+// AdmissionItemType defines model for AdmissionItem.Type.
+type AdmissionItemType string
 
 // Answer defines model for Answer.
 type Answer struct {
@@ -1628,6 +1653,25 @@ type Channel struct {
 	Sections []string `json:"sections,omitzero"`
 }
 
+// ChannelAccess defines model for ChannelAccess.
+type ChannelAccess struct {
+	// Areas Its free places.
+	Areas   []ChannelAccessAreas `json:"areas,omitzero"`
+	Channel string               `json:"channel"`
+
+	// Presale Opens seats to a channel's buyers before `onsale_at`. With a waiting room, they have their own lobby and draw. An event can have 8 presales. A time without an offset is in the event's time zone.
+	Presale *Presale `json:"presale,omitempty"`
+
+	// SeatIDs All its seats, in any status. The seat map shows the free ones as blocked.
+	SeatIDs []string `json:"seat_ids"`
+}
+
+// ChannelAccessAreas defines model for ChannelAccess.Areas.
+type ChannelAccessAreas struct {
+	AreaID   string `json:"area_id"`
+	Quantity int64  `json:"quantity"`
+}
+
 // ChannelLine defines model for ChannelLine.
 type ChannelLine struct {
 	Channel string `json:"channel"`
@@ -1650,6 +1694,12 @@ type ChannelPrices struct {
 
 	// TicketTypes Keyed by ticket type, then by category.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
+}
+
+// ChannelRequest defines model for ChannelRequest.
+type ChannelRequest struct {
+	// ChannelKey Without it, the channels of the buyer's token count: the one with the earliest presale that has not ended, or else the first that the event has.
+	ChannelKey string `json:"channel_key,omitzero"`
 }
 
 // Chart Usher's native chart format. A chart has at least one seat or area, and at most 1,000,000 seats. The order of its sections,
@@ -2561,8 +2611,10 @@ type ErasedCounts struct {
 	Bookings     int `json:"bookings"`
 
 	// Holds Including holds that have ended or were booked, which are kept for a day.
-	Holds           int `json:"holds"`
-	Invitations     int `json:"invitations"`
+	Holds       int `json:"holds"`
+	Invitations int `json:"invitations"`
+
+	// WaitlistEntries Including queue tickets that had an address.
 	WaitlistEntries int `json:"waitlist_entries"`
 }
 
@@ -3044,7 +3096,7 @@ type FailedMail struct {
 	// At The last attempt.
 	At time.Time `json:"at"`
 
-	// BookingID Absent for an offer from the waiting list, and for news of an event that could not be read.
+	// BookingID Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read.
 	BookingID string `json:"booking_id,omitzero"`
 	EventID   string `json:"event_id"`
 
@@ -3930,7 +3982,7 @@ type ItemRequest struct {
 
 // JoinRequest defines model for JoinRequest.
 type JoinRequest struct {
-	// Channel Joins the line of the channel with this name. A buyer's token must name it, and an API key must be allowed to run sales. `""` joins the general line, whatever the token names.
+	// Channel Joins the line of the channel with this name. A buyer's token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.
 	Channel string `json:"channel,omitzero"`
 
 	// ChannelKey Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.
@@ -3948,7 +4000,7 @@ type JoinRequest struct {
 	// Language The language of that mail, such as `de` or `fr-CH`.
 	Language string `json:"language,omitzero"`
 
-	// Nights For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.
+	// Nights For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events that the token or key is for.
 	Nights []EventID `json:"nights,omitzero"`
 
 	// Request The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
@@ -4121,7 +4173,10 @@ type LinkToken struct {
 	EventID   string    `json:"event_id"`
 	ExpiresAt time.Time `json:"expires_at"`
 	HolderID  string    `json:"holder_id"`
-	Token     string    `json:"token"`
+
+	// Ticket The queue ticket. Only for a turn in a ballot.
+	Ticket string `json:"ticket,omitzero"`
+	Token  string `json:"token"`
 }
 
 // ListedChart defines model for ListedChart.
@@ -5204,13 +5259,40 @@ type ProgressStock struct {
 	Left int64 `json:"left"`
 }
 
+// QueueAdmission The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets.
+type QueueAdmission struct {
+	// Channel Only in the line of a channel.
+	Channel string `json:"channel,omitzero"`
+	Email   string `json:"email"`
+
+	// EventID The event of the hold, or else the first wanted one that had something left.
+	EventID EventID `json:"event_id"`
+
+	// ExpiresAt The latest time to begin the session or, once it has begun, its end.
+	ExpiresAt time.Time `json:"expires_at"`
+
+	// HoldID The hold that was made for the request. Read it with your key for its seats, price and status: that does not accept it.
+	HoldID   string `json:"hold_id,omitzero"`
+	HolderID string `json:"holder_id"`
+	Language string `json:"language,omitzero"`
+
+	// NoHoldReason Why nothing was held for the request.
+	NoHoldReason QueueAdmissionNoHoldReason `json:"no_hold_reason,omitzero"`
+
+	// TypesDropped Some ticket types were not available, so those tickets have the standard price.
+	TypesDropped bool `json:"types_dropped,omitzero"`
+}
+
+// QueueAdmissionNoHoldReason Why nothing was held for the request.
+type QueueAdmissionNoHoldReason string
+
 // QueueRequest The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
 type QueueRequest struct {
 	// Accessible How many of the seats must be accessible.
 	Accessible *int64 `json:"accessible,omitempty"`
 
-	// Adjacent If `false`, the seats do not have to be adjacent. By default they do. Responses have `apart` instead.
-	Adjacent bool `json:"adjacent,omitzero"`
+	// Adjacent If `false`, the seats do not have to be adjacent. Responses have `apart` instead.
+	Adjacent *bool `json:"adjacent,omitempty"`
 
 	// Apart The opposite of `adjacent`.
 	Apart bool `json:"apart,omitzero"`
@@ -8262,6 +8344,11 @@ func (c *Client) Blocks(ctx context.Context, eventID string, options ...Option) 
 // CancelEvent calls POST /v1/events/{event_id}/cancel: cancel an event.
 func (c *Client) CancelEvent(ctx context.Context, eventID string, body CancelEventRequest, options ...Option) (*Event, error) {
 	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/cancel", ids: []string{eventID}, body: body}, options)
+}
+
+// ChannelAccess calls POST /v1/events/{event_id}/channel: look up a buyer's channel.
+func (c *Client) ChannelAccess(ctx context.Context, eventID string, body ChannelRequest, options ...Option) (*ChannelAccess, error) {
+	return answer[ChannelAccess](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/channel", ids: []string{eventID}, body: body}, options)
 }
 
 // MoveToChart calls POST /v1/events/{event_id}/chart: move an event to another chart.

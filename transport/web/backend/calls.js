@@ -21,6 +21,7 @@ export class Backend extends Connection {
   async cancelEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/cancel`, o, { body }); }
   async seatList(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/seats`, o); }
   async block(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/seats`, o, { body, keyed: true }); }
+  async channelAccess(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/channel`, o, { body }); }
   async blocks(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/blocks`, o); }
   async vouchers(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/vouchers`, o); }
   async addVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/vouchers`, o, { body, keyed: true, fileType: 'text/csv' }); }
@@ -35,6 +36,7 @@ export class Backend extends Connection {
   async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true }); }
   async cancelPayment(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}/payment`, o); }
   async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true }); }
+  async acceptHold(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/accept`, o, { body, keyed: true }); }
   async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o); }
   async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true }); }
   async bookings(o) { return this.call('GET', '/v1/bookings', o); }
@@ -85,9 +87,12 @@ export class Backend extends Connection {
   async joinQueue(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue`, o, { body, keyed: true }); }
   async queue(ticket, o) { return this.call('GET', `/v1/queue/${segment('ticket', ticket)}`, o); }
   async leaveQueue(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}`, o, { keyed: true }); }
+  async setRequest(ticket, body, o) { return this.call('PUT', `/v1/queue/${segment('ticket', ticket)}/request`, o, { body, keyed: true }); }
+  async withdrawRequest(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}/request`, o, { keyed: true }); }
   async verifyAdmission(body, o) { return this.call('POST', '/v1/admissions', o, { body, keyed: true }); }
   async room(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room`, o); }
   async setRoom(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/room`, o, { body, keyed: true }); }
+  async roomDemand(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/demand`, o); }
   async onSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale`, o); }
   async saleSummary(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale/summary`, o); }
   async invite(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o, { body, keyed: true, fileType: 'text/csv' }); }

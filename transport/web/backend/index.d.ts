@@ -129,6 +129,8 @@ export class Backend extends Connection {
     seatList(event_id: string, o?: CallOptions & Omit<Query<"seatList">, "format">): Promise<SeatList>;
     /** Block seats: `POST /v1/events/{event_id}/seats` */
     block(event_id: string, body: BlockRequest, o?: WriteOptions): Promise<BlockResult>;
+    /** Look up a buyer's channel: `POST /v1/events/{event_id}/channel` */
+    channelAccess(event_id: string, body: ChannelRequest, o?: CallOptions): Promise<ChannelAccess>;
     /** List blocked seats: `GET /v1/events/{event_id}/blocks` */
     blocks(event_id: string, o?: CallOptions): Promise<BlockList>;
     /** List the vouchers: `GET /v1/events/{event_id}/vouchers` */
@@ -157,6 +159,8 @@ export class Backend extends Connection {
     cancelPayment(hold_id: string, o?: CallOptions): Promise<void>;
     /** Extend a hold: `POST /v1/reservations/{hold_id}/extend` */
     extend(hold_id: string, body: ExtendRequest, o?: WriteOptions): Promise<Hold>;
+    /** Accept a hold: `POST /v1/reservations/{hold_id}/accept` */
+    acceptHold(hold_id: string, body: AcceptRequest, o?: WriteOptions): Promise<Hold>;
     /** Check a fencing token: `GET /v1/reservations/{hold_id}/fence` */
     fence(hold_id: string, o: CallOptions & Query<"fence">): Promise<Fence>;
     /** Pay for a hold: `POST /v1/bookings` */
@@ -257,12 +261,18 @@ export class Backend extends Connection {
     queue(ticket: string, o?: CallOptions & Query<"queue">): Promise<Place>;
     /** Leave the queue: `DELETE /v1/queue/{ticket}` */
     leaveQueue(ticket: string, o?: WriteOptions): Promise<void>;
+    /** Set a request: `PUT /v1/queue/{ticket}/request` */
+    setRequest(ticket: string, body: QueueRequest, o?: WriteOptions): Promise<Place>;
+    /** Withdraw a request: `DELETE /v1/queue/{ticket}/request` */
+    withdrawRequest(ticket: string, o?: WriteOptions): Promise<Place>;
     /** Verify an admission: `POST /v1/admissions` */
     verifyAdmission(body: VerifyRequest, o?: WriteOptions): Promise<VerifiedAdmission>;
     /** Read the statistics: `GET /v1/events/{event_id}/room` */
     room(event_id: string, o?: CallOptions & Query<"room">): Promise<Room>;
     /** Change the settings: `PATCH /v1/events/{event_id}/room` */
-    setRoom(event_id: string, body: RoomChange, o?: WriteOptions): Promise<Room>;
+    setRoom(event_id: string, body: RoomChange, o?: WriteOptions & Query<"setRoom">): Promise<Room>;
+    /** Read the requested tickets: `GET /v1/events/{event_id}/room/demand` */
+    roomDemand(event_id: string, o?: CallOptions & Query<"roomDemand">): Promise<RoomDemand>;
     /** Read the live figures of a sale: `GET /v1/events/{event_id}/onsale` */
     onSale(event_id: string, o?: CallOptions & Query<"onSale">): Promise<OnSale>;
     /** Read the revenue, demand and history of a sale: `GET /v1/events/{event_id}/onsale/summary` */
@@ -274,13 +284,13 @@ export class Backend extends Connection {
     /** Withdraw an invitation: `DELETE /v1/events/{event_id}/room/invitations/{code}` */
     withdrawInvitation(event_id: string, code: string, o?: WriteOptions): Promise<void>;
     /** Read the progress of the line: `GET /v1/events/{event_id}/room/progress` */
-    progress(event_id: string, o?: CallOptions): Promise<Progress>;
+    progress(event_id: string, o?: CallOptions & Query<"progress">): Promise<Progress>;
     /** Read the draw: `GET /v1/events/{event_id}/room/draw` */
     draw(event_id: string, o?: CallOptions & Query<"draw">): Promise<Draw>;
     /** Read a chunk of the draw: `GET /v1/events/{event_id}/room/draw/{draw_id}/{chunk}` */
     drawChunk(event_id: string, draw_id: string, chunk: string, o?: CallOptions): Promise<Response>;
     /** List the entrants of the draw: `GET /v1/events/{event_id}/room/entrants` */
-    entrants(event_id: string, o?: CallOptions): Promise<Response>;
+    entrants(event_id: string, o?: CallOptions & Query<"entrants">): Promise<Response>;
     /** Follow the feed: `GET /v1/feed` */
     feed(o?: CallOptions & Query<"feed">): Promise<FeedPage>;
     /** Get a guest's token: `POST /v1/guests` */
@@ -403,6 +413,8 @@ export class Backend extends Connection {
     adminDropMessages(body: FailedMessageChoice, o?: CallOptions): Promise<MessageCount>;
 }
 
+export type AcceptRequest = Api["AcceptRequest"];
+export type AdmissionItem = Api["AdmissionItem"];
 export type Answer = Api["Answer"];
 export type Area = Api["Area"];
 export type AreaMove = Api["AreaMove"];
@@ -430,7 +442,10 @@ export type CancellationPreview = Api["CancellationPreview"];
 export type Certificate = Api["Certificate"];
 export type ChangePreview = Api["ChangePreview"];
 export type Channel = Api["Channel"];
+export type ChannelAccess = Api["ChannelAccess"];
+export type ChannelLine = Api["ChannelLine"];
 export type ChannelPrices = Api["ChannelPrices"];
+export type ChannelRequest = Api["ChannelRequest"];
 export type Chart = Api["Chart"];
 export type ChartArea = Api["ChartArea"];
 export type ChartCategory = Api["ChartCategory"];
@@ -564,13 +579,18 @@ export type PaymentRequest = Api["PaymentRequest"];
 export type PayoutRequest = Api["PayoutRequest"];
 export type Place = Api["Place"];
 export type Point = Api["Point"];
+export type Presale = Api["Presale"];
 export type Price = Api["Price"];
 export type Prices = Api["Prices"];
 export type Problem = Api["Problem"];
 export type Progress = Api["Progress"];
+export type ProgressCategory = Api["ProgressCategory"];
 export type ProgressLane = Api["ProgressLane"];
 export type ProgressNight = Api["ProgressNight"];
 export type ProgressPace = Api["ProgressPace"];
+export type ProgressStock = Api["ProgressStock"];
+export type QueueAdmission = Api["QueueAdmission"];
+export type QueueRequest = Api["QueueRequest"];
 export type QuotaChange = Api["QuotaChange"];
 export type QuotaUse = Api["QuotaUse"];
 export type Quote = Api["Quote"];
@@ -580,11 +600,13 @@ export type Report = Api["Report"];
 export type ReportInCurrency = Api["ReportInCurrency"];
 export type ReportItem = Api["ReportItem"];
 export type ReportTotal = Api["ReportTotal"];
+export type RequestCount = Api["RequestCount"];
 export type Resale = Api["Resale"];
 export type ResaleItem = Api["ResaleItem"];
 export type ReservedType = Api["ReservedType"];
 export type Room = Api["Room"];
 export type RoomChange = Api["RoomChange"];
+export type RoomDemand = Api["RoomDemand"];
 export type Routing = Api["Routing"];
 export type SaleCheck = Api["SaleCheck"];
 export type SaleDemand = Api["SaleDemand"];

@@ -193,6 +193,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events/{event_id}/channel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["channelAccess"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/events/{event_id}/blocks": {
         parameters: {
             query?: never;
@@ -347,6 +363,22 @@ export interface paths {
         get?: never;
         put?: never;
         post: operations["extend"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/reservations/{hold_id}/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["acceptHold"];
         delete?: never;
         options?: never;
         head?: never;
@@ -993,6 +1025,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/queue/{ticket}/request": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put: operations["setRequest"];
+        post?: never;
+        delete: operations["withdrawRequest"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/admissions": {
         parameters: {
             query?: never;
@@ -1023,6 +1071,22 @@ export interface paths {
         options?: never;
         head?: never;
         patch: operations["setRoom"];
+        trace?: never;
+    };
+    "/v1/events/{event_id}/room/demand": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["roomDemand"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/events/{event_id}/onsale": {
@@ -2943,6 +3007,11 @@ export interface components {
              */
             keep_after_decline?: boolean;
             /**
+             * Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.
+             * @default false
+             */
+            pair_companions?: boolean;
+            /**
              * Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
              */
             cancel_on_dispute?: "open" | "lost";
@@ -3048,6 +3117,7 @@ export interface components {
                 terms_url?: string | null;
             } | null;
             keep_after_decline?: boolean | null;
+            pair_companions?: boolean | null;
             cancel_on_dispute?: ("open" | "lost") | null;
             guest_checkout?: boolean | null;
             confirm_email?: boolean | null;
@@ -3205,8 +3275,9 @@ export interface components {
             per_needed?: number;
         };
         /**
-         * Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
-         * `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+         * Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids`,
+         * `sections` or a presale with `all_seats`.
+         * In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
          * seats. Blocked seats lists them.
          */
         Channel: {
@@ -3216,6 +3287,32 @@ export interface components {
             seat_ids?: string[];
             /** Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there. */
             sections?: string[];
+            /** In an update, its fields are merged, and `null` removes it. */
+            presale?: components["schemas"]["Presale"] | null;
+        };
+        ChannelRequest: {
+            /** Without it, the channels of the buyer's token count: the one with the earliest presale that has not ended, or else the first that the event has. */
+            channel_key?: string;
+        };
+        ChannelAccess: {
+            channel: string;
+            presale?: components["schemas"]["Presale"];
+            /** All its seats, in any status. The seat map shows the free ones as blocked. */
+            seat_ids: string[];
+            /** Its free places. */
+            areas?: {
+                area_id: string;
+                quantity: number;
+            }[];
+        };
+        /** Opens seats to a channel's buyers before `onsale_at`. With a waiting room, they have their own lobby and draw. An event can have 8 presales. A time without an offset is in the event's time zone. */
+        Presale: {
+            /** The start. The channel's key opens nothing before it. Required for a new presale. */
+            from?: string;
+            /** The end. Defaults to `onsale_at`, from which the key opens the channel's seats again. */
+            until?: string | null;
+            /** The presale also has the seats of the general sale. */
+            all_seats?: boolean;
         };
         /** Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`. */
         Limits: {
@@ -3246,7 +3343,7 @@ export interface components {
              */
             session_seconds?: number;
             /**
-             * How long an admitted buyer has to start the session.
+             * How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.
              * @default 120
              */
             first_use_seconds?: number;
@@ -3294,6 +3391,12 @@ export interface components {
             onsale_at?: string;
             /** Absent if the sale has no end. */
             offsale_at?: string;
+            /** When the first presale begins. Absent if none begins before `onsale_at`. */
+            presale_at?: string;
+            /** Keyed by channel. Only for keys, and for buyers whose token names the channel. */
+            presales?: {
+                [key: string]: components["schemas"]["Presale"];
+            };
             hold_seconds: number;
             /** Keyed by category. */
             prices?: {
@@ -3333,6 +3436,7 @@ export interface components {
             /** True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`. */
             has_vouchers?: boolean;
             keep_after_decline?: boolean;
+            pair_companions?: boolean;
             cancel_on_dispute?: "open" | "lost";
             guest_checkout?: boolean;
             confirm_email?: boolean;
@@ -3775,6 +3879,10 @@ export interface components {
             /** The hold's fencing token. Required only for leases. */
             fencing_token?: number;
         };
+        AcceptRequest: {
+            /** The holder who has joined the queue. Optional only if a token or header identifies the holder. */
+            holder_id?: string;
+        };
         ExtendRequest: {
             /** Values above 3,600 require permission to run sales. */
             ttl_seconds: number;
@@ -3869,6 +3977,8 @@ export interface components {
         };
         BookRequest: {
             hold_id: string;
+            /** Books the hold only if it is this holder's. A hold from the waiting room is accepted first, and stays accepted if the booking fails. */
+            holder_id?: string;
             /** The hold's fencing token (the first event's, for a multi-event hold). Required only for leases. */
             fencing_token?: number;
             fencing_tokens?: components["schemas"]["FencingTokens"];
@@ -4826,6 +4936,12 @@ export interface components {
              * @default true
              */
             adjacent?: boolean;
+            /** The opposite of `adjacent`, so that the `request` of a place in the waiting room can be sent as it is. */
+            apart?: boolean;
+            /** Instead of `category`: the acceptable categories, in order of preference. */
+            categories?: string[];
+            /** Rules out the categories in which a ticket may cost more, with its fees. It is compared once, when the party joins. */
+            max_price?: components["schemas"]["Money"];
             /** How many of the seats must be accessible. */
             accessible?: number;
             /** How many of the seats must be companion seats. */
@@ -4855,6 +4971,12 @@ export interface components {
             holder_id: string;
             quantity: number;
             category?: string;
+            /** Only for a party with several categories or a maximum price. `category` is then the first one. */
+            choices?: {
+                /** The acceptable categories that were within `max_price`. */
+                categories?: string[];
+                max_price?: components["schemas"]["Money"];
+            };
             /** The seats do not have to be adjacent. */
             apart?: boolean;
             accessible?: number;
@@ -4911,12 +5033,61 @@ export interface components {
             holder_id?: string;
             /** One of the room's tiers. The tier in a buyer's token is applied automatically. */
             tier?: string;
-            /** For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events. */
+            /** For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events that the token or key is for. */
             nights?: components["schemas"]["EventID"][];
             /** The buyer's invitation code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored. */
             invitation?: string;
             /** Where to redirect the buyer on admission. It must match the event's `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`. */
             return_url?: string;
+            request?: components["schemas"]["QueueRequest"];
+            /** Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims. */
+            channel_key?: string;
+            /** Joins the line of the channel with this name. A buyer's token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names. */
+            channel?: string;
+            /** Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. */
+            email?: string;
+            /** The language of that mail, such as `de` or `fr-CH`. */
+            language?: string;
+        };
+        /** The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price. */
+        QueueRequest: {
+            /** The number of seats or places. The party gets all of them or none. */
+            quantity: number;
+            /**
+             * If `false`, the seats do not have to be adjacent. Responses have `apart` instead.
+             * @default true
+             */
+            adjacent?: boolean;
+            /** The opposite of `adjacent`. */
+            apart?: boolean;
+            /** How many of the seats must be accessible. */
+            accessible?: number;
+            /** How many of the seats must be companion seats. */
+            companion?: number;
+            /** The acceptable categories, in order of preference. Defaults to any. */
+            categories?: string[];
+            /** How many of the party are of each ticket type, for at most three types. */
+            ticket_types?: components["schemas"]["TicketCounts"];
+            /** Rules out the categories in which a ticket may cost more at the admission, with its fees. An amount above 262,142 is rounded down, and keeps at least five digits. */
+            max_price?: components["schemas"]["Money"];
+        };
+        RoomDemand: {
+            /** In the lobby and in line, with or without a request. */
+            people: number;
+            requests: number;
+            /** The sum of the requests' quantities. */
+            tickets: number;
+            /** Ordered by event, category and quantity. */
+            items: components["schemas"]["RequestCount"][];
+        };
+        RequestCount: {
+            /** The preferred night. Absent for buyers who take any. */
+            event_id?: components["schemas"]["EventID"];
+            /** The preferred category. Absent for buyers who take any. */
+            category?: string;
+            /** The size of the party. */
+            quantity: number;
+            requests: number;
         };
         /**
          * | `state` | the buyer | next |
@@ -4930,7 +5101,7 @@ export interface components {
         Place: {
             /** The queue ticket, which the buyer must keep secret. */
             ticket: string;
-            /** The event to buy for: the first preferred event that has seats left. */
+            /** The event to buy for: that of `hold_id`, or else the first preferred event that has seats left. */
             event_id: components["schemas"]["EventID"];
             /** For a series waiting room: all the events that the buyer wants. */
             events?: components["schemas"]["EventID"][];
@@ -4941,6 +5112,21 @@ export interface components {
             reason?: "booked" | "left" | "not_used" | "timed_out";
             /** The buyer's lane. Absent for the general lane. */
             tier?: string;
+            /** The channel in whose line the buyer waits. Absent in the general line. */
+            channel?: string;
+            /** With `channel`: pass it as `line` to read this line's progress and draw. Anyone who has it can see the channel's prices. */
+            line_id?: string;
+            request?: components["schemas"]["QueueRequest"];
+            /** While `admitted`: the hold that was made for the request, which must be accepted. It follows a change of the hold, and stays if the hold ends. */
+            hold_id?: string;
+            /**
+             * While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+             */
+            no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale";
+            /** Some requested ticket types were not available, so those tickets have the standard price. */
+            types_dropped?: boolean;
+            /** The buyer has joined with an `email`. */
+            has_email?: boolean;
             /** The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`. */
             position?: number;
             /** The number of people ahead: `position` minus 1. */
@@ -4956,7 +5142,7 @@ export interface components {
             entrant: string;
             /** The initial position within the tier, by draw or by arrival. It does not change when others leave. */
             drawn_place?: number;
-            /** The event's `onsale_at`, if it has one. */
+            /** When the line opens: at the event's `onsale_at`, or at the start of the channel's presale. */
             opens_at?: string;
             /**
              * The waiting room's phase: before the opening, during the draw, or after it.
@@ -5010,6 +5196,8 @@ export interface components {
             /** As in the place. */
             entrant: string;
             tier?: string;
+            /** The channel whose presale has admitted the buyer. Outside its presale, an admission from a channel's line gets `admission_foreign`. */
+            channel?: string;
             session_started: boolean;
             /** When the session ends, or the deadline for starting it. */
             expires_at: string;
@@ -5017,7 +5205,7 @@ export interface components {
         };
         /** `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`. */
         Room: {
-            /** `event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first. */
+            /** `event/` or `series/`, followed by the name. A series has a number after that if another organizer has used its name first. The id of a channel's line begins with `channel/`. */
             room_id: string;
             /** The events that share the waiting room. */
             events: components["schemas"]["EventID"][];
@@ -5073,6 +5261,21 @@ export interface components {
             /** Increases with every change to the waiting room. */
             version: number;
             server_time: string;
+            /** Only with `line`: the channel of that line. */
+            channel?: string;
+            line_id?: string;
+            /** Only without `line`: the lines of channels. The other fields do not count their people. */
+            lines?: components["schemas"]["ChannelLine"][];
+        };
+        ChannelLine: {
+            channel: string;
+            /** The value for the `line` parameter. */
+            line_id: string;
+            opens_at?: string;
+            /** In the lobby and in line. */
+            waiting: number;
+            /** Admitted, or in their sessions. */
+            inside: number;
         };
         RoomChange: {
             /** This field and the next are the same as in the event. */
@@ -5276,6 +5479,10 @@ export interface components {
             nights: components["schemas"]["ProgressNight"][];
             /** The general lane, then the tiers by name. */
             lanes: components["schemas"]["ProgressLane"][];
+            /** Absent for the general line. */
+            line_id?: string;
+            /** Pairs of numbers, ascending: a position, and the tickets that are requested up to and including it, for any night. Absent until the draw is complete, and while nobody has a request. */
+            requested?: number[];
         };
         /** How fast the line moves. */
         ProgressPace: {
@@ -5294,10 +5501,31 @@ export interface components {
         };
         ProgressNight: {
             event_id: components["schemas"]["EventID"];
-            /** Nothing is free on public sale at the moment. */
+            /** Nothing is free for this line at the moment. */
             nothing_left?: boolean;
             /** The sale has ended. */
             sale_over?: boolean;
+            stock?: components["schemas"]["ProgressStock"];
+        };
+        /** What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release. */
+        ProgressStock: {
+            /** Free seats and places. Held ones may come back. */
+            left: number;
+            /** Absent if nothing has a price. */
+            currency?: string;
+            categories: components["schemas"]["ProgressCategory"][];
+        };
+        ProgressCategory: {
+            name: string;
+            left: number;
+            /** The lowest price of an order of one ticket with all fees, in minor units. */
+            price: number;
+            /** The highest, if it differs. */
+            max_price?: number;
+            /** A tax is added to these prices. */
+            plus_tax?: boolean;
+            /** The preselected ticket type that has these prices. Absent for the standard price. */
+            ticket_type?: string;
         };
         ProgressLane: {
             /** Absent for the general lane. */
@@ -5334,7 +5562,7 @@ export interface components {
             at?: string;
         };
         FeedPage: {
-            items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"])[];
+            items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"] | components["schemas"]["AdmissionItem"])[];
             /** The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque. */
             next: string;
             /** Present if changes are held back because a group has halted. None is lost: they follow `next` once the group has resumed. */
@@ -5370,6 +5598,33 @@ export interface components {
             /** The current state of the party's entry. */
             data: components["schemas"]["WaitlistEntry"];
         };
+        /** A notification that it is a holder's turn in a ballot, for readers that have opted in. */
+        AdmissionItem: {
+            id: string;
+            type: "queue.admitted";
+            timestamp: string;
+            data: components["schemas"]["QueueAdmission"];
+        };
+        /** The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets. */
+        QueueAdmission: {
+            /** The event of the hold, or else the first wanted one that had something left. */
+            event_id: components["schemas"]["EventID"];
+            holder_id: string;
+            email: string;
+            language?: string;
+            /** Only in the line of a channel. */
+            channel?: string;
+            /** The hold that was made for the request. Read it with your key for its seats, price and status: that does not accept it. */
+            hold_id?: string;
+            /**
+             * Why nothing was held for the request.
+             */
+            no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale";
+            /** Some ticket types were not available, so those tickets have the standard price. */
+            types_dropped?: boolean;
+            /** The latest time to begin the session or, once it has begun, its end. */
+            expires_at: string;
+        };
         /** A notification that an event was deleted, for readers that have opted in. */
         DeletionItem: {
             id: string;
@@ -5386,11 +5641,11 @@ export interface components {
             /**
              * The type of the latest change.
              */
-            type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered";
+            type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered" | "queue.admitted";
             /** When it changed. */
             timestamp: string;
-            /** The current state of the booking or, for a notification, of the event or waiting list entry. */
-            data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"] | components["schemas"]["DeletedEvent"];
+            /** The current state of the booking or, for a notification, of the event, waiting list entry or admission. */
+            data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"] | components["schemas"]["DeletedEvent"] | components["schemas"]["QueueAdmission"];
         };
         NoticeResult: {
             /** The payment belongs to this server. */
@@ -5442,6 +5697,8 @@ export interface components {
             booking_id?: string;
             /** Only for an offer. */
             entry_id?: string;
+            /** The queue ticket. Only for a turn in a ballot. */
+            ticket?: string;
         };
         GuestSecretRotation: {
             /**
@@ -5488,7 +5745,7 @@ export interface components {
         };
         FailedMail: {
             event_id: string;
-            /** Absent for an offer from the waiting list, and for news of an event that could not be read. */
+            /** Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read. */
             booking_id?: string;
             status: "deferred" | "rejected";
             /** The SMTP reply code. Absent if there was no reply. */
@@ -5902,6 +6159,7 @@ export interface components {
             bookings: number;
             /** Including holds that have ended or were booked, which are kept for a day. */
             holds: number;
+            /** Including queue tickets that had an address. */
             waitlist_entries: number;
             invitations: number;
             audit_entries: number;
@@ -6373,6 +6631,8 @@ export interface components {
         EntryID: string;
         /** The event, or any event in a series that shares the waiting room. */
         RoomEventID: components["schemas"]["EventID"];
+        /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+        Line: string;
         QueueTicket: string;
         /** Any value. Required only on the operations listener. */
         OperatorThere: string;
@@ -6779,6 +7039,21 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    channelAccess: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+                "Usher-Check"?: components["parameters"]["CheckAnswer"];
+            };
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     blocks: {
         parameters: {
             query?: never;
@@ -7028,6 +7303,21 @@ export interface operations {
         responses: never;
     };
     extend: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                hold_id: components["parameters"]["HoldID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    acceptHold: {
         parameters: {
             query?: never;
             header?: {
@@ -8000,6 +8290,38 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    setRequest: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+                /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+                "Usher-Check"?: components["parameters"]["CheckAnswer"];
+            };
+            path: {
+                ticket: components["parameters"]["QueueTicket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    withdrawRequest: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                ticket: components["parameters"]["QueueTicket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     verifyAdmission: {
         parameters: {
             query?: never;
@@ -8016,6 +8338,8 @@ export interface operations {
     room: {
         parameters: {
             query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
                 /** The consistency level of the read. */
                 consistency?: components["parameters"]["Consistency"];
             };
@@ -8031,11 +8355,32 @@ export interface operations {
     };
     setRoom: {
         parameters: {
-            query?: never;
+            query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
+            };
             header?: {
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
+            path: {
+                /** The event, or any event in a series that shares the waiting room. */
+                event_id: components["parameters"]["RoomEventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    roomDemand: {
+        parameters: {
+            query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
             path: {
                 /** The event, or any event in a series that shares the waiting room. */
                 event_id: components["parameters"]["RoomEventID"];
@@ -8142,7 +8487,10 @@ export interface operations {
     };
     progress: {
         parameters: {
-            query?: never;
+            query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
+            };
             header?: {
                 /** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
                 "If-None-Match"?: components["parameters"]["IfNoneMatch"];
@@ -8159,6 +8507,8 @@ export interface operations {
     draw: {
         parameters: {
             query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
                 /** The consistency level of the read. */
                 consistency?: components["parameters"]["Consistency"];
             };
@@ -8191,7 +8541,10 @@ export interface operations {
     };
     entrants: {
         parameters: {
-            query?: never;
+            query?: {
+                /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
+                line?: components["parameters"]["Line"];
+            };
             header?: never;
             path: {
                 /** The event, or any event in a series that shares the waiting room. */
