@@ -19,9 +19,9 @@ import (
 
 const (
 	maxJoinMany = 1 << 20
-	// manyInFlight is how many commands of one call are pending at once: one is being hashed while others
-	// are written to disk and applied.
-	manyInFlight = 4
+	// manyInFlight is how many joins of one call are pending at once: one command is being hashed while
+	// others are written to disk and applied.
+	manyInFlight = 4 * waitroom.MaxJoin
 )
 
 // Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
@@ -59,7 +59,7 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 		}
 	}
 	var wg sync.WaitGroup
-	for range min(manyInFlight, m.commands()) {
+	for range m.commandsFor(min(manyInFlight, len(rs))) {
 		wg.Go(func() { m.work(ctx) })
 	}
 	wg.Wait()
@@ -122,7 +122,7 @@ func (m *manyJoins) check() error {
 	return nil
 }
 
-func (m *manyJoins) commands() int { return (len(m.rs) + m.perCommand - 1) / m.perCommand }
+func (m *manyJoins) commandsFor(joins int) int { return (joins + m.perCommand - 1) / m.perCommand }
 
 // work sends commands until none are left or one has failed.
 func (m *manyJoins) work(ctx context.Context) {
@@ -234,7 +234,7 @@ func (m *manyJoins) fail(err error) {
 func (m *manyJoins) result(ctx context.Context) error {
 	err := m.err
 	if err == nil {
-		if int(m.sent.Load()) == m.commands() {
+		if int(m.sent.Load()) == m.commandsFor(len(m.rs)) {
 			return nil
 		}
 		err = ctx.Err()
