@@ -263,7 +263,7 @@ func TestPageNamesVersions(t *testing.T) {
 
 // Every module that a file imports must exist. Otherwise a typing error would be noticed only in a browser.
 func TestImportsResolve(t *testing.T) {
-	imports := regexp.MustCompile(`(?:from|import)\s*\(?['"](\.[^'"]+)['"]`)
+	imports := regexp.MustCompile(`(?:from|import)\s*\(?['"](\.[^'"?]+)['"?]`)
 	links := regexp.MustCompile(`(?:src|href)="(/[^"?]*)`)
 	served := pageFiles()
 	for url, f := range served {

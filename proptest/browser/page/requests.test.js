@@ -28,7 +28,7 @@ const block = (night, rows) => night.call('POST', '/seats', { action: 'block', s
 async function stoppedLine(settings = {}) {
   const night = await sale({ ...settings, waiting_room: { ...OPEN_ROOM, max_active: 1, first_use_seconds: 300, ...settings.waiting_room } });
   const first = await night.call('POST', '/queue', { holder_id: 'first' });
-  return { night, admit: () => venue.call('DELETE', `/v1/queue/${first.ticket}`) };
+  return { night, first, admit: () => venue.call('DELETE', `/v1/queue/${first.ticket}`) };
 }
 
 /** @param {import('../harness/index.js').Scope} t @param {Night} night */
@@ -86,17 +86,22 @@ test('a buyer asks, hears the bad news, and finds their second choice held', asy
 });
 
 test('a request that nothing fits goes to the waiting list with one tap, before or after the turn', async (t) => {
-  const { night, admit } = await stoppedLine();
+  const { night, first, admit } = await stoppedLine();
   await block(night, 'A');
   const [ada, bob] = [await arrive(t, night), await arrive(t, night)];
   for (const buyer of [ada, bob]) await request(buyer, 'join', 'request-open', 'request-category-0');
+  const { admission_token } = await venue.call('GET', `/v1/queue/${first.ticket}`);
+  const rest = await venue.call('POST', '/v1/reservations', { event_id: night.id, holder_id: 'first', seat_ids: seatsIn('BCDE') }, { 'Admission-Token': admission_token });
+  await bob.reads('#polite', /There is nothing left at the moment/);
+  assert.equal(await bob.page.locator('.stock tr:not(.gone)').count(), 0);
+  await bob.fits('sold-out');
   await bob.press('request-list');
   await bob.reads('#queue .notice.good', /waiting list too/);
-  await bob.fits('request-listed');
   await bob.press('request-withdraw');
   await bob.counts('.card.request', 0);
   await bob.queueIs('waiting');
 
+  await venue.call('DELETE', `/v1/reservations/${rest.hold_id}`);
   await admit();
   await ada.sees(ada.page.locator('.miss'), /No free seats fitted your request/);
   await ada.mapIsReady();

@@ -15,7 +15,9 @@ export class StockView {
   /** The stock of the nights that the buyer waits for. */
   get nights() {
     const { stock, place } = this.queue;
-    return stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
+    const nights = stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
+    // The place says that nothing is left some seconds before the stock does.
+    return place?.nothing_left ? nights.map((night) => ({ ...night, categories: night.categories.map((c) => ({ ...c, left: 0 })) })) : nights;
   }
 
   /** Returns each category's sum and range of prices over those nights; none if the stock is unknown. */

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -96,12 +97,13 @@ func (l *demoLine) join(ctx context.Context) error {
 	return nil
 }
 
-// drawRequest returns a request with a first and a second choice of category.
+// drawRequest returns a request for the categories of two random seats.
 func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 	r := &engine.SeatRequest{Quantity: int(habits.Parties[rand.IntN(len(habits.Parties))])}
-	categories := m.Chart.Chart().Categories
-	for _, i := range rand.Perm(len(categories))[:min(2, len(categories))] {
-		r.Categories = append(r.Categories, categories[i].Name)
+	for range 2 {
+		if name := m.Chart.Category(uint32(rand.IntN(m.Seats))); name != "" && !slices.Contains(r.Categories, name) {
+			r.Categories = append(r.Categories, name)
+		}
 	}
 	return r
 }
