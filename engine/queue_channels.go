@@ -91,11 +91,8 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 		if channel = cmp.Or(r.Channel, v.Settings.NextPresale(r.Channels, v.Now)); r.ChannelKey != "" {
 			channel = ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))
 		}
-		switch {
-		case r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{}:
+		if r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{} {
 			return ErrUnknownChannel
-		case isSpent(v, channel):
-			channel = ""
 		}
 		return nil
 	})
@@ -105,6 +102,13 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	nights, err := e.channelNights(ctx, ref, channel, r)
 	if err != nil {
 		return nil, err
+	}
+	spent := !slices.ContainsFunc(nights, func(id string) bool {
+		spent, err := read(ctx, e, catalog.EventID(id), func(v txn.View, _ uint32) (bool, error) { return isSpent(v, channel), nil })
+		return err != nil || !spent
+	})
+	if spent && !general.IsInside(ref.No, channel, input.NFC(r.HolderID)) { // its own offer may have the last seats
+		return general, nil
 	}
 	room, err := general.OpenChannel(ctx, ref.No, channel)
 	if errors.Is(err, ErrTooManyLines) && r.ChannelKey+r.Channel == "" { // the holder has not asked for it

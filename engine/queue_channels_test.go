@@ -132,3 +132,12 @@ func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	noError(t, h.e.WithdrawInvitation(ctx, night, "ANN-1"))
 	wantPlace(t, place(t, h.e, ann.Ticket), engine.QueueLeft, 0)
 }
+
+func TestARetryFindsThePlaceThatHasAChannelsLastSeats(t *testing.T) {
+	h := newAskingHouse(t, 1, withPresales)
+	h.clock.Advance(time.Hour)
+	r := engine.JoinRequest{EventID: h.nights[0], HolderID: "ann", ChannelKey: "fans-key", Request: seatsIn(4)}
+	if first, again := h.want(joinWith(t, h.e, r), "night 0: 4 seats, 60 €"), joinWith(t, h.e, r); again.Ticket != first.Ticket {
+		t.Errorf("the retry got another place: %+v", again)
+	}
+}

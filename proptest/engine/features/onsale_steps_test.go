@@ -40,7 +40,6 @@ func (s *onsale) join() {
 	r := engine.JoinRequest{EventID: s.shows[0].id, HolderID: v.holder}
 	if property.OneIn(s, 4) || s.inPresale() && !s.hasOpened("") {
 		v.channel, v.ranked, r.ChannelKey = fanClub, true, fanClubKey
-		s.channels = []string{"", fanClub}
 	}
 	if known := s.line(v.channel, func(other *visitor) bool { return other.holder == v.holder && other.live() }); known != nil {
 		v = known[0]
@@ -51,6 +50,14 @@ func (s *onsale) join() {
 				r.Nights = append(r.Nights, n.id)
 			}
 		}
+	}
+	if v.channel != "" {
+		if s.hasOpened("") && !v.inside() && len(s.possible(v)) == 0 {
+			return // a channel without free seats may send its buyers to the general line
+		}
+		s.channels = []string{"", fanClub}
+	}
+	if v.id == "" {
 		s.visitors = append(s.visitors, v)
 	}
 	if s.room.invited != nil {

@@ -467,7 +467,7 @@ paths:
       x-right: buy
       summary: Accept a hold
       description: |
-        Gives a buyer the hold that the waiting room has made for their [request](/docs/api/waiting-room#queuerequest), and starts their
+        Gives a buyer the hold that the waiting room has made for their [request](/docs/api/waiting-room#set-a-request), and starts their
         session. The hold then lasts at least `hold_seconds`, and is like any other. Accepting it again changes nothing.
 
         A waiting room knows only a hash of the holder. So until the hold is accepted, its `holder_id` is `usher-queue-` and the place's

@@ -9,7 +9,7 @@ tags:
        [subscribes to it](/docs/api/live#subscribe-to-a-waiting-room-place),
     3. [holds seats](/docs/api/reservations#hold-seats), sending the `admission_token` in the `Admission-Token` header.
 
-    A buyer who joins with a [`request`](#queuerequest) can skip the third step. The admission holds the best seats that fit, and the
+    A buyer who joins with a [`request`](#set-a-request) can skip the third step. The admission holds the best seats that fit, and the
     place has their `hold_id`. [Accept the hold](/docs/api/reservations#accept-a-hold) when the buyer is present, and book it.
 
     Anyone who has a queue ticket can get its admission token, so treat the ticket as a secret. These operations accept an

@@ -44,6 +44,18 @@ func (r *Room) OpenChannel(ctx context.Context, event uint32, channel string) (*
 	return r.q.RoomByNumber(ctx, r.Group, res.Number)
 }
 
+// IsInside reports whether a holder is admitted in the room of an event's channel, as far as this replica knows.
+func (r *Room) IsInside(event uint32, channel, holder string) (inside bool) {
+	_ = r.q.Replicas.Reader(r.Group).ViewRooms(func(rs *waitroom.Rooms) { // a halted replica fails the next call
+		if no, ok := rs.ForChannel(event, channel); ok {
+			n, _ := rs.Room(no).Find(r.EntrantID(holder))
+			state, _, _ := rs.Room(no).State(n)
+			inside = state == waitroom.Admitted || state == waitroom.InShop
+		}
+	})
+	return inside
+}
+
 // ChannelOfToken returns the number of the channel's room that has issued a token, if it is of r's family, which shares its keys.
 // The caller must still Read the token in that room.
 func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {

@@ -177,7 +177,7 @@ func (b *book) page(d *document) string {
 	})
 	first := true
 	for _, s := range d.Components.Schemas {
-		if bodies[s.Name] {
+		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.places[s.Name]+")") { // unless another object links to it
 			continue
 		}
 		if first {
