@@ -78,7 +78,7 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 }
 
 // mayJoinChannel reports whether the request may be for another line than the general one.
-func (r *JoinRequest) mayJoinChannel(ref *catalog.Event) bool {
+func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 	return r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
 }
 

@@ -62,7 +62,7 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 
 // cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
 func (e *instance) cachedRoom(r *JoinRequest) *catalog.Room {
-	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !r.mayJoinChannel(ref) && r.Email == "" {
+	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !mayJoinChannel(ref, r) && r.Email == "" {
 		return ref.Room.Load()
 	}
 	return nil

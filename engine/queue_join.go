@@ -55,13 +55,13 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		sharing, err = e.sharingRoom(ctx, ref)
 		r.Nights = nightsInScope(identityFrom(ctx), sharing)
 	}
-	if err == nil && r.mayJoinChannel(ref) {
+	if err == nil && mayJoinChannel(ref, &r) {
 		room, err = e.chooseLine(ctx, ref, room, &r)
 	}
 	if err != nil {
 		return Place{}, err
 	}
-	contact, err := r.contact(ref)
+	contact, err := contactOf(ref, &r)
 	if err != nil {
 		return Place{}, err
 	}
@@ -104,8 +104,8 @@ func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []strin
 	return nights
 }
 
-// contact returns whom to tell of the admission; the zero value: nobody.
-func (r *JoinRequest) contact(ref *catalog.Event) (c waitroom.Contact, err error) {
+// contactOf returns whom to tell of the admission; the zero value: nobody.
+func contactOf(ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
 	if c.Email, err = billing.Email(r.Email); err != nil || c.Email == "" {
 		return c, err
 	}

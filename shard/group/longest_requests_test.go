@@ -62,7 +62,7 @@ var requestJobs = map[string]func(r *run, n int){
 		})
 	},
 	// The offers of four lines end at once, and the leader's Admit comes before its Expire.
-	"requests/lapses": func(r *run, n int) {
+	"requests/expiries": func(r *run, n int) {
 		r.tour(striped(n/10, n), waitroom.MaxNights, inventory.Rules{PerHolder: 60})
 		for event := range uint32(4) {
 			r.allot(event, fmt.Sprint(event))
