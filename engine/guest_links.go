@@ -55,7 +55,8 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 		}
 		return err
 	})
-	if err == nil {
+	// Whoever reads a confirmed guest's mail can sign in as that guest anyway.
+	if err == nil && (t.Ticket == "" || !hasConfirmed(secret, t.EventID, t.HolderID, t.email)) {
 		err = e.checkOwnOrders(ctx, &t)
 	}
 	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
@@ -70,12 +71,12 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 
 // readLinkTarget passes what a link's id names to verify. If that fails on a replica that lags, it catches up and tries again.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
-	if ticket, holder, ok := guests.ParseTurnID(id); ok {
+	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
 		room, n, err := e.findTicket(ctx, ticket)
 		if err != nil {
 			return err
 		}
-		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder)) })
+		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder, email)) })
 	}
 	target, read := catalog.BookingID(id), orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
@@ -137,8 +138,9 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 	return linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}, err
 }
 
-// turnLinkTarget returns a target without an address if the admission has ended, unless the guest has just booked.
-func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder string) (t linkTarget, _ error) {
+// turnLinkTarget returns a target without an address if the admission has ended, unless the guest still has a hold or has just
+// booked. email is what the link says, and is not verified yet.
+func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (t linkTarget, _ error) {
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return t, err
 	}
@@ -147,22 +149,21 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		return t, cmp.Or(err, guest.ErrLinkInvalid)
 	}
 	venue := access.VenueOf(p.EventID)
-	t.LinkToken = guest.LinkToken{HolderID: holder, EventID: p.EventID, Ticket: p.Ticket}
+	t.LinkToken = guest.LinkToken{HolderID: holder, EventID: p.EventID, Ticket: p.Ticket, Email: email}
 	t.scope = guests.Claims{Venues: []string{venue}, Events: []string{p.EventID}}
 	for _, id := range p.Events {
 		if id != p.EventID && access.VenueOf(id) == venue {
 			t.scope.Events = append(t.scope.Events, id)
 		}
 	}
-	if p.State != QueueAdmitted { // the room has forgotten the address
-		own, err := e.reachedOrders(ctx, &t)
-		if i := slices.IndexFunc(own, func(b Booking) bool { return e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) }); i >= 0 {
-			t.email, t.EventID = own[i].Email, own[i].EventID
-		}
-		return t, err
-	}
 	if p.Channel != "" { // its key is on the device with which the guest has joined
 		t.scope.Channels = []string{p.Channel}
+	}
+	if p.State != QueueAdmitted { // the room has forgotten the address
+		if t.EventID, err = e.eventOfPurchase(ctx, &t); t.EventID != "" {
+			t.email = email
+		}
+		return t, err
 	}
 	err = room.View(func(r *waitroom.Room, _ int64) {
 		if _, exists := r.Admission(n); exists && r.Contact(n) != nil {
@@ -170,4 +171,18 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		}
 	})
 	return t, err
+}
+
+// eventOfPurchase returns one of a link's events at which the guest has a hold or has just booked, or "".
+func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget) (string, error) {
+	for _, id := range t.scope.Events { // holds first, since one may become a booking meanwhile
+		if held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: id, HolderID: t.HolderID}); err != nil || len(held.Items) > 0 {
+			return id, err
+		}
+	}
+	own, err := e.reachedOrders(ctx, t)
+	if i := slices.IndexFunc(own, func(b Booking) bool { return e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) }); i >= 0 {
+		return own[i].EventID, nil
+	}
+	return "", err
 }

@@ -151,3 +151,8 @@ func (eng *Engine) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out
 	}
 	return out, nil
 }
+
+// hasConfirmed reports whether a holder is the guest who has confirmed this address at an event's venue.
+func hasConfirmed(s *directory.GuestSecret, eventID, holder, email string) bool {
+	return holder == guests.ConfirmedHolder(s, access.VenueOf(eventID), mail.Mailbox(email))
+}

@@ -47,7 +47,7 @@ func TestBallotMailsTurns(t *testing.T) {
 	event := r.ballot(10)
 	ada := r.enterBallot(event, "ada", engine.JoinRequest{Language: "fr", Request: &engine.SeatRequest{Quantity: 2, Categories: []string{"seated"}}})
 	r.enterBallot(event, "bob", engine.JoinRequest{Request: &engine.SeatRequest{Quantity: 1, MaxPrice: new(euros(1))}})
-	r.enterBallot(event, "cat", engine.JoinRequest{ChannelKey: "fans-only", Request: &engine.SeatRequest{Quantity: 3, Categories: []string{"standing"}}})
+	r.enterBallot(event, "cat", engine.JoinRequest{HolderID: guests.HolderPrefix + "a-cat", ChannelKey: "fans-only", Request: &engine.SeatRequest{Quantity: 3, Categories: []string{"standing"}}})
 	r.enterBallot(event, "dan", engine.JoinRequest{})
 	r.enterBallot(event, "eve", engine.JoinRequest{HolderID: "customer-1"})
 	r.want()
@@ -88,6 +88,35 @@ func TestBallotMailsTurns(t *testing.T) {
 	dead("after the admission", sent[3].Link)
 }
 
+func TestBallotLinkOutlastsItsSession(t *testing.T) {
+	for name, afterBooking := range map[string]error{"confirmed": nil, "anonymous": guest.ErrLinkInvalid} {
+		t.Run(name, func(t *testing.T) {
+			r, ctx := newMailroom(t), t.Context()
+			event := r.ballot(1, func(s *engine.EventSpec) { s.WaitingRoom.SessionSeconds, s.ConfirmEmail = 60, name == "confirmed" })
+			holder := guests.HolderPrefix + "ada"
+			if name == "confirmed" {
+				asked := must(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: event, Email: "ada@example.org"}))(t)
+				enginetest.Drain(t, r.e)
+				holder = must(r.e.GuestToken(ctx, guest.Request{EventID: event, Email: "ada@example.org", Challenge: asked.Challenge, Code: r.box.Take()[0].Code}))(t).HolderID
+				wantInvalid(t, "another address", errOf(r.e.Join(ctx, engine.JoinRequest{EventID: event, HolderID: holder, Email: "bob@example.org"})), "email")
+			}
+			ticket := r.enterBallot(event, "ada", engine.JoinRequest{HolderID: holder})
+			r.drawBallot()
+			link := r.want("ada queue_admitted 0")[0].Link
+			claim := engine.HoldRequest{EventID: event, HolderID: holder, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, AdmissionToken: place(t, r.e, ticket).AdmissionToken}
+			pay := bookRequest(must(r.e.Hold(ctx, claim))(t), "")
+			r.clock.Advance(2 * time.Minute)
+			enginetest.Drain(t, r.e)
+			if got, p := must(r.e.OpenLink(ctx, link))(t), place(t, r.e, ticket); got.Email != "ada@example.org" || p.State == engine.QueueAdmitted {
+				t.Errorf("%+v for %+v", got, p)
+			}
+			pay.Email = "office@example.org"
+			must(r.e.Book(ctx, pay))(t)
+			wantIs(t, "booked with another address", errOf(r.e.OpenLink(ctx, link)), afterBooking)
+		})
+	}
+}
+
 func TestBallotMailOutlastsAnOutageAndARestart(t *testing.T) {
 	t.Parallel()
 	r := &mailroom{T: t, box: new(enginetest.Mailbox), clock: enginetest.NewClock(time.Now())}
@@ -97,7 +126,7 @@ func TestBallotMailOutlastsAnOutageAndARestart(t *testing.T) {
 	cancelled := r.ballot(10, func(s *engine.EventSpec) { s.ShowTime = "13:00" })
 	brief := r.ballot(10, func(s *engine.EventSpec) { s.ShowTime, s.WaitingRoom.FirstUseSeconds = "14:00", 301 })
 	for name, id := range map[string]string{"ada": event, "erased": event, "cancelled": cancelled, "expired": brief} {
-		r.enterBallot(id, name, engine.JoinRequest{})
+		r.enterBallot(id, name, engine.JoinRequest{HolderID: guests.HolderPrefix + "a" + name})
 	}
 	left := r.enterBallot(event, "left", engine.JoinRequest{})
 	r.box.Fail(mailServerDown)

@@ -11,9 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -37,7 +39,7 @@ type JoinRequest struct {
 	// Channels, without those two, joins the line of the one whose presale is the earliest that has not ended, if there is one.
 	Channels []string
 	// Email is told of the admission, if the holder gets mail: see EventSpec.MailTo. It needs WaitingRoom.FirstUseSeconds above 300.
-	// Language is as in OrderDetails.
+	// A guest who has confirmed an address can give no other. Language is as in OrderDetails.
 	Email, Language string
 }
 
@@ -61,7 +63,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	contact, err := contactOf(ref, &r)
+	contact, err := e.contactOf(ctx, ref, &r)
 	if err != nil {
 		return Place{}, err
 	}
@@ -105,7 +107,7 @@ func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []strin
 }
 
 // contactOf returns whom to tell of the admission; the zero value: nobody.
-func contactOf(ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
+func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
 	if c.Email, err = billing.Email(r.Email); err != nil || c.Email == "" {
 		return c, err
 	}
@@ -114,6 +116,11 @@ func contactOf(ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err erro
 	}
 	if c.Language, err = input.Language(r.Language); err == nil {
 		c.Holder, err = CanonicalHolderID(r.HolderID)
+	}
+	if err == nil && guests.IsConfirmed(c.Holder) {
+		_, err = guests.Verify(ctx, e.replicas, input.Invalid("email", "must be the address that the guest has confirmed"), func(s *directory.GuestSecret) bool {
+			return hasConfirmed(s, ref.ID, c.Holder, c.Email)
+		})
 	}
 	return c, err
 }

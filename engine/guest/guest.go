@@ -63,6 +63,7 @@ type LinkToken struct {
 	BookingID string    `json:"booking_id,omitempty"`
 	EntryID   string    `json:"entry_id,omitempty"`
 	Ticket    string    `json:"ticket,omitempty"` // the queue ticket, for the link to an admission
+	Email     string    `json:"email,omitempty"`  // with Ticket: the address to which the link was sent
 }
 
 // MaxOverlap is the longest Rotation.Overlap.

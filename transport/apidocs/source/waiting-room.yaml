@@ -539,7 +539,7 @@ components:
         request: {$ref: '#/components/schemas/QueueRequest'}
         channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
         channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.'}
-        email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300.'}
+        email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other.'}
         language: {type: string, maxLength: 35, description: 'The language of that mail, such as `de` or `fr-CH`.'}
     QueueRequest:
       type: object

@@ -91,7 +91,7 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entr
 		return nil, err
 	}
 	if guests.IsHolder(t.Holder) {
-		if t.Message.Link, err = s.link(ctx, guests.TurnID(t.Ticket, t.Holder), t.Message.To); err != nil {
+		if t.Message.Link, err = s.link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To); err != nil {
 			return nil, err
 		}
 	}

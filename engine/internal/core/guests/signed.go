@@ -71,13 +71,16 @@ func IsLink(s *directory.GuestSecret, now time.Time, link, id, email string) boo
 	return email != "" && anyKey(s, now, func(key *[32]byte) bool { return equal(link, Link(key, id, email)) })
 }
 
-// TurnID returns the id for the Link to a guest's admission. It names the guest, whom a waiting room forgets once they have booked.
-func TurnID(ticket, holder string) string {
-	return ticket + "-" + strings.TrimPrefix(holder, HolderPrefix)
+// TurnID returns the id for the Link to a guest's admission. It contains the guest and the address, which a waiting room forgets when
+// the admission ends.
+func TurnID(ticket, holder, email string) string {
+	return ticket + "-" + publicid.Encoding.EncodeToString([]byte(email)) + "-" + strings.TrimPrefix(holder, HolderPrefix)
 }
 
 // ParseTurnID reverses TurnID.
-func ParseTurnID(id string) (ticket, holder string, ok bool) {
-	ticket, holder, ok = strings.Cut(id, "-")
-	return ticket, HolderPrefix + holder, ok
+func ParseTurnID(id string) (ticket, holder, email string, ok bool) {
+	ticket, rest, _ := strings.Cut(id, "-")
+	encoded, holder, ok := strings.Cut(rest, "-")
+	address, err := publicid.Encoding.DecodeString(encoded)
+	return ticket, HolderPrefix + holder, string(address), ok && err == nil
 }
