@@ -44,6 +44,14 @@ async function request(buyer, ...keys) {
   await buyer.finds('.card.request');
 }
 
+/** @param {ProbingBuyer} buyer @param {string} email */
+async function list(buyer, email) {
+  await buyer.press('request-list');
+  await buyer.page.fill('[data-key=list-email]', email);
+  await buyer.fits('to-list');
+  await buyer.press('list-join');
+}
+
 /** @param {ProbingBuyer} buyer @param {number} count */
 const seesFree = (buyer, count) => buyer.reads('.count.is-available b', String(count));
 
@@ -85,7 +93,7 @@ test('a buyer asks, hears the bad news, and finds their second choice held', asy
   await ada.choose('D-1');
 });
 
-test('a request that nothing fits goes to the waiting list with one tap, before or after the turn', async (t) => {
+test('a request that nothing fits goes to the waiting list with an address, before or after the turn', async (t) => {
   const { night, first, admit } = await stoppedLine();
   await block(night, 'A');
   const [ada, bob] = [await arrive(t, night), await arrive(t, night)];
@@ -95,9 +103,9 @@ test('a request that nothing fits goes to the waiting list with one tap, before 
   await bob.reads('#polite', /There is nothing left at the moment/);
   assert.equal(await bob.page.locator('.stock tr:not(.gone)').count(), 0);
   await bob.fits('sold-out');
-  await bob.press('request-list');
+  await list(bob, 'bob@example.org');
   await bob.reads('#queue .notice.good', /waiting list too/);
-  await bob.press('request-withdraw');
+  await bob.page.locator('[data-key=request-withdraw]').press('Enter'); // the dialog has closed the sheet
   await bob.counts('.card.request', 0);
   await bob.queueIs('waiting');
 
@@ -106,10 +114,10 @@ test('a request that nothing fits goes to the waiting list with one tap, before 
   await ada.sees(ada.page.locator('.miss'), /No free seats fitted your request/);
   await ada.mapIsReady();
   await ada.inspect('nothing-fitted');
-  await ada.press('request-list');
+  await list(ada, 'ada@example.org');
   await ada.reads('.miss', /You are on the waiting list/);
   const { items } = await night.call('GET', '/waitlist');
-  assert.deepEqual(items.map((entry) => [entry.quantity, entry.choices?.categories ?? [entry.category]]), [[2, ['Front']], [2, ['Front']]]);
+  assert.deepEqual(items.map((entry) => [entry.email, entry.quantity, entry.choices?.categories ?? [entry.category]]), [['bob@example.org', 2, ['Front']], ['ada@example.org', 2, ['Front']]]);
 });
 
 test('a hold for another night waits until the tab is visible, and says that it lacks a ticket type', async (t) => {
@@ -130,6 +138,26 @@ test('a hold for another night waits until the tab is visible, and says that it 
   await turnTab('visible');
   assert.equal((await ada.hears('hold')).event_id, second.id);
   await ada.reads('#basket .notice.warn', /standard price/);
+  await ada.press('release');
+  await ada.reaches('choosing');
+  await ada.open(night);
+  await seesFree(ada, 32);
+  await ada.choose('D-1');
+});
+
+test('a request for two nights can go to the waiting list of the other', async (t) => {
+  const { night, admit } = await stoppedLine({ series: 'run' });
+  const second = await sale({ series: 'run', name: 'Macbeth', waiting_room: (await night.call('GET', '')).waiting_room });
+  for (const each of [night, second]) await block(each, 'A');
+  const ada = await arrive(t, night);
+  await request(ada, 'queue-open', 'join', 'request-open', 'request-category-0');
+  await admit();
+  await ada.finds('.miss');
+  for (const key of ['request-list', 'list-night']) await ada.press(key);
+  await ada.reads('h1', /Macbeth/);
+  await list(ada, 'ada@example.org');
+  await ada.reads('.miss', /You are on the waiting list/);
+  assert.equal((await second.call('GET', '/waitlist')).items.length, 1);
 });
 
 test('a queue alone takes requests only if the page wants them, and not with a return URL', async (t) => {
@@ -150,23 +178,27 @@ test('a queue alone takes requests only if the page wants them, and not with a r
 });
 
 test('the mail of a ballot opens the seats on another device', async (t) => {
-  const night = await sale({ onsale_at: inDays(3), waiting_room: { ...OPEN_ROOM, first_use_seconds: 2 * 86_400 } });
+  const ballot = { series: 'ballot', onsale_at: inDays(3), waiting_room: { ...OPEN_ROOM, first_use_seconds: 2 * 86_400 } };
+  const [night, second] = [await sale(ballot), await sale(ballot)];
   const ada = await arrive(t, night);
   await ada.press('queue-open');
   await ada.page.fill('[data-key=queue-email]', 'ada@example.org');
   await ada.inspect('ballot-join');
   await request(ada, 'join', 'request-open');
   await ada.page.goto('about:blank');
-  await night.change({ onsale_at: new Date() });
+  for (const each of [night, second]) await each.change({ onsale_at: new Date() });
 
   const tablet = await ProbingBuyer.start(t, PHONE);
   await tablet.page.goto(await mail.link('ada@example.org', 'offer'));
+  await tablet.queueIs('admitted');
+  await tablet.page.goto(new URL(`?event=${second.id}`, tablet.page.url()).href); // the link opens that night too, which leads back
+  await tablet.page.waitForURL((url) => url.searchParams.get('event') === night.id);
   await tablet.reads('#queue .timer', /^1 day 23 hrs?$/);
   await tablet.inspect('ballot-turn');
   assert.equal((await night.call('GET', '/room')).in_shop, 0);
   await tablet.press('show-seats');
   await tablet.reads('#basket .timer', /^1 day 23 hrs?$/);
-  await tablet.page.fill('#basket input[type=email]', 'ada@example.org');
+  assert.equal(await tablet.page.inputValue('#basket input[type=email]'), 'ada@example.org');
   await tablet.fits('ballot-held');
   await tablet.book();
 });
@@ -227,4 +259,59 @@ test('when the general line has nothing left, a token’s channel leads to its o
   await ada.choose('A-1');
   await ada.press('hold');
   await ada.reaches('held');
+});
+
+/** Returns a buyer with a request in the lobby of a presale. @param {import('../harness/index.js').Scope} t */
+async function fanInLobby(t, all_seats = false) {
+  const night = await sale({ onsale_at: inDays(3), waiting_room: OPEN_ROOM, channels: { fans: { key: 'OpenSesame', seat_ids: all_seats ? undefined : seatsIn('A'), presale: { from: inDays(1), all_seats } } } });
+  const ada = await arrive(t, night, '#presale=OpenSesame');
+  await request(ada, 'join', 'request-open');
+  return { night, ada, changeFans: (fans) => night.change({ channels: { fans } }) };
+}
+
+test('a buyer whose presale ends is told, and takes their request to the general line', async (t) => {
+  const { ada, changeFans } = await fanInLobby(t, true);
+  await ada.reads('.presale', /general sale has its own queue/);
+  await changeFans({ presale: { from: inDays(-2), until: inDays(-1) } });
+  await ada.reads('.presale', /not in the queue for the general sale yet/);
+  await ada.press('join');
+  await ada.reads('.card.request', /2 tickets/);
+});
+
+test('a hold in one line is shown to a buyer whom the other has admitted with nothing', async (t) => {
+  const { night, ada, changeFans } = await fanInLobby(t);
+  await ada.press('other-line');
+  await ada.press('join');
+  await ada.queueIs('lobby');
+  await night.change({ onsale_at: inDays(0) });
+  await ada.queueIs('admitted');
+  await changeFans({ presale: { from: inDays(0) } });
+  await ada.reaches('held');
+});
+
+test('a place outlasts the replacement of its code, and a node that lacks the queue’s script', async (t) => {
+  const { ada, changeFans } = await fanInLobby(t);
+  ada.expected.push(/status of 40[34]/);
+  await changeFans({ key: 'OpenBarley' });
+  await ada.page.route(/onsale\.js/, (route) => route.fulfill({ status: 404 }), { times: 2 });
+  await ada.page.reload();
+  await ada.reads('.presale', /no longer valid/);
+  await changeFans({ presale: { from: inDays(0) } });
+  await ada.reaches('held');
+});
+
+test('a join with a code that lands in the general line shows the general sale', async (t) => {
+  const night = await sale({ waiting_room: OPEN_ROOM, channels: { fans: { key: 'OpenSesame', seat_ids: seatsIn('A') } } });
+  await block(night, 'BCDE');
+  const ada = await arrive(t, night, '#presale=OpenSesame');
+  for (const key of ['join', 'other-line']) await ada.press(key);
+  await ada.reads('.presale', /queue for your group/);
+  const { ticket } = await night.call('POST', '/queue', { holder_id: 'bob', channel: 'fans' });
+  const { admission_token } = await venue.call('GET', `/v1/queue/${ticket}`);
+  await venue.call('POST', '/v1/reservations', { event_id: night.id, holder_id: 'bob', channel_key: 'OpenSesame', seat_ids: seatsIn('A') }, { 'Admission-Token': admission_token });
+  await night.call('PATCH', '/room', { state: 'paused' });
+  await night.call('POST', '/seats', { action: 'unblock', seat_ids: seatsIn('BC') });
+  await ada.press('join');
+  await ada.reads('.presale', /queue for the general sale/);
+  await ada.queueIs('waiting');
 });

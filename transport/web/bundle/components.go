@@ -75,10 +75,14 @@ func onDemand(root, query string) api.Plugin {
 		if i.Kind != api.ResolveJSDynamicImport {
 			return ""
 		}
-		if name := filepath.Base(i.Path); name != "onsale.js" {
+		name, retry, _ := strings.Cut(filepath.Base(i.Path), "?")
+		if name != "onsale.js" {
 			return root + "texts/" + name
 		}
-		return root + "onsale.js" + query
+		if query != "" && retry != "" { // a shop's bundler needs plain names
+			return root + name + query + "&retry=" + retry
+		}
+		return root + name + query
 	})
 }
 

@@ -101,11 +101,19 @@ function savedLink(kind, words) {
   return h(`a.${kind}`, { href: '#saved', 'data-key': 'saved' }, words.text('saved.show'));
 }
 
+/** Keeps a mailed link for all the nights that it opens, until it ends. @param {import('./elements/visit.js').Visit} visit */
+async function keepOffer(visit) {
+  if (!(await visit.whenOpen) || !visit.guest) return;
+  const { event, guest, signal } = visit;
+  if (guest.offerEnded) session.removeItem(offerKey(event.event_id));
+  visit.on('sign-out', () => guest.nights.forEach((id) => session.removeItem(offerKey(id))), signal);
+  guest.nights.forEach((id) => session.setItem(offerKey(id), guest.offer));
+}
+
 /** Keeps copies of a guest's tickets. Those of a shop's buyer are never stored. @param {import('./elements/visit.js').Visit} visit */
 async function saveTickets(visit) {
   if (!(await visit.whenOpen) || !visit.guest || !(await visit.openMine())) return;
-  const { event, guest, mine, signal } = visit;
-  if (guest.offerEnded) session.removeItem(offerKey(event.event_id));
+  const { event, mine, signal } = visit;
   const wallet = walletOf(visit);
   let signedOut = false;
   visit.on('tickets', () => {
@@ -117,7 +125,6 @@ async function saveTickets(visit) {
   }, signal);
   visit.on('sign-out', () => {
     signedOut = true;
-    session.removeItem(offerKey(event.event_id));
     copies.remove((copy) => copy.event.venue_id === event.venue_id);
   }, signal);
 }
@@ -178,9 +185,11 @@ async function start() {
 function showSale(words, others, token) {
   const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
 
+  let shown = eventId;
   document.addEventListener('usher-event', ({ detail: event }) => {
     // The event changes when the waiting room admits the buyer to another event of the series.
-    if (event.event_id !== eventId) history.replaceState(null, '', addressOf({ event: event.event_id }));
+    if (event.event_id !== shown) history.replaceState(null, '', addressOf({ event: event.event_id }));
+    shown = event.event_id;
     showHead(words, event, others);
   });
   /** @type {import('./elements/visit.js').OwnPage} */
@@ -193,6 +202,7 @@ function showSale(words, others, token) {
         showVenue(usher, visit.venue);
         showTitle(nameOf(visit.event));
       }, visit.signal);
+      keepOffer(visit);
       saveTickets(visit);
     },
   };

@@ -97,13 +97,13 @@ export class Basket {
     const why = room?.isOpen() && c.phase === 'choosing' && c.choice.total === 0 && missWords(words, room.queue.place);
     return why && h('div.notice.warn.problem.miss', {},
       h('p', {}, words.sentences(why, waitlist.list.waits && words.text('waitlist.waiting'), c.sale.state === 'open' && words.text('request.choose_yourself'))),
-      room.queue.place.no_hold_reason === 'no_seats' && waitlist.moveButton('link'));
+      room.queue.place.no_hold_reason === 'no_seats' && this.visit.onsale.listButton(this.visit, 'link'));
   }
 
   /** Returns the notice about presales, unless the queue has it. */
   #presale() {
     const { checkout: c, visit } = this;
-    return !visit.room && c.phase === 'choosing' && (c.choice.total === 0 || c.sale.state === 'before') && visit.onsale?.channelNotice(visit);
+    return c.isOpen() && c.phase === 'choosing' && (c.choice.total === 0 || c.sale.state === 'before') && visit.onsale?.channelNotice(visit);
   }
 
   /** Returns who buys, and who sells: a guest has no shop's page to tell them. */

@@ -6,7 +6,7 @@ import { newKey } from '../client/backoff.js';
  * @typedef {string|(() => string|Promise<string>)} TokenSource
  */
 
-/** Returns the claims of a token; none if it is not a JWT. The server checks the signature. @param {string} token @returns {{sub?: string, channels?: string[]}} */
+/** Returns the claims of a token; none if it is not a JWT. The server checks the signature. @param {string} token @returns {{sub?: string, channels?: string[], events?: string[]}} */
 export function claimsIn(token) {
   try {
     return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))) ?? {};

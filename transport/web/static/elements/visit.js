@@ -42,6 +42,13 @@ const storages = {};
 /** Where the browser forbids storage, all visits share one replacement: else a new visit would lose the hold. @param {keyof typeof storages} name */
 const pageStorage = (name) => (storages[name] ??= browserStorage(name));
 
+/** During an upgrade, an old node may lack the file. Browsers remember a failed import, so each retry has its own URL. */
+function loadOnsale() {
+  // @ts-expect-error TypeScript cannot resolve a path with a query
+  const retries = [() => import('../onsale/onsale.js?1'), () => import('../onsale/onsale.js?2'), () => import('../onsale/onsale.js?3'), () => import('../onsale/onsale.js?4')];
+  return retries.reduce((loaded, retry, n) => loaded.catch(() => new Promise((resolve) => setTimeout(resolve, n * 1000)).then(retry)), import('../onsale/onsale.js'));
+}
+
 /**
  * One buyer's visit to one event: the connection, the event, the waiting room and the sale. It draws nothing; the elements listen to it.
  * A page that has only the queue loads no chart and follows no seats.
@@ -228,7 +235,7 @@ export class Visit extends Topics {
     const [others, mail, onsale] = await Promise.all([
       series ? this.#retry(() => usher.events({ series, limit: 100 }, { signal })).then(({ items }) => items) : [],
       mailAt(usher, event, Boolean(this.guest)),
-      event.waiting_room || event.presale_at ? import('../onsale/onsale.js') : undefined,
+      event.waiting_room || event.presale_at ? loadOnsale() : undefined,
       this.guest && this.#startGuest(),
     ]);
     signal.throwIfAborted();

@@ -13,6 +13,10 @@ export class Guest {
   offerEnded = false;
   /** The queue ticket, if that link is from a ballot's mail. */
   ticket = '';
+  /** The address to which that mail went. */
+  mailedTo = '';
+  /** The events that the link opens. @type {string[]} */
+  nights = [];
   /** Whether the token names a channel, as that of such a link may. */
   hasChannel = false;
   /** The token from start(), until the client has taken it. */
@@ -51,7 +55,9 @@ export class Guest {
     if (!granted) return;
     this.#first = granted.token;
     this.holderId = granted.holder_id;
-    this.hasChannel = claimsIn(granted.token).channels?.length > 0;
+    const { channels, events = [] } = claimsIn(granted.token);
+    this.hasChannel = channels?.length > 0;
+    if (this.offer) this.nights = events;
     this.email = (!this.offer && this.kept.get(this.#kind)?.email) || '';
   }
 
@@ -84,6 +90,7 @@ export class Guest {
   async #openOffer() {
     const granted = await this.usher.openLink(this.offer).catch((error) => (error.retryable ? Promise.reject(error) : null));
     this.ticket = granted?.ticket ?? '';
+    this.mailedTo = granted?.email ?? '';
     if (this.ticket || (granted?.entry_id && granted.event_id === this.event.event_id)) return granted;
     this.offer = '';
     this.offerEnded = true;

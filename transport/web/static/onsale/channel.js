@@ -5,6 +5,12 @@ import { takeToken } from '../event/visitor.js';
 /** The window over which pages spread their reads after a change of the event, in milliseconds. */
 const REREAD_SPREAD_MS = 5000;
 
+/** The admission during which the buyer has turned to another night. It outlasts the visit. */
+let roamingTicket = '';
+
+/** Reports whether a line has made a hold that is not accepted yet. @param {import('../client/queue.js').Queue} queue */
+const hasPendingHold = ({ token, place }) => Boolean(token && place.hold_id) && !place.session_started;
+
 /**
  * The channel that a buyer's code or token opens, if any: when its presale runs, which seats they can have, and which line of the
  * waiting room they use. Draws nothing. Another code or line begins a new visit.
@@ -18,6 +24,10 @@ export class Channel {
   rejected = false;
   #code = '';
   #key;
+  /** The channel that the stored code has last opened at this event. */
+  #lastName = '';
+  /** Whether the buyer's channel has changed during this visit. */
+  #stale = false;
 
   /** @param {import('../elements/visit.js').Visit} visit @param {Storage} session  has the code until the visitor has a token */
   constructor(visit, session) {
@@ -29,10 +39,10 @@ export class Channel {
 
   /** It may be called again after an error. @param {boolean} byToken  whether the buyer's token names channels */
   async start(byToken) {
-    const { visit, visit: { store, signal } } = this;
+    const { visit, visit: { store, signal, guest, event } } = this;
     const given = takeToken(this.session, 'presale', this.#key).trim();
     if (!visit.visitor.isHolder) return;
-    this.#code = given || store.getItem(`${this.#key}.code`) || '';
+    this.#code = (!guest?.hasChannel && (given || store.getItem(`${this.#key}.code`))) || '';
     if (this.#code) this.access = await this.#read(this.#code);
     this.rejected = Boolean(given) && !this.access;
     if (!this.access) this.#code = '';
@@ -40,8 +50,11 @@ export class Channel {
     if (!this.access && byToken) this.access = await this.#read('');
     this.session.removeItem(this.#key);
     signal.throwIfAborted();
-    const line = this.access && store.getItem(`${this.#key}.line.${this.name}`);
-    this.inLine = Boolean(visit.event.waiting_room) && (line ? line === 'own' : this.early);
+    if (this.#code) this.#store(`name.${event.event_id}`, this.name);
+    this.#lastName = store.getItem(`${this.#key}.name.${event.event_id}`) ?? '';
+    const line = this.name && store.getItem(`${this.#key}.line.${this.name}`);
+    // The token of a mailed turn names the channel of its line.
+    this.inLine = Boolean(event.waiting_room) && (guest?.ticket ? guest.hasChannel : line ? line === 'own' : this.early);
     this.#follow();
   }
 
@@ -60,7 +73,9 @@ export class Channel {
       ({ phase } = this);
       if (changed) visit.tell('reach');
       if (this.inLine && this.#isLineOver(changed)) this.useLine(false);
+      if (this.#stale && !this.#isBuying) visit.o.renew();
     }, 500, signal);
+    visit.on('change', () => this.#followPlaces(), signal);
     visit.on('event', () => {
       if (!this.access || version === visit.event.settings_version) return;
       version = visit.event.settings_version;
@@ -68,9 +83,51 @@ export class Channel {
         const { access } = this;
         this.access = await this.#read(this.#code).catch(() => access);
         if (this.access?.channel === access?.channel) visit.tell('reach');
-        else visit.o.renew();
+        else this.#stale = true;
       }, Math.random() * REREAD_SPREAD_MS, signal);
     }, signal);
+  }
+
+  /** Whether the buyer has a hold, or is about to. A new visit would empty the payment form. */
+  get #isBuying() {
+    const { checkout } = this.visit;
+    return Boolean(checkout?.held.hold || checkout?.busy);
+  }
+
+  /** Shows the other line if the buyer's place is in it, or if it has more for them. */
+  #followPlaces() {
+    const { room, store, checkout } = this.visit;
+    if (!room?.other || room.restoring || this.#isBuying) return;
+    const { queue, other } = room;
+    const hasNothing = !room.expectsHold && !hasPendingHold(queue) && checkout?.recovery.restored;
+    if (this.inLine && queue.place && !queue.place.channel) { // a channel without free seats sends its buyers to the general line
+      store.removeItem(queue.key);
+      store.setItem(other.key, JSON.stringify({ ticket: queue.place.ticket }));
+      this.useLine(false);
+    } else if (queue.token ? hasNothing && hasPendingHold(other) : other.token) this.useLine(!this.inLine);
+  }
+
+  /** The buyer's place in a presale that has ended before their turn, until they join the general line. */
+  get strandedPlace() {
+    const { room } = this.visit;
+    return !this.inLine && room?.other?.place?.sale_over && !room.restoring && !room.queue.place && !room.isOver() ? room.other.place : undefined;
+  }
+
+  /** Whether the organizer has replaced or removed the buyer's code. Their place in its line remains. */
+  get outdated() {
+    return !this.access && this.#lastName !== '' && (this.inLine || this.phase !== 'general');
+  }
+
+  /** Shows another night of the series. @param {string} eventId */
+  chooseNight(eventId) {
+    const { room: { queue }, o } = this.visit;
+    roamingTicket = queue.token && queue.place.ticket;
+    o.openEvent(eventId);
+  }
+
+  /** Whether the buyer has done that during their turn. */
+  get hasChosenNight() {
+    return roamingTicket === this.visit.room.queue.place?.ticket;
   }
 
   /** Reports whether the channel's line is of no more use to the buyer. @param {boolean} changed  whether the phase has just changed */
@@ -86,7 +143,7 @@ export class Channel {
   }
 
   get name() {
-    return this.access?.channel ?? '';
+    return this.access?.channel ?? this.#lastName;
   }
 
   /** @param {string} [time] */
@@ -150,7 +207,7 @@ export class Channel {
 
   /** Shows the channel's line or the general one. The buyer keeps a place in the other. @param {boolean} own */
   useLine(own) {
-    if (this.visit.checkout?.held.hold) return; // a new visit would empty the payment form
+    if (this.#isBuying) return;
     if (this.#store(`line.${this.name}`, own ? 'own' : 'general')) this.visit.o.renew();
   }
 

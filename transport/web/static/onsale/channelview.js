@@ -7,21 +7,23 @@ import { CheckedField, form } from '../guests/forms.js';
 /** Returns what a buyer should know about presales, with the ways to enter a code and to change lines; null if there is nothing. @param {Visit} visit */
 export function channelNotice(visit) {
   const { channel, words, event, room, visitor } = visit;
-  if (!visitor.mayBuy || event.status === 'cancelled') return null;
+  if (!visitor.mayBuy || event.status === 'cancelled' || (room?.isOpen() && !channel.outdated)) return null;
   const { phase, inLine, access, hasSeats } = channel;
   const place = room?.queue.place;
   const link = (key, text, onclick) => button('link', key, words.text(text), onclick);
   const general = phase !== 'general' && words.text('presale.general_at', { date: words.moment(event.onsale_at) });
-  const status = channel.rejected ? words.text('presale.wrong_code')
-    : phase === 'none' || phase === 'general' ? inLine && words.text('presale.own_line')
-      : words.sentences(words.text(`presale.phase.${phase}`, { date: words.moment(access.presale.from) }), room && channel.early && words.text(inLine ? 'presale.own_line' : 'presale.general_line'), phase === 'over' && general);
-  const needsCode = (event.presale_at && general && !channel.early) || (!access && (channel.rejected || (event.presale_at && place?.nothing_left)));
+  const warning = channel.rejected ? 'presale.wrong_code' : channel.outdated ? 'presale.old_code' : channel.strandedPlace && 'presale.stranded';
+  const line = room && channel.early && words.sentences(words.text(inLine ? 'presale.own_line' : 'presale.general_line'), inLine && !room.other?.waits && words.text('presale.separate'));
+  const status = warning ? words.text(warning)
+    : phase === 'none' || phase === 'general' ? (inLine || (access && place)) && words.text(inLine ? 'presale.own_line' : 'presale.general_line')
+      : words.sentences(words.text(`presale.phase.${phase}`, { date: words.moment(access.presale.from) }), line, phase === 'over' && general);
+  const needsCode = (event.presale_at && general && !channel.early) || (!access && (warning || (event.presale_at && place?.nothing_left)));
   const mayChange = room && !room.isOpen() && !visit.guest?.ticket && (inLine || channel.early || (hasSeats && place?.nothing_left));
   const links = [
     needsCode && link('presale-open', 'presale.have_code', () => askForCode(visit)),
     mayChange && link('other-line', inLine ? 'presale.to_general' : 'presale.to_own', () => channel.useLine(!inLine)),
   ].filter(Boolean);
-  return status || links.length > 0 ? h('div.presale', {}, status && h(channel.rejected ? 'p.notice.warn' : 'p.notice.info', {}, status), ...links) : null;
+  return status || links.length > 0 ? h('div.presale', {}, status && h(warning ? 'p.notice.warn' : 'p.notice.info', {}, status), ...links) : null;
 }
 
 /** @param {Visit} visit */

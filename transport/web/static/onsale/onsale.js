@@ -4,6 +4,7 @@
  */
 export { Channel } from './channel.js';
 export { channelNotice } from './channelview.js';
+export { listButton } from './listbutton.js';
 export { QueueJoin } from './queuejoin.js';
 export { QueueView } from './queueview.js';
 export { RequestView } from './requestview.js';

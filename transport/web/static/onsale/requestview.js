@@ -1,6 +1,7 @@
 import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 import { missWords } from '../queue/turn.js';
+import { listButton } from './listbutton.js';
 import { RequestForm } from './requestform.js';
 
 /** The request of a buyer who waits. It is asked for only after the join, so that filling it in costs nobody a place. */
@@ -51,7 +52,7 @@ export class RequestView {
         this.#button('quiet', 'request-close', 'view.close', () => this.#close()),
       ];
     }
-    if (request) return [this.o.stock.exhausted && this.visit.waitlist?.moveButton('primary')];
+    if (request) return [this.o.stock.exhausted && listButton(this.visit, 'primary')];
     return [!nothing_left && this.#button('primary', 'request-open', 'request.ask', () => this.#open())];
   }
 

@@ -72,7 +72,7 @@ export class WaitingRoom {
     this.channel = o.channel;
     this.guest = o.guest;
     /** What the waiting list need not ask for again. @type {{email?: string, invitation?: string}} */
-    this.given = { email: o.guest?.email };
+    this.given = { email: o.guest?.email || o.guest?.mailedTo };
     this.#present = !o.guest?.ticket;
     /** Whether the buyer can be told of their turn by mail. */
     this.mails = o.mail.toBuyer && o.event.waiting_room.first_use_seconds > BALLOT_ABOVE;
@@ -93,9 +93,12 @@ export class WaitingRoom {
   }
 
   /** @param {Parameters<Queue['join']>[0]} wish */
-  join({ email = this.guest?.email, ...wish }) {
+  async join({ email = this.guest?.email, ...wish }) {
     this.given = { email, invitation: wish.invitation };
-    return this.queue.join({ ...wish, ...this.channel.join(), ...(this.mails && { email, language: this.words.lang }) });
+    const fields = { ...wish, ...this.channel.join(), ...(this.mails && { email, language: this.words.lang }) };
+    const request = this.channel.strandedPlace?.request;
+    await this.queue.join({ ...fields, request });
+    if (request && this.queue.error?.status === 400) await this.queue.join(fields); // it may not suit these nights
   }
 
   /** When the line that is shown opens. */
@@ -143,7 +146,6 @@ export class WaitingRoom {
 
   #changed() {
     if (this.signal.aborted) return [this.queue, this.other].forEach((queue) => queue?.close()); // a late response would otherwise be tracked
-    if (this.other?.token && !this.queue.token && !this.restoring) this.channel.useLine(!this.channel.inLine);
     this.#syncClock();
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
@@ -168,16 +170,25 @@ export class WaitingRoom {
     const { place } = queue;
     if (queue.state !== 'admitted' || this.gone || document.visibilityState === 'hidden') return;
     if (this.returnUrl) return this.#redirectToShop();
-    if (place.session_started && !place.hold_id) return;
-    if (place.event_id && place.event_id !== event.event_id) {
-      this.gone = true;
-      return this.openEvent(place.event_id);
-    }
+    if (place.session_started && !this.expectsHold) return;
+    const stays = !place.hold_id && this.channel.hasChosenNight;
+    if (place.event_id && place.event_id !== event.event_id && !stays) return this.#openNight(place);
     if (queue.busy) return; // begin() would be ignored. The end of the request leads here again
     if (place.hold_id && this.#accepted !== place.ticket) return this.needsTap || this.#accept(place.ticket);
     if (!this.begins || this.begun === place.ticket) return; // the request is in flight or has completed; an error is shown
     this.begun = place.ticket;
     queue.begin();
+  }
+
+  /** Shows the night of the admission, unless its hold has ended. @param {import('../client/queue.js').Place} place */
+  async #openNight({ ticket, event_id, hold_id, session_started }) {
+    this.gone = true;
+    const hold = session_started && await this.usher.reservation(hold_id).catch(() => null); // before the session, a read would accept it
+    if (this.signal.aborted) return;
+    if (!hold || hold.status === 'held' || hold.status === 'paying') return this.openEvent(event_id);
+    this.gone = false;
+    this.#accepted = ticket;
+    this.#changed();
   }
 
   /** Accepts the hold of the request. That is safe to repeat, as after a reload. @param {string} ticket */

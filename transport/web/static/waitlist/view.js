@@ -42,18 +42,6 @@ export class WaitlistView {
     if (email !== null) this.list.join({ ...party, ...(email && { email }) });
   }
 
-  /** Returns the button that puts the request of the buyer's place in the queue on the list; null if that is not possible. @param {string} kind */
-  moveButton(kind) {
-    const { checkout: c, checkout: { admission: { queue } } } = this;
-    const { request, events } = queue.place;
-    if (!request || !this.#joinable || (events?.length && !events.includes(c.event.event_id))) return null;
-    return button(kind, 'request-list', this.words.text('request.to_list'), () => {
-      const email = c.mail.toBuyer && c.admission.given.email;
-      this.list.invitation ??= c.admission.given.invitation ?? null;
-      this.list.join({ ...queue.place.request, ...(email && { email }) });
-    }, { disabled: c.busy });
-  }
-
   /** Returns the field that follows the form. Unlike the form, it is not rebuilt. */
   address() {
     return this.asks && this.email && this.email.element;
@@ -63,13 +51,13 @@ export class WaitlistView {
     return this.checkout.phase === 'choosing' && this.checkout.choice.total === 0;
   }
 
-  get #joinable() {
+  get joinable() {
     return this.#basketEmpty && this.list.mayJoin && this.element.getAttribute('waitlist')?.trim().toLowerCase() !== 'off';
   }
 
   /** Whether the form is shown, in place of the search for the best seats. A buyer who has tickets has come for those, and gets only a link. */
   get asks() {
-    return this.#joinable && (this.#opened || (this.checkout.sale.state === 'out' && this.checkout.tickets.length === 0));
+    return this.joinable && (this.#opened || (this.checkout.sale.state === 'out' && this.checkout.tickets.length === 0));
   }
 
   /** Whether the waiting list is all that the buyer can do here. */
@@ -80,8 +68,9 @@ export class WaitlistView {
   /** Whether the waiting list is shown even to a buyer whom the waiting room has not admitted. */
   get matters() {
     const queue = this.checkout.admission?.queue;
-    if (queue?.waits && queue.place.request && !this.list.waits && this.list.invitation === null) return false; // the queue has moveButton()
-    return this.list.waits || (this.#joinable && this.checkout.sale.state === 'out');
+    const wanted = queue?.place?.events?.includes(this.checkout.event.event_id) ?? true;
+    if (queue?.waits && queue.place.request && wanted && !this.list.waits && this.list.invitation === null) return false; // the queue has listButton()
+    return this.list.waits || (this.joinable && this.checkout.sale.state === 'out');
   }
 
   /** @returns {string} the basket's title; '' if the waiting list has no say in it */
@@ -108,7 +97,7 @@ export class WaitlistView {
     const { list, words, basket: { finder } } = this;
     if (this.asks) return this.#fields();
     const short = () => finder.offered && (finder.best.failed || list.categories(true).length < this.finder.best.categories.length);
-    return this.#joinable && (this.checkout.sale.state === 'out' || short()) && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
+    return this.joinable && (this.checkout.sale.state === 'out' || short()) && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
   }
 
   /** Returns the buttons of the form. */
