@@ -3988,7 +3988,7 @@ type JoinRequest struct {
 	// ChannelKey Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// Email Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300.
+	// Email Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other.
 	Email string `json:"email,omitzero"`
 
 	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id.
@@ -4165,6 +4165,9 @@ type Limits struct {
 type LinkToken struct {
 	// BookingID Only for an order.
 	BookingID string `json:"booking_id,omitzero"`
+
+	// Email The address to which the link was sent. Only for a turn in a ballot.
+	Email string `json:"email,omitzero"`
 
 	// EntryID Only for an offer.
 	EntryID string `json:"entry_id,omitzero"`

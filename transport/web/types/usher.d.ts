@@ -2832,7 +2832,7 @@ export interface components {
 			channel_key?: string;
 			/** Joins the line of the channel with this name. A buyer's token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names. */
 			channel?: string;
-			/** Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. */
+			/** Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other. */
 			email?: string;
 			/** The language of that mail, such as `de` or `fr-CH`. */
 			language?: string;
@@ -3487,6 +3487,8 @@ export interface components {
 			entry_id?: string;
 			/** The queue ticket. Only for a turn in a ballot. */
 			ticket?: string;
+			/** The address to which the link was sent. Only for a turn in a ballot. */
+			email?: string;
 		};
 		GuestSecretRotation: {
 			/**
