@@ -126,7 +126,7 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 
 func TestRequestsThatAreRejected(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
-		s.Limits, s.WaitingRoom.InvitedOnly = &engine.Limits{PerHolder: 6}, true
+		s.Limits, s.WaitingRoom.InvitedOnly, s.PairCompanions = &engine.Limits{PerHolder: 6}, true, true
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {}, "press": {}}
 		s.ReservedTypes = map[string]engine.ReservedType{"press": {}}
 	})
@@ -146,6 +146,8 @@ func TestRequestsThatAreRejected(t *testing.T) {
 		wantInvalid(t, fmt.Sprint(c.r), err, "request."+c.field)
 	}
 	ann := joinWith(t, h.e, engine.JoinRequest{EventID: h.nights[0], HolderID: "ann", Invitation: "ANN-1", Request: seatsIn(4)})
+	alone := engine.RequestChange{Ticket: ann.Ticket, Request: &engine.SeatRequest{Quantity: 1, Companion: 1}}
+	wantIs(t, "a companion alone", errOf(h.e.SetRequest(t.Context(), alone)), engine.ErrCompanionAlone)
 	invite(t, h.e, h.nights[0], engine.Invitation{Code: "ANN-1", Seats: 3})
 	h.clock.Advance(time.Hour)
 	h.want(ann, "limit")
@@ -283,6 +285,15 @@ func TestUntouchedSeatsGoToTheNextInLine(t *testing.T) {
 	noError(t, h.e.LeaveQueue(t.Context(), cat.Ticket))
 	wantEntry(t, h.e, "the stalls cost too much", dan, engine.WaitWaiting)
 	wantEntry(t, h.e, "the stalls are her second choice", eve, engine.WaitOffered)
+}
+
+func TestAResoldSeatGoesToARequest(t *testing.T) {
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) { s.OnsaleAt = nil })
+	all := engine.HoldRequest{EventID: h.nights[0], SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}, AtCounter: true}
+	seller, ann := book(t, h.e, claim(t, h.e, all)), h.ask("ann", seatsIn(1))
+	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: seller.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	book(t, h.e, must(h.accept(h.want(ann, "night 0: 1 seats, 50 €"), "ann"))(t))
+	await(t, "the seller's refund", seller.BookingID, h.e.BookingByID, func(b engine.Booking) bool { return b.Refunded != nil && *b.Refunded == euros(5000) })
 }
 
 func TestTicketRulesApplyAtTheAdmission(t *testing.T) {
