@@ -17,7 +17,7 @@ func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
-		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Costly().If(a.Backend.ChannelAccess != nil),
+		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().If(a.Backend.ChannelAccess != nil),
 	}
 }
 
