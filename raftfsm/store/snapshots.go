@@ -3,8 +3,10 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -69,6 +71,16 @@ func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raf
 		return nil, err
 	}
 	return &snapshotSink{SnapshotSink: sink, store: s}, nil
+}
+
+// Open also rejects a snapshot whose list of members is incomplete. Raft's checksum does not cover meta.json, where one flipped bit
+// in the name of a field drops its value. A leader with such a list would never reach that member.
+func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, data, err := s.FileSnapshotStore.Open(id)
+	if err == nil && slices.ContainsFunc(meta.Configuration.Servers, func(m raft.Server) bool { return m.ID == "" || m.Address == "" }) {
+		return nil, nil, errors.Join(fmt.Errorf("%w: snapshot %s has a member without an id or an address", disk.ErrDamaged, id), data.Close())
+	}
+	return meta, data, err
 }
 
 // snapshotSink is a snapshot that is being written.
