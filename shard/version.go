@@ -30,6 +30,9 @@ const TaxVersion = 17
 // RequestsVersion is the cluster version with requests in waiting rooms, and presales.
 const RequestsVersion = 17
 
+// SeasonsVersion is the cluster version in which the nights of a booking change alone, and that has packages and renewals.
+const SeasonsVersion = 17
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
