@@ -29,6 +29,7 @@ type archivedEvent struct {
 	stored      frame.Stored
 	meta        frame.Stored // its Meta once more, for lists of events
 	first, last uint64       // the lowest and highest feed position of its bookings; 0: it has none
+	linked      bool         // see frame.Linked
 }
 
 // EventFacts are in memory for all events.
@@ -128,19 +129,35 @@ func (s *State) at(no uint32) *inventory.Event {
 // load returns archived event no for reading.
 func (s *State) load(no uint32) *inventory.Event {
 	from := s.archive.get(no)
-	return frame.Parsed(from.stored, from.ID, func(data []byte) (*inventory.Event, error) {
+	return frame.Parsed(from.stored, from.ID, s.parser(no, from))
+}
+
+// Preload returns a function that parses event no for the reads that follow, and needs no lock; nil if the event is in memory. Read-only.
+func (s *State) Preload(no uint32) func() {
+	if from := s.archive.get(no); from != nil {
+		return frame.Preload(from.stored, s.parser(no, from))
+	}
+	return nil
+}
+
+// IsLinked reports whether event no is archived, and has multi-event bookings.
+func (s *State) IsLinked(no uint32) bool { return s.Archived(no) && s.archive.get(no).linked }
+
+func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.Event, error) {
+	plan := s.plans[from.charts.Value()[1]]
+	return func(data []byte) (*inventory.Event, error) {
 		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
 		f.Version = archiveVersion
 		if f.Read() != inventory.FrameEvent {
 			f.Fail("it does not begin with an event")
 		}
 		// Generation 0 is below that of any state, so that a command copies what it changes.
-		e, _ := inventory.Read(f, no, 0, func(sum [32]byte, _ uint32) (*seating.Plan, error) { return s.plans[sum], nil })
+		e, _ := inventory.Read(f, no, 0, func([32]byte, uint32) (*seating.Plan, error) { return plan, nil })
 		if f.Err == nil && e.Digest() != from.digest {
 			f.Fail("the digest is %016x, recomputed %016x", from.digest, e.Digest())
 		}
 		return e, f.Err
-	})
+	}
 }
 
 // all returns all events for a check. While a state is restored, archived ones are left out:
@@ -262,7 +279,7 @@ func (l *Eviction) Store(to frame.Archive) error {
 	if err != nil {
 		return err
 	}
-	l.into = &archivedEvent{EventFacts: factsOf(l.was), charts: unique.Make(chartsOf(l.was)), digest: l.was.Digest(), stored: stored, meta: meta}
+	l.into = &archivedEvent{EventFacts: factsOf(l.was), charts: unique.Make(chartsOf(l.was)), digest: l.was.Digest(), stored: stored, meta: meta, linked: l.was.IsLinked()}
 	for n := uint32(1); n <= l.was.Bookings(); n++ {
 		seq := l.was.Booking(n).Seq
 		l.into.last = max(l.into.last, seq)

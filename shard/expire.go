@@ -9,7 +9,7 @@ import (
 
 // Expire ends expired holds and forgets old records, at most Limit holds and pages of records. It also ends blocks and
 // allotments whose time has come. The leader proposes it when NextDue has passed.
-// Claims do not wait for it: they end the expired holds in their way themselves.
+// Claims do not wait for it: they end the expired holds in their way themselves, except for renewals.
 type Expire struct{ Limit uint32 }
 
 // ExpireLimit is the Limit that leaders propose. Even with the largest holds, one command then frees only about a million seats.
@@ -32,7 +32,7 @@ func (s *State) NextDue() int64 {
 // EventDue is NextDue for one event, which must exist. Nothing is due for an archived one.
 func (s *State) EventDue(no uint32) int64 {
 	if e := s.events[no]; e != nil {
-		return e.Due()
+		return min(e.Due(), e.RenewalsDue())
 	}
 	return never
 }
@@ -46,17 +46,18 @@ func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	left := int(c.Limit)
-	for no, e := range s.events {
-		if e == nil || e.Due() > now {
+	for no := range s.events {
+		if s.EventDue(uint32(no)) > now {
 			continue
 		}
 		if left <= 0 {
 			out.More = true
 			return
 		}
-		e = s.own(uint32(no))
+		e := s.own(uint32(no))
 		left -= e.Sweep(now, left, &out.Outcome)
 		s.endDependents(now, e)
+		left -= s.endRenewals(now, e, left, out)
 	}
 	if left > 0 && s.bundles.Due <= now {
 		left -= table.Forget(&s.bundles.bundleTable, now, left, s.bundles.unindex)
@@ -77,9 +78,9 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	return s.at(e.No())
 }
 
-// Sweep is Expire for one event. It returns how much of the limit it has used.
+// Sweep is Expire for one event, without its renewals. It returns how much of the limit it has used.
 func (s *State) Sweep(now int64, event uint32, limit int) int {
-	if limit <= 0 || s.EventDue(event) > now {
+	if e := s.events[event]; limit <= 0 || e == nil || e.Due() > now {
 		return 0
 	}
 	e := s.own(event)

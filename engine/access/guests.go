@@ -18,6 +18,9 @@ func IsGuestToken(token string) bool { return guests.IsToken(token) }
 // IsGuest reports whether the caller is a buyer without an account at a shop.
 func (i *Identity) IsGuest() bool { return i != nil && i.Role == Buyer && guests.IsHolder(i.Holder) }
 
+// IsRenewalLink reports whether the caller has the token of a renewal's link. It reaches only the hold and the booking of that renewal.
+func (i *Identity) IsRenewalLink() bool { return i != nil && strings.HasPrefix(i.Booking, "hold_") }
+
 var errPendingSubject = errors.New("the token's sub begins with " + group.PendingPrefix + ", which is reserved for waiting rooms")
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")

@@ -30,7 +30,7 @@ type Identity struct {
 	Channels []string // names of the channels whose seats the buyer may claim
 	Origin   string   // the only web origin allowed to send the token; "" allows all
 	// Booking is set for the token of an order link. It has only a visitor's permissions, and package transport lets it read and
-	// resell this booking.
+	// resell this booking. For the link of a renewal, it is the id of the renewal's first hold.
 	Booking string
 
 	// Expires is when the caller's credential expires; zero: never.

@@ -5,6 +5,8 @@ package guest
 import (
 	"errors"
 	"time"
+
+	"github.com/usherhq/usher/engine/renewal"
 )
 
 var (
@@ -64,6 +66,8 @@ type LinkToken struct {
 	EntryID   string    `json:"entry_id,omitempty"`
 	Ticket    string    `json:"ticket,omitempty"` // the queue ticket, for the link to an admission
 	Email     string    `json:"email,omitempty"`  // with Ticket: the address to which the link was sent
+	// Renewal is set for the link of a renewal, with Email if the subscriber has an address.
+	Renewal *renewal.Offer `json:"renewal,omitempty"`
 }
 
 // MaxOverlap is the longest Rotation.Overlap.

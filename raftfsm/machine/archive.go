@@ -59,6 +59,7 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	// Two calls at once would store the same events, and the slower would return while events are left.
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
+	defer f.forgetIdle()
 	if f.group == 0 {
 		_, err = archiveAll(f, func(m *Directory) []directory.Eviction {
 			return m.Dir.EvictablePlacements(m.archiving.endedBefore(now), evictAtOnce)
@@ -85,6 +86,14 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 		f.onSettingsChanged(archived) // the engine then drops what it has cached about these events
 	}
 	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
+}
+
+func (f *FSM) forgetIdle() {
+	_ = changeArchived(f, func(m archiver) { // its only error is a panic
+		if a, ok := m.archiveTo().(*diskArchive); ok {
+			a.recent.forgetIdle()
+		}
+	})
 }
 
 // WipeArchive overwrites the old versions of archived events, which may have personal data that was erased since.
@@ -121,7 +130,6 @@ type eviction[L any] interface {
 // many were removed.
 func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
 	var to frame.Archive
-	defer func() { forgetParsed(to) }()
 	for removed := evictAtOnce; removed == evictAtOnce && err == nil; done += removed {
 		var list []L
 		if err := changeArchived(f, func(m M) { to, list = m.archiveTo(), choose(m) }); err != nil || len(list) == 0 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -15,56 +16,89 @@ const (
 	// alwaysKept is how many values are cached regardless of size. One read needs an event and its box office records, and
 	// two readers must not evict each other's.
 	alwaysKept = 4
+	// linkedKept and linkedBytes limit the frame.Linked values, which do not count against the other limits. They are enough for the
+	// nights of one booking, and for a season of a large stadium.
+	linkedKept  = 2 * shard.MaxItems
+	linkedBytes = 256 << 20
 )
 
 // parseCache is an LRU cache of decoded values from the archive, which has the ended events that were evicted from memory.
 type parseCache struct {
 	mu    sync.Mutex
-	list  []parsed // the newest first
-	limit int      // bounds the sum of the sizes in list, in bytes
+	list  []*parsed // the newest first
+	limit int       // bounds the sum of the sizes in list, in bytes
 }
 
 type parsed struct {
-	from  frame.Stored
+	from frame.Stored
+
+	once  sync.Once // sets the next two, without the cache's lock: a large event takes tens of milliseconds
 	value any
-	size  int // of the data, in bytes
+	err   error
+
+	size   int // of the data, in bytes
+	linked bool
+	used   bool // since forgetIdle
 }
 
 func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if i := slices.IndexFunc(r.list, func(p parsed) bool { return p.from == from }); i >= 0 {
-		found := r.list[i]
-		copy(r.list[1:], r.list[:i])
-		r.list[0] = found
-		return found.value, nil
-	}
-	data, err := from.Load()
-	if err != nil {
-		return nil, err
-	}
-	value, err := parse(data)
-	if err != nil {
-		return nil, err
-	}
-	r.list = slices.Insert(r.list, 0, parsed{from, value, len(data)})
-	r.shrink()
-	return value, nil
+	p := r.touch(from)
+	p.once.Do(func() {
+		var data []byte
+		if data, p.err = from.Load(); p.err == nil {
+			p.value, p.err = parse(data)
+		}
+		value, ok := p.value.(frame.Linked)
+		linked := ok && p.err == nil && value.IsLinked()
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if p.size, p.linked = len(data), linked; p.err != nil {
+			r.list = slices.DeleteFunc(r.list, func(q *parsed) bool { return q == p })
+		}
+		r.shrink()
+	})
+	return p.value, p.err
 }
 
-// shrink evicts the oldest values until the rest fit within the limit.
-func (r *parseCache) shrink() {
-	sum := 0
-	for i, p := range r.list {
-		if sum += p.size; sum > r.limit && i >= alwaysKept {
-			r.list = slices.Delete(r.list, i, len(r.list))
-			return
-		}
+// touch makes an entry the newest. It adds one if there is none.
+func (r *parseCache) touch(from frame.Stored) *parsed {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	i := slices.IndexFunc(r.list, func(p *parsed) bool { return p.from == from })
+	if i < 0 {
+		i, r.list = len(r.list), append(r.list, &parsed{from: from})
 	}
+	p := r.list[i]
+	copy(r.list[1:], r.list[:i])
+	r.list[0], p.used = p, true
+	return p
+}
+
+// shrink evicts the oldest values until the rest fit within the limits.
+func (r *parseCache) shrink() {
+	var linked, others struct{ values, bytes int }
+	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool {
+		if p.linked && linked.values < linkedKept && linked.bytes+p.size <= linkedBytes {
+			linked.values, linked.bytes = linked.values+1, linked.bytes+p.size
+			return false
+		}
+		others.values, others.bytes = others.values+1, others.bytes+p.size
+		return others.bytes > r.limit && others.values > alwaysKept
+	})
 }
 
 func (r *parseCache) forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.list, r.limit = nil, cacheBytes
+}
+
+// forgetIdle keeps only the linked values that were read since its last call.
+func (r *parseCache) forgetIdle() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.list, r.limit = slices.DeleteFunc(r.list, func(p *parsed) bool { return !p.linked || !p.used }), cacheBytes
+	for _, p := range r.list {
+		p.used = false
+	}
 }

@@ -24,22 +24,37 @@ type archivedFile struct {
 	cancelled  bool
 	pastCharts shard.Sums // of its past settings, with their plans, except for the present ones
 	hasExtras  bool       // some of the event's booking records are extra payments
+	linked     bool       // see frame.Linked
 	issued     []uint32   // see TicketsIssued
 }
 
 // load returns an archived file for reading.
 func (o *Office) load(event uint32, a *archivedFile) *file {
-	return frame.Parsed(a.stored, o.seats.Facts(event).ID, func(data []byte) (*file, error) {
-		r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
-		if r.Read() != frameFile {
-			r.Fail("it does not begin with a file")
-		}
-		f, _ := readFile(r, 0) // generation 0 is below that of any office, so that a command copies what it changes
-		if r.Err == nil && f.digest() != a.digest {
-			r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
-		}
-		return f, r.Err
-	})
+	return frame.Parsed(a.stored, o.seats.Facts(event).ID, a.parse)
+}
+
+// Preload is shard.State.Preload for an event's file.
+func (o *Office) Preload(event uint32) func() {
+	if a := o.slot(event).archived; a != nil {
+		return frame.Preload(a.stored, a.parse)
+	}
+	return nil
+}
+
+// IsLinked implements frame.Linked.
+func (f *file) IsLinked() bool { return f.linked }
+
+func (a *archivedFile) parse(data []byte) (*file, error) {
+	r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
+	if r.Read() != frameFile {
+		r.Fail("it does not begin with a file")
+	}
+	f, _ := readFile(r, 0) // generation 0 is below that of any office, so that a command copies what it changes
+	if r.Err == nil && f.digest() != a.digest {
+		r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
+	}
+	f.linked = a.linked
+	return f, r.Err
 }
 
 // evictable reports whether a file's event was evicted, and nothing is scheduled for the file.
@@ -81,6 +96,7 @@ func (o *Office) newEviction(f *file) Eviction {
 	past := slices.DeleteFunc(f.header.settings.appendCharts(nil), func(sum [32]byte) bool { return slices.Contains(present[:], sum) })
 	return Eviction{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
 		digest: f.digest(), version: f.header.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
+		linked:     o.seats.IsLinked(f.event),
 		pastCharts: append(shard.Sums(nil), past...), // nil for most events
 	}}
 }

@@ -21,6 +21,10 @@ var encodings = []struct {
 	{&Step{Limit: 4096}, "8020"},
 	{&CancelEvent{Event: 1, Reason: "ill", Refund: true}, "0103696c6c01"},
 	{&EndEvents{Events: []uint32{1, 2}}, "020102"},
+	{&StartRenewals{Event: 1, Campaign: Campaign{Package: "a", Nights: []uint32{1, 2}, FromGroup: 3, FromEvent: 4, FromPackage: "b", Channel: "c", Deadline: 5}}, "0100000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000001610201020304016201630a"},
+	{&Renew{Campaign: 1, Round: 2, Status: CampaignDone, Terms: Terms{[]EventTerms{{Event: 3}}}, Subscribers: []Subscriber{
+		{Subscription{4, 5, 6}, []byte("a"), []WantedPlace{{MissedPlace{"b", true, MissUnpriced, 7}, []uint32{8}, "c"}}, true},
+	}}, "01020104050601610101620102070108016301010103"},
 	{&ChangeEvent{Event: 1, IfVersion: 2, Meta: []byte("{}"), OnsaleAt: 3, OffsaleAt: 4, Rules: inventory.Rules{PerHolder: 5, Orphans: seating.OrphansForbid, Gated: true}, Priced: true, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102027b7d06080502010106000000000000000000000000000000" + "07"},
 	{&ChangeChart{Event: 1, IfVersion: 2, From: [32]byte{3}, Chart: [32]byte{4}, Plan: [32]byte{5}, Epoch: [16]byte{6}, Meta: []byte("{}"), Priced: true, Key: inventory.Key{Hash: [16]byte{7}}}, "010203000000000000000000000000000000000000000000000000000000000000000400000000000000000000000000000000000000000000000000000000000000050000000000000000000000000000000000000000000000000000000000000006000000000000000000000000000000027b7d0107"},
 	{&ChangeChart{RenamedBits: []byte{5, 1}, RenamedShift: 2}, strings.Repeat("00", 166) + "02050102"},

@@ -28,6 +28,7 @@ type file struct {
 	ledgers  []anyLedger // the ledgers of those above, in the order of their frames
 
 	issued *issued // derived; nil unless the file is in memory, and its event limits ticket types
+	linked bool    // set only when it is read from the archive
 }
 
 // header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share

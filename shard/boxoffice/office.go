@@ -22,6 +22,8 @@ type Office struct {
 	unpaid unpaidOrders
 	moves  moves
 
+	renewals renewals
+
 	changed []uint32 // events whose settings changed since TakeChanged
 	taken   uint64   // how many TakeChanged has returned
 	worked  int      // work spent on waiting lists since BeginEntry, see entryWork
@@ -40,8 +42,9 @@ func New(seats *shard.State) *Office {
 	o := &Office{gen: 1, seats: seats, queues: noQueues{}}
 	o.unpaid.init()
 	o.moves.init(seats)
+	o.renewals.init()
 	seats.SetOffice(o)
-	seats.SetCaps(o)
+	seats.SetCaps(renewalWatcher{o})
 	return o
 }
 
@@ -50,7 +53,7 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether the office has never been used. It is then left out of snapshots and digests.
 func (o *Office) Empty() bool {
-	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0
+	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0
 }
 
 // HasFiles reports whether the office has stored anything about an event. Until then claims need not pass through it.
@@ -127,9 +130,11 @@ func (o *Office) Revision() uint64 { return o.taken + uint64(len(o.changed)) }
 // After reacts to what a command has done to the seats: it records sales, completes paid moves, and serves waiting lists. It must
 // be called after each command that may have sold seats, or put some back on sale.
 func (o *Office) After(now int64) {
+	o.followRenewals()
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
 		o.noteSeller(sale)
+		o.noteLateRenewal(sale)
 		if o.slot(sale.Event) == (slot{}) {
 			continue
 		}

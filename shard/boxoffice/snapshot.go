@@ -13,6 +13,8 @@ const (
 	frameHeader       frame.Kind = 1
 	frameUnpaidOrders frame.Kind = 2
 	frameMoves        frame.Kind = 3
+	frameCampaigns    frame.Kind = 58
+	frameRenewals     frame.Kind = 59
 	frameFile         frame.Kind = 4 // for each event with a file; its ledgers follow
 	frameTerms        frame.Kind = 5
 	frameOrders       frame.Kind = 6
@@ -40,7 +42,9 @@ const maxFrame = 1 << 30
 var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 // ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
-func (o *Office) ofGroup() []anyLedger { return []anyLedger{o.unpaid.ledger, o.moves.ledger} }
+func (o *Office) ofGroup() []anyLedger {
+	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger}
+}
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.
 func (o *Office) Digest() uint64 {
@@ -169,5 +173,5 @@ func (o *Office) Check() error {
 }
 
 func (o *Office) checkGroup() error {
-	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves())
+	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(), o.checkRenewals())
 }

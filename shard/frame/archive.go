@@ -36,6 +36,15 @@ func Parsed[T any](from Stored, owner string, parse func(data []byte) (T, error)
 	return v.(T)
 }
 
+// Linked is implemented by parsed values. One that reports true belongs to an event with multi-event bookings. Reading such a booking
+// needs all its events, so a cache must have room for them.
+type Linked interface{ IsLinked() bool }
+
+// Preload returns a function that puts a value into the cache of Parsed. It leaves errors to the read that follows.
+func Preload[T any](from Stored, parse func(data []byte) (T, error)) func() {
+	return func() { _, _ = from.Parsed(func(data []byte) (any, error) { return parse(data) }) }
+}
+
 // StoreFrames stores the frames that write writes. A frame of the kind end follows them, because readers look ahead.
 func StoreFrames(to Archive, end Kind, write func(*Writer)) (Stored, error) {
 	var data bytes.Buffer

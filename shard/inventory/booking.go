@@ -57,6 +57,7 @@ const (
 	NewsOffered        ChangeKind = 67 // to a party of the waiting list
 	NewsEventDeleted   ChangeKind = 68
 	NewsAdmitted       ChangeKind = 69 // a queue ticket with a contact
+	NewsRenewal        ChangeKind = 70 // seats are held for a subscriber; only mail reads it
 )
 
 // IsNews reports whether the kind is that of a notification, and not of a booking's change.

@@ -190,7 +190,7 @@ func (e *Event) CheckItem(now int64, it *Item, t *Terms) error {
 		if reach.Channel != 0 && !begun && !t.early {
 			return ErrNotOnSale
 		}
-		t.channelOnly, t.early = reach.Only, true // a wrong key is rejected as such below
+		t.channelOnly, t.early = reach.Only && !t.renewal, true // a wrong key is rejected as such below
 	}
 	if err := e.checkTerms(now, t); err != nil {
 		return err

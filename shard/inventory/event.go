@@ -36,6 +36,7 @@ type Event struct {
 	lastHold    uint32 // number of the newest hold; numbers start at 1
 	lastBooking uint32 // number of the newest booking; numbers start at 1
 	due         int64  // unix ms; nothing here expires or can be forgotten earlier
+	renewalsDue int64  // see RenewalsDue; 0: never
 	sum         uint64 // additive digest of seats, areas, channels, holds, bookings, keys and reasons
 
 	areas        []area    // standing areas, numbered as in the plan; clone copies them

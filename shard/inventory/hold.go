@@ -31,8 +31,9 @@ const (
 	HoldBuyer                         // the hold counts towards what a buyer may hold at a time
 	HoldOffer                         // a waiting list has offered the hold, so its buyer cannot extend it
 	HoldPending                       // a waiting room has offered the hold, and does not know its holder: see Event.Accept
+	HoldRenewal                       // the hold keeps a subscriber's seats for the next season: see renewal.go
 
-	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending
+	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending | HoldRenewal
 )
 
 // HoldInfo is a copy of a hold. The caller owns its slices.
@@ -43,7 +44,8 @@ type HoldInfo struct {
 	Expires int64  // held: when it expires, math.MaxInt64 if its bundle's home group decides that; released or expired: when it ended
 	Booking uint32 // the booking's number, if booked
 	Lease   bool
-	Paying  bool   // a checkout is paying it
+	Paying  bool // a checkout is paying it
+	Renewal bool
 	Bundle  uint32 // number of its bundle; 0: none
 	Holder  string
 	Seats   []uint32
@@ -151,7 +153,7 @@ func (e *Event) HoldInfo(n uint32) (HoldInfo, bool) {
 	h := HoldInfo{
 		Number: n, State: p.state[i], HeldAt: p.heldAt[i], Expires: p.expires[i],
 		Holder: string(p.holder(i)), Seats: append([]uint32(nil), p.seatsOf(i)...),
-		Lease: p.flags[i]&HoldLease != 0, Paying: p.flags[i]&HoldPaying != 0, Bundle: p.bundle(i),
+		Lease: p.flags[i]&HoldLease != 0, Paying: p.flags[i]&HoldPaying != 0, Renewal: p.flags[i]&HoldRenewal != 0, Bundle: p.bundle(i),
 	}
 	if h.State == HoldBooked {
 		h.Booking = uint32(h.Expires)
@@ -176,6 +178,7 @@ type Terms struct {
 	ByLine      bool
 	channelOnly bool // as Reach.Only
 	early       bool // the claim need not wait for the event's sale
+	renewal     bool // a presale does not limit the claim to its channel
 }
 
 // Reach returns which seats the claim may have, once CheckItem has accepted it.
@@ -289,7 +292,7 @@ func (e *Event) statusAt(now int64, seat uint32) Status {
 	if st == Held && e.due <= now {
 		n := e.Owner(seat)
 		b, _, _ := locateHold(n)
-		if p, i := e.hold(n); p != nil && e.holdBlocks[b].due <= now && p.expires[i] <= now {
+		if p, i := e.hold(n); p != nil && e.holdBlocks[b].due <= now && p.sweptAt(i) <= now {
 			return e.statusWhenFree(seat)
 		}
 	}

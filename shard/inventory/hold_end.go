@@ -122,7 +122,7 @@ func (e *Event) finishHold(now int64, n uint32, end HoldState, endOrBooking int6
 	if p.active == 0 {
 		e.lowerDue(n, now+Retention)
 	}
-	if e.limits.Types != nil && e.holdEnded != nil {
+	if (e.limits.Types != nil || p.flags[i]&HoldRenewal != 0) && e.holdEnded != nil {
 		e.holdEnded(e.no, n)
 	}
 }
@@ -134,6 +134,7 @@ func (e *Event) SetExpiry(n uint32, until int64) {
 	p.expires[i] = until
 	e.sum += p.sum(i, n)
 	e.lowerDue(n, until)
+	e.noteRenewal(p, i)
 }
 
 // SetPaying notes whether a checkout is paying the hold.
@@ -202,7 +203,7 @@ func (e *Event) sweepPage(b, pg uint32, now int64, limit int, out *Outcome) int 
 	p, _ := e.ownHold(first)
 	done := 0
 	for i := uint32(0); i < p.used && done < limit; i++ {
-		if p.state[i] == HoldHeld && p.expires[i] <= now {
+		if p.state[i] == HoldHeld && p.sweptAt(i) <= now {
 			e.EndHold(now, first+i, HoldExpired)
 			out.Count++
 			done++
@@ -231,7 +232,7 @@ func (p *holdPage) exactDue() int64 {
 	due := int64(never)
 	for i := uint32(0); i < p.used; i++ {
 		if p.state[i] == HoldHeld {
-			due = min(due, p.expires[i])
+			due = min(due, p.sweptAt(i))
 		}
 	}
 	return due

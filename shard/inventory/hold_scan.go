@@ -64,3 +64,13 @@ func lastOf(count uint32) uint32 {
 	}
 	return count
 }
+
+// IsLinked implements frame.Linked. It scans the bookings.
+func (e *Event) IsLinked() bool {
+	for n := range e.Bookings() {
+		if e.Booking(n+1).Bundle != 0 {
+			return true
+		}
+	}
+	return false
+}

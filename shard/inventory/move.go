@@ -155,6 +155,9 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 	if e.limits.Presales != nil && e.CheckSeats(it.Seats, seating.MaxSeatsPerHold) == nil {
 		t.early = len(beyond(it.Seats, held)) == 0 // a hold from a presale can change its terms without the key
 	}
+	if h.Renewal() {
+		t.renewal, t.early, t.Admitted = true, true, true
+	}
 	if err := e.CheckItem(now, it, t); err != nil {
 		return err
 	}
@@ -300,5 +303,8 @@ func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome)
 	}
 	if flags&HoldOffer != 0 {
 		e.MarkOffer(out.Number)
+	}
+	if old.Renewal {
+		e.MarkRenewal(out.Number)
 	}
 }

@@ -232,6 +232,9 @@ func (e *Event) readHolds(f *frame.Reader) {
 		}
 	}
 	p.seats, p.text = slices.Clone(p.seats), slices.Clone(p.text) // without the room that appending left
+	for i := range p.used {
+		e.noteRenewal(p, i)
+	}
 	p.due = p.exactDue()
 	e.holdBlocks[b].pages[pg] = p
 	e.holdBlocks[b].due = min(e.holdBlocks[b].due, p.due)

@@ -1,0 +1,24 @@
+package records
+
+import (
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// HidesHold reports whether the caller has the token of a renewal's link, and hold n is not of that renewal. Comparing holders is not
+// enough, since sales at the counter may share one.
+func HidesHold(caller *access.Identity, v txn.View, n uint32) bool {
+	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfHold(v.No, n))
+}
+
+// HidesBooking is HidesHold for a booking.
+func HidesBooking(caller *access.Identity, v txn.View, n uint32) bool {
+	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfBooking(v.No, n))
+}
+
+func opens(link *access.Identity, v txn.View, r *boxoffice.Renewal) bool {
+	id, _ := publicid.Parse(publicid.Hold, link.Booking)
+	return r != nil && id.Group == v.Group && id.Event == r.FirstEvent && id.Number == r.FirstHold
+}

@@ -1,0 +1,315 @@
+package boxoffice
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// A renewal is a long hold of a package for one of last season's bookings. Its record outlives the hold, so that nothing is held
+// again that was paid or declined. It has no personal data: that stays with last season's booking. renewals_hold.go makes the holds.
+
+// maxRenewalName bounds the names of packages and places in these records.
+const maxRenewalName = 1 << 10
+
+// CampaignStatus says whether the group's leader has work to do for a Campaign.
+type CampaignStatus uint8
+
+// The states of a campaign. The numbers are in the log and never change.
+const (
+	CampaignRunning CampaignStatus = 0
+	CampaignDone    CampaignStatus = 1
+	CampaignStopped CampaignStatus = 2 // before it had reached every subscriber
+)
+
+// Campaign is the latest request for the renewals of a package.
+type Campaign struct {
+	Package              string
+	Nights               []uint32 // of the package. They tell it from packages of the same name in other series
+	FromGroup, FromEvent uint32
+	FromPackage, Channel string
+	Deadline             int64  // unix ms
+	Round                uint32 // counts the requests; 0 in a command
+	Status               CampaignStatus
+}
+
+// Fields lists the fields of the record.
+func (c *Campaign) Fields(f *fields.Fields) {
+	f.Text(&c.Package, maxRenewalName)
+	f.U32s(&c.Nights, shard.MaxItems)
+	f.U32(&c.FromGroup)
+	f.U32(&c.FromEvent)
+	f.Text(&c.FromPackage, maxRenewalName)
+	f.Text(&c.Channel, inventory.MaxChannelName)
+	f.I64(&c.Deadline)
+	f.U32(&c.Round)
+	fields.Enum(f, &c.Status, CampaignStopped)
+}
+
+func (*Campaign) keptUntil() int64 { return never }
+
+// RenewalStatus says what has become of a Renewal.
+type RenewalStatus uint8
+
+// The states of a renewal. The numbers are in snapshots and never change.
+const (
+	RenewalNotHeld  RenewalStatus = 0
+	RenewalHeld     RenewalStatus = 1
+	RenewalPaid     RenewalStatus = 2
+	RenewalDeclined RenewalStatus = 3
+	RenewalExpired  RenewalStatus = 4
+)
+
+// Subscription is the first record of one of last season's bookings.
+type Subscription struct{ Group, Event, Booking uint32 }
+
+func (s *Subscription) list(f *fields.Fields) {
+	f.U32(&s.Group)
+	f.U32(&s.Event)
+	f.U32(&s.Booking)
+}
+
+// Renewal is what a campaign has done for one subscriber.
+type Renewal struct {
+	Campaign, Round uint32
+	From            Subscription
+	Status          RenewalStatus
+	Deadline        int64  // unix ms
+	Places          uint32 // how many the subscriber had
+	Missed          []MissedPlace
+	TypesDropped    bool
+
+	// The remaining fields are of the hold's first night, and zero if nothing was ever held.
+
+	FirstEvent, FirstHold uint32 // the hold that the subscriber's link names
+	Event, Hold           uint32 // the latest hold
+	Booking               uint32
+	Seats                 []uint32
+}
+
+// Fields lists the fields of the record.
+func (r *Renewal) Fields(f *fields.Fields) {
+	f.U32(&r.Campaign)
+	f.U32(&r.Round)
+	r.From.list(f)
+	fields.Enum(f, &r.Status, RenewalExpired)
+	f.I64(&r.Deadline)
+	f.U32(&r.Places)
+	fields.List(f, &r.Missed, seating.MaxSeatsPerHold, func(f *fields.Fields, m *MissedPlace) { m.list(f) })
+	f.Bool(&r.TypesDropped)
+	f.U32(&r.FirstEvent)
+	f.U32(&r.FirstHold)
+	f.U32(&r.Event)
+	f.U32(&r.Hold)
+	f.U32(&r.Booking)
+	f.U32s(&r.Seats, seating.MaxSeatsPerHold)
+}
+
+func (*Renewal) keptUntil() int64 { return never }
+
+// IsSettled reports whether a round of its campaign has nothing left to do for the renewal, which may be nil.
+func (r *Renewal) IsSettled(round uint32) bool {
+	return r != nil && (r.Round == round || r.Status == RenewalPaid || r.Status == RenewalDeclined)
+}
+
+type holdRef struct{ event, hold uint32 }
+
+type subscriberRef struct {
+	campaign uint32
+	from     Subscription
+}
+
+// renewals has the campaigns and renewals of a group. They span events, and are kept like the bundles that they become.
+type renewals struct {
+	ledger[Renewal]
+	campaigns    ledger[Campaign]
+	byCampaign   map[uint32][]uint32 // record numbers, ascending
+	bySubscriber map[subscriberRef]uint32
+	byHold       map[holdRef]uint32 // by FirstHold and by Hold
+	byBooking    map[bookingRef]uint32
+	ended        []uint32 // the records whose hold the current command has ended
+}
+
+func (s *renewals) init() {
+	*s = renewals{byCampaign: map[uint32][]uint32{}, bySubscriber: map[subscriberRef]uint32{}, byHold: map[holdRef]uint32{}, byBooking: map[bookingRef]uint32{}}
+	s.campaigns = newLedger(frameCampaigns, func(uint32, *Campaign) {}, nil)
+	s.ledger = newLedger(frameRenewals, func(n uint32, r *Renewal) {
+		addTo(s.byCampaign, r.Campaign, n)
+		if s.bySubscriber[subscriberRef{r.Campaign, r.From}] = n; r.Hold != 0 {
+			s.byHold[holdRef{r.FirstEvent, r.FirstHold}], s.byHold[holdRef{r.Event, r.Hold}] = n, n
+		}
+		if r.Booking != 0 {
+			s.byBooking[bookingRef{r.Event, r.Booking}] = n
+		}
+	}, nil)
+}
+
+// store adds or replaces a subscriber's record, and returns its number.
+func (s *renewals) store(gen uint64, r Renewal) uint32 {
+	n := s.bySubscriber[subscriberRef{r.Campaign, r.From}]
+	old := s.get(n)
+	if old == nil {
+		return s.add(gen, r)
+	}
+	delete(s.byHold, holdRef{old.Event, old.Hold})
+	s.put(gen, n, r)
+	return n
+}
+
+// StartRenewals begins a campaign, or its next round.
+type StartRenewals struct {
+	Event    uint32 // which remembers the key
+	Key      inventory.Key
+	Campaign Campaign
+}
+
+var opStartRenewals = opcode.Define[StartRenewals](opcode.Op{Number: 234, Since: shard.SeasonsVersion, Office: true})
+
+func (*StartRenewals) Op() *opcode.Op { return opStartRenewals }
+
+func (c *StartRenewals) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	key(f, &c.Key)
+	c.Campaign.Fields(f)
+}
+
+func (c *StartRenewals) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		next := c.Campaign
+		next.Round, next.Status = 1, CampaignRunning
+		if n, old := o.FindCampaign(next.Package, next.Nights); old == nil {
+			o.renewals.campaigns.add(o.gen, next)
+		} else {
+			next.Round += old.Round
+			o.renewals.campaigns.put(o.gen, n, next)
+		}
+	})
+}
+
+// The records that the following methods return must not be changed, and are valid until the next command. All are read-only.
+
+// Campaigns returns all campaigns by number.
+func (o *Office) Campaigns() iter.Seq2[uint32, *Campaign] { return o.renewals.campaigns.all() }
+
+// Campaign returns campaign n, or nil.
+func (o *Office) Campaign(n uint32) *Campaign { return o.renewals.campaigns.get(n) }
+
+// FindCampaign returns the campaign of the package with this name and any of these nights, or nil.
+func (o *Office) FindCampaign(name string, nights []uint32) (uint32, *Campaign) {
+	for n, c := range o.Campaigns() {
+		if c.Package == name && slices.ContainsFunc(nights, func(event uint32) bool { return slices.Contains(c.Nights, event) }) {
+			return n, c
+		}
+	}
+	return 0, nil
+}
+
+// LastRenewal returns the number of the newest renewal.
+func (o *Office) LastRenewal() uint32 { return o.renewals.last() }
+
+// Renewal returns renewal n, or nil.
+func (o *Office) Renewal(n uint32) *Renewal { return o.renewals.get(n) }
+
+// RenewalsOf returns the numbers of a campaign's renewals. The list grows only at its end.
+func (o *Office) RenewalsOf(campaign uint32) []uint32 { return o.renewals.byCampaign[campaign] }
+
+// RenewalFor returns a subscriber's renewal, or nil.
+func (o *Office) RenewalFor(campaign uint32, from Subscription) *Renewal {
+	return o.Renewal(o.renewals.bySubscriber[subscriberRef{campaign, from}])
+}
+
+// RenewalOfHold returns the renewal that has a hold, or had it before a ChangeHold; nil: there is none.
+func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
+	for ; hold != 0; hold = o.ReplacedBy(event, hold) {
+		if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
+			return o.Renewal(n)
+		}
+	}
+	return nil
+}
+
+// RenewalOfBooking returns the renewal that has become a booking, or nil.
+func (o *Office) RenewalOfBooking(event, booking uint32) *Renewal {
+	return o.Renewal(o.renewals.byBooking[bookingRef{event, booking}])
+}
+
+// RenewalChannel returns the channel whose seats a renewal's hold may have; empty: none.
+func (o *Office) RenewalChannel(event, hold uint32) string {
+	if r := o.RenewalOfHold(event, hold); r != nil {
+		return o.Campaign(r.Campaign).Channel
+	}
+	return ""
+}
+
+// RefuseRenewalGrowth returns an error if a subscriber asks for more places than they had, or than staff have given them since.
+func (o *Office) RefuseRenewalGrowth(event, hold uint32, seats []uint32) error {
+	if r := o.RenewalOfHold(event, hold); r == nil || inventory.People(seats) > r.Places {
+		return ErrChangeOfLongHold
+	}
+	return nil
+}
+
+// renewalWatcher is the office's shard.Caps, which hears of the end of renewals too.
+type renewalWatcher struct{ *Office }
+
+func (w renewalWatcher) HoldEnded(event, hold uint32) {
+	w.Office.HoldEnded(event, hold)
+	if n := w.renewals.byHold[holdRef{event, hold}]; n != 0 {
+		w.renewals.ended = append(w.renewals.ended, n)
+	}
+}
+
+// followRenewals records what a command has done to the holds of renewals.
+func (o *Office) followRenewals() {
+	for _, n := range o.renewals.ended {
+		r := *o.Renewal(n)
+		if next := o.ReplacedBy(r.Event, r.Hold); next != 0 {
+			r.Hold = next
+		}
+		switch h, _ := o.seats.Event(r.Event).HoldInfo(r.Hold); h.State {
+		case inventory.HoldHeld:
+			r.Seats, r.Places = h.Seats, max(r.Places, inventory.People(h.Seats))
+		case inventory.HoldBooked:
+			r.Status, r.Booking = RenewalPaid, h.Booking
+		case inventory.HoldReleased:
+			r.Status = RenewalDeclined
+		default:
+			r.Status = RenewalExpired
+		}
+		o.renewals.store(o.gen, r)
+	}
+	o.renewals.ended = o.renewals.ended[:0]
+}
+
+// noteLateRenewal records a sale that a late payment for a renewal has made, with another hold.
+func (o *Office) noteLateRenewal(sale shard.Sale) {
+	if len(o.renewals.byHold) == 0 {
+		return
+	}
+	c, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
+	if r := o.RenewalOfHold(sale.Event, c.Hold); r != nil && c.Event == sale.Event && r.Status != RenewalHeld && r.Booking == 0 {
+		paid := *r
+		paid.Status, paid.Booking = RenewalPaid, sale.Booking
+		o.renewals.store(o.gen, paid)
+	}
+}
+
+func (o *Office) checkRenewals() error {
+	for n, r := range o.renewals.all() {
+		valid := o.Campaign(r.Campaign) != nil && o.RenewalFor(r.Campaign, r.From) == r && int(r.Event) < o.seats.Events()
+		if valid && r.Status == RenewalHeld {
+			h, ok := o.seats.Event(r.Event).Hold(r.Hold)
+			valid = ok && h.Renewal() && h.State() == inventory.HoldHeld && o.seats.EventDue(r.Event) <= max(h.Expires(), o.seats.Now())
+		}
+		if !valid || (r.Status == RenewalPaid) != (r.Booking != 0) {
+			return fmt.Errorf("renewal %d is %+v", n, *r)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,48 @@
+package shard
+
+import "github.com/usherhq/usher/shard/inventory"
+
+// GrantRenewal holds free seats of some events for a subscriber, whatever the rules and the times of their sales. It returns the
+// holds in the order of the items. The caller has ended expired holds.
+func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []byte, channel string) []Part {
+	n, parts := uint32(0), make([]Part, len(items))
+	if len(items) > 1 {
+		n = s.newBundle(bundle{state: BundleHeld})
+	}
+	for i := range items {
+		e := s.own(items[i].Event)
+		parts[i] = Part{Event: e.No(), Hold: e.GrantRenewal(now, until, items[i].Seats, holder, channel, n)}
+	}
+	if n != 0 {
+		s.addParts(n, parts)
+	}
+	return parts
+}
+
+// MoveDeadline sets when a renewal that is held expires. A payment in progress keeps its time, and restores this expiry if it fails.
+func (s *State) MoveDeadline(event, hold uint32, until int64) {
+	e := s.own(event)
+	if h, _ := e.Hold(hold); h.Paying() {
+		c, _ := s.CheckoutOf(event, hold)
+		r := *s.checkouts.Get(c.Number)
+		r.pending = new(*r.pending)
+		r.pending.ends, until = until, max(until, h.Expires())
+		s.putCheckout(c.Number, r)
+	}
+	s.moveExpiry(e, hold, until)
+}
+
+// endRenewals ends expired renewals of an event. It returns how many holds that were, with those of their other nights.
+func (s *State) endRenewals(now int64, e *inventory.Event, limit int, out *Result) (done int) {
+	if limit <= 0 || e.RenewalsDue() > now {
+		return 0
+	}
+	e.EndRenewals(now, func(bundle uint32) bool {
+		b, _ := s.Bundle(bundle)
+		out.Count++
+		done += max(len(b.Parts), 1)
+		return done < limit
+	})
+	s.endDependents(now, e)
+	return done
+}
