@@ -51,7 +51,7 @@ type BlockResult struct {
 // Areas, Until, and a Channel without a key need cluster version 16.
 func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
 	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
-	if err = cmp.Or(err, input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel()); err != nil {
+	if err = cmp.Or(err, r.check()); err != nil {
 		return BlockResult{}, err
 	}
 	return commit(ctx, txn.Op[BlockResult]{
@@ -65,6 +65,10 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 			return BlockResult{EventID: ref.ID, Changed: res.Changed(), Version: res.Version}
 		},
 	})
+}
+
+func (r *BlockRequest) check() error {
+	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
 }
 
 func (r *BlockRequest) checkChannel() error {
@@ -93,9 +97,9 @@ func (r *BlockRequest) fields() []string {
 	return fields
 }
 
-// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
-func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}, Key: key}
+// restriction returns the request as a command, without its idempotency key.
+func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err error) {
+	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
 			return nil, err
@@ -110,7 +114,16 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (_ com
 	if r.ChannelKey != "" {
 		c.Hash = settings.ChannelHash(ref.ID, r.ChannelKey)
 	}
-	switch {
+	return c, nil
+}
+
+// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
+func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (command.Command, error) {
+	c, err := restriction(r, ref)
+	if err != nil {
+		return nil, err
+	}
+	switch c.Key = key; {
 	case len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
 		return c, nil
 	case r.Channel == "":

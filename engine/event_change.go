@@ -112,18 +112,20 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 			}
 			return cmd, err
 		},
-		Rejected: func(_ *catalog.Event, res *shard.Result) error {
-			if errors.Is(res.Err, inventory.ErrChannelsClash) {
-				return input.Invalid("channels", "a key is that of another channel of the event, or there would be more than %d channels", inventory.MaxChannels)
-			}
-			return nil
-		},
+		Rejected: changeRejected,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
 			ev, err := e.describe(ctx, ref, txn.Fresh, true)
 			ev.Warnings = warnings
 			return ev, err
 		},
 	})
+}
+
+func changeRejected(_ *catalog.Event, res *shard.Result) error {
+	if errors.Is(res.Err, inventory.ErrChannelsClash) {
+		return input.Invalid("channels", "a key is that of another channel of the event, or there would be more than %d channels", inventory.MaxChannels)
+	}
+	return nil
 }
 
 // ChartChange moves an event to another chart, or to another version of its chart.
@@ -259,8 +261,9 @@ type EventCancellation struct {
 }
 
 // CancelEvent permanently cancels an event, which then sells nothing. Its holds are released, and its bookings are
-// cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
-// multi-event booking is cancelled as a whole. Cancelling again is not an error, and keeps the original reason. Errors:
+// cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A booking
+// in one series loses only this night, and another multi-event booking is cancelled as a whole.
+// Cancelling again is not an error, and keeps the original reason. Errors:
 // *InvalidError, ErrUnknownEvent, and consensus errors.
 func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
 	e := instanceOf(eng)

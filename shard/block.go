@@ -180,3 +180,31 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 	}
 	return e.RefusePlaces(c.Places, c.Unblock, &out.Outcome)
 }
+
+// Preview sets out as applying the command would, and reports whether it would change anything, if only a reason. Read-only.
+func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes bool) {
+	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
+	if out.Now, out.Version, out.Err = now, e.Version(), c.refuse(e, now, hash, out); out.Err != nil {
+		return false
+	}
+	for _, seat := range c.Seats {
+		if (e.Status(seat) == inventory.Blocked) == c.Unblock {
+			out.Count++
+		}
+		changes = changes || !c.Unblock && c.Label != inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
+	}
+	for _, code := range c.Places {
+		area, places, _ := inventory.SplitCode(code)
+		if c.Unblock {
+			kept := uint32(0)
+			for _, lot := range e.Lots() {
+				if lot.Area == area && lot.Channel == c.Label.Channel {
+					kept += lot.Free
+				}
+			}
+			places = min(places, kept)
+		}
+		out.Count += places
+	}
+	return changes || out.Count > 0 || hash != e.KeyOf(c.Label.Channel)
+}

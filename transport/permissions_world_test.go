@@ -104,7 +104,7 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	h.putChart("hall", hallChart(seats))
 	h.putChart("small", hallChart(2))
 	room, price := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}, engine.Money{Amount: 5000, Currency: "EUR"}
-	w.event = w.create(engine.EventSpec{VenueID: "hall", GuestCheckout: true, PriceSettings: engine.PriceSettings{
+	w.event = w.create(engine.EventSpec{VenueID: "hall", Series: "run", GuestCheckout: true, PriceSettings: engine.PriceSettings{
 		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
 	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})

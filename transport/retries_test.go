@@ -19,7 +19,7 @@ type retryWorld struct {
 	booking string
 }
 
-const retryEvent = `{"venue_id":"hall","event_date":"2030-05-01","show_time":"20:00","chart_id":"hall",
+const retryEvent = `{"venue_id":"hall","event_date":"2030-05-01","show_time":"20:00","chart_id":"hall","series":"run",
 	"prices":{"gold":{"amount":5000,"currency":"EUR"}},"ticket_types":{"child":{}},"vouchers":{"OLD":{"percent":5},"TEN":{"percent":10}}}`
 
 // retriedWrite is a write whose path and body may contain {event}, {booking}, {ticket}, {hold} and {token}, and {paid},
@@ -57,6 +57,11 @@ var retriedWrites = []retriedWrite{
 	{"withdrawVoucher", "DELETE", "/v1/events/{event}/vouchers/OLD", "", ""},
 	{"withdrawVouchers", "POST", "/v1/events/{event}/vouchers/withdraw", `{"items":[{"code":"OLD"}]}`, ""},
 	{"changeEvent", "PATCH", "/v1/events/{event}", `{"name":"Gala"}`, "event_id"},
+	{"changeSeries", "PATCH", "/v1/events/{event}/series", `{"ticket_type_info":{"":{"display_name":"Adult"}}}`, "rejected"},
+	{"blockInSeries", "POST", "/v1/events/{event}/series/seats", `{"areas":[{"area_id":"pit","quantity":50}],"action":"block"}`, "rejected"},
+	{"addSeriesVouchers", "POST", "/v1/events/{event}/series/vouchers", `{"items":[{"percent":5}]}`, "made.0.code"},
+	{"withdrawSeriesVouchers", "POST", "/v1/events/{event}/series/vouchers/withdraw", `{"items":[{"code":"OLD"}]}`, "items.1.changed"},
+	{"copyEvent", "POST", "/v1/events/{event}/copy", `{"event_date":"2030-05-03","series":null}`, "event_id"},
 	{"moveToChart", "POST", "/v1/events/{event}/chart", `{"chart_id":"hall"}`, "event_id"},
 }
 

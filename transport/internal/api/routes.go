@@ -45,7 +45,7 @@ func (a *API) coreRoutes() []Route {
 // boxOfficeRoutes returns the routes for what happens before and after a sale.
 func (a *API) boxOfficeRoutes() []Route {
 	return slices.Concat(
-		a.venueRoutes(), a.draftRoutes(), a.voucherRoutes(), a.importRoutes(), a.counterRoutes(), a.webhookRoutes(),
+		a.venueRoutes(), a.seriesRoutes(), a.draftRoutes(), a.voucherRoutes(), a.importRoutes(), a.counterRoutes(), a.webhookRoutes(),
 		a.orderRoutes(), a.moveRoutes(), a.disputeRoutes(), a.historyRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		a.doorRoutes(), a.reportRoutes(), a.mailRoutes(),
 	)

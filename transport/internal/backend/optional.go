@@ -44,6 +44,9 @@ type Optional struct {
 	Venues              func(context.Context, engine.VenueFilter) (engine.VenuePage, error)
 	ChangeEvent         func(context.Context, engine.EventChange) (engine.Event, error)
 	DeleteEvent         func(context.Context, engine.EventDeletion) error
+	CopyEvent           func(context.Context, engine.EventCopy) (engine.Event, error)
+	ChangeSeries        func(context.Context, engine.SeriesChange) (engine.SeriesResult, error)
+	Calendar            func(context.Context, engine.CalendarQuery) (engine.Calendar, error)
 	ChangeChart         func(context.Context, engine.ChartChange) (engine.Event, error)
 	PreviewChartChange  func(context.Context, engine.ChartChange) (preview.ChartChange, error)
 	CancelEvent         func(context.Context, engine.EventCancellation) (engine.Event, error)

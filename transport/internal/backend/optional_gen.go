@@ -87,6 +87,21 @@ func (o *Optional) bind(from any) {
 		o.DeleteEvent = has.DeleteEvent
 	}
 	if has, ok := from.(interface {
+		CopyEvent(context.Context, engine.EventCopy) (engine.Event, error)
+	}); ok {
+		o.CopyEvent = has.CopyEvent
+	}
+	if has, ok := from.(interface {
+		ChangeSeries(context.Context, engine.SeriesChange) (engine.SeriesResult, error)
+	}); ok {
+		o.ChangeSeries = has.ChangeSeries
+	}
+	if has, ok := from.(interface {
+		Calendar(context.Context, engine.CalendarQuery) (engine.Calendar, error)
+	}); ok {
+		o.Calendar = has.Calendar
+	}
+	if has, ok := from.(interface {
 		ChangeChart(context.Context, engine.ChartChange) (engine.Event, error)
 	}); ok {
 		o.ChangeChart = has.ChangeChart

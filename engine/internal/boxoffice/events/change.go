@@ -23,9 +23,24 @@ import (
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
 // change also gets the vouchers with the named codes. The caller sets the command's key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*boxoffice.ChangeEvent, []chart.Problem, error) {
-	edit, shown, err := vouchers.Begin(ctx, ref, named)
+	p, err := m.plan(ctx, ref, named, change)
 	if err != nil {
 		return nil, nil, err
+	}
+	return p.cmd, p.warnings, m.reserve(ctx, ref, p.cmd.Meta, p.cmd.Priced, directory.Footprint{})
+}
+
+type plannedChange struct {
+	cmd      *boxoffice.ChangeEvent
+	next     *settings.Settings // with the vouchers as the change has left them, wherever they are stored
+	warnings []chart.Problem
+}
+
+// plan is PlanChange without the reservation of quota.
+func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*plannedChange, error) {
+	edit, shown, err := vouchers.Begin(ctx, ref, named)
+	if err != nil {
+		return nil, err
 	}
 	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version}
 	next, err := m.changed(ctx, ref, func(spec *eventspec.Spec) error {
@@ -33,30 +48,27 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 		return change(spec)
 	}, &cmd.Channels)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if cmd.OffsaleAt, err = saleEndAfter(ref, next); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
 	cmd.Limits = m.holdLimits(next)
 	cmd.Limits.Offers = m.offerRules(next, ref.Chart)
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	taken, err := channelWarnings(ctx, ref, cmd.Channels)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := edit.Finish(ctx, next, cmd); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
-		return nil, nil, settings.ErrChannelsTooLarge
-	}
-	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{}); err != nil {
-		return nil, nil, err
+		return nil, settings.ErrChannelsTooLarge
 	}
 	if cmd.Priced {
 		warnings = append(warnings, m.chargeWarnings(next)...)
@@ -64,24 +76,31 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	if !maps.Equal(next.Prices, ref.Settings.Prices) {
 		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
-	return cmd, slices.Concat(warnings, taken, edit.Warnings(next)), nil
+	return &plannedChange{cmd, next, slices.Concat(warnings, taken, edit.Warnings(next))}, nil
 }
 
-// changed returns the checked settings after a change, and writes the changes of channels to channels.
-func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*eventspec.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
+// SpecOf returns a copy of an event's settings for a change. It has each channel, with only its presale.
+func SpecOf(ref *catalog.Event) (eventspec.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
-		return nil, err
+		return spec, err
 	}
 	spec.Channels = make(map[string]eventspec.Channel)
-	if err := txn.Group(m.Replicas, ref.Group, func(s *shard.State) {
+	err = txn.Group(ref.Replicas, ref.Group, func(s *shard.State) {
 		for name := range s.Event(ref.No).ChannelSeats() {
 			spec.Channels[name] = eventspec.Channel{}
 			if p, has := ref.Settings.Presales[name]; has {
 				spec.Channels[name] = eventspec.Channel{Presale: &p}
 			}
 		}
-	}); err != nil {
+	})
+	return spec, err
+}
+
+// changed returns the checked settings after a change, and writes the changes of channels to channels.
+func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*eventspec.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
+	spec, err := SpecOf(ref)
+	if err != nil {
 		return nil, err
 	}
 	existingChannels := input.SortedKeys(spec.Channels)

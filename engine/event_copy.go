@@ -1,0 +1,250 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// EventCopy creates an event from another one.
+type EventCopy struct {
+	// EventChange names the source. Its Change gives the copy a date, and may change any other setting.
+	EventChange
+	WithoutBlocks   bool // leaves out blocks, and the seats and places of channels
+	WithoutVouchers bool // leaves out the source's vouchers
+}
+
+// CopyEvent creates an event with the settings, blocks, channels and vouchers of another one, on the current version of its chart.
+// The ends of blocks move with the start, and so does OffsaleAt unless Change alters it. Other times stay, but a new OnsaleAt drops
+// the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored.
+//
+// The copy is unpublished until it is complete, and stays so if it rejects a block or the vouchers. Event.Warnings says what it
+// lacks. A retry with the idempotency key completes it. Errors: ErrUnknownEvent, ErrSettingsChanged, and those of CreateEvent.
+func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
+	e := instanceOf(eng)
+	source, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey))
+	if err == nil {
+		source, err = e.catalog.Current(ctx, source)
+	}
+	if err != nil {
+		return Event{}, err
+	}
+	if r.IfVersion != 0 && r.IfVersion != source.Version {
+		return Event{}, ErrSettingsChanged
+	}
+	c := eventCopier{EventCopy: r, eng: eng, source: source}
+	c.IdempotencyKey = cmp.Or(r.IdempotencyKey, rand.Text())
+	if err := c.prepare(ctx); err != nil {
+		return Event{}, err
+	}
+	id, err := c.create(ctx)
+	if err != nil {
+		return Event{}, err
+	}
+	ev, err := c.complete(ctx, id)
+	if err != nil {
+		return Event{}, replicas.MaybeApplied(err)
+	}
+	ev.Warnings = c.warnings
+	return ev, nil
+}
+
+// eventCopier has what the steps of CopyEvent share.
+type eventCopier struct {
+	EventCopy
+	eng    *Engine
+	source *catalog.Event
+
+	spec       EventSpec          // of the copy
+	inSpec     map[string]Voucher // the vouchers that Change has seen, and so has decided about
+	sameSeats  []string           // the channels that get the seats and places that they have in the source
+	warnings   []chart.Problem
+	incomplete bool
+}
+
+// key returns the idempotency key of a step. It covers the request, so a mismatch can only mean that the source has changed.
+func (c *eventCopier) key(step ...any) string {
+	return fmt.Sprintf("%x", input.HalfFingerprint(c.IdempotencyKey, c.EventID, c.Fingerprint, fmt.Sprint(c.WithoutBlocks, c.WithoutVouchers), fmt.Sprintf("%#v", step)))
+}
+
+func (c *eventCopier) warn(where, format string, args ...any) {
+	c.warnings = append(c.warnings, chart.Problem{Where: where, Problem: fmt.Sprintf(format, args...)})
+}
+
+// prepare works out the settings of the copy.
+func (c *eventCopier) prepare(ctx context.Context) (err error) {
+	was, spec := &c.source.Settings, &c.spec
+	if *spec, err = events.SpecOf(c.source); err == nil && !c.WithoutVouchers {
+		_, c.inSpec, err = vouchers.Begin(ctx, c.source, c.Vouchers)
+	}
+	if err != nil {
+		return err
+	}
+	channels := input.SortedKeys(spec.Channels)
+	spec.IDSuffix, spec.Vouchers = 0, maps.Clone(c.inSpec)
+	if err := c.Change(spec); err != nil {
+		return err
+	}
+	if spec.Limits != nil && *spec.Limits == (Limits{}) {
+		spec.Limits = nil
+	}
+	if end := was.OffsaleAt; end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end) {
+		spec.OffsaleAt = new(movedWithStart(*end, &was.Spec, spec))
+	}
+	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == was.Onsale()
+	for _, name := range channels {
+		channel, kept := spec.Channels[name]
+		if !kept {
+			continue
+		}
+		if channel.Key == "" {
+			channel.Key = rand.Text()
+			c.warn("channels."+name+".key", "cannot be copied: set a key, unless only the counter and buyers' tokens use the channel")
+		}
+		if channel.SeatIDs == nil && channel.Sections == nil {
+			channel.SeatIDs, c.sameSeats = []string{}, append(c.sameSeats, name)
+		}
+		if p := channel.Presale; p != nil && *p == was.Presales[name] && !sameSale { // it could open the copy at once
+			channel.Presale = nil
+			c.warn("channels."+name+".presale", "was not copied, because the sale begins at another time")
+		}
+		spec.Channels[name] = channel
+	}
+	return nil
+}
+
+// create creates the copy unpublished, or finds that of an earlier attempt, and returns its id.
+func (c *eventCopier) create(ctx context.Context) (string, error) {
+	spec := c.spec
+	spec.Unpublished, spec.IdempotencyKey = true, c.key()
+	ev, err := c.eng.CreateEvent(ctx, spec)
+	switch c.warnings = append(ev.Warnings, c.warnings...); {
+	case errors.Is(err, ErrIdempotencyMismatch):
+		return (&settings.Settings{Spec: spec}).EventID(), nil
+	case err != nil && OutcomeOf(err) == OutcomeApplied: // only this step was
+		return "", replicas.MaybeApplied(err)
+	}
+	return ev.EventID, err
+}
+
+// complete copies the blocks and the voucher list, and ends with a change of the settings. So a copy whose settings have changed is
+// left alone, even by a retry that comes after the keys of the steps have expired.
+func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
+	e := instanceOf(c.eng)
+	ref, err := e.catalog.Event(ctx, id)
+	if err == nil {
+		ref, err = e.catalog.Current(ctx, ref)
+	}
+	if err == nil && ref.Version == 1 && !c.WithoutBlocks {
+		err = c.copyBlocks(ctx, ref)
+	}
+	if err == nil && ref.Version == 1 && !c.WithoutVouchers {
+		err = c.copyVouchers(ctx, ref)
+	}
+	if err != nil {
+		return Event{}, err
+	}
+	if ref.Version > 1 || c.incomplete {
+		return e.describe(ctx, ref, txn.Fresh, true)
+	}
+	return c.eng.ChangeEvent(ctx, EventChange{EventID: id, IdempotencyKey: c.key(), Change: func(s *EventSpec) error {
+		s.Unpublished = c.spec.Unpublished
+		return nil
+	}})
+}
+
+// afterStep turns the rejection of a step into a warning, and waits for the next turn.
+func (c *eventCopier) afterStep(ctx context.Context, where string, err error) error {
+	if replicas.IsRejection(err) {
+		c.warn(where, "not all were copied, so the event stays unpublished: %s", strings.TrimPrefix(err.Error(), "usher: "))
+		c.incomplete, err = true, nil
+	}
+	return cmp.Or(err, replicas.Resume(ctx))
+}
+
+func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
+	list, err := c.eng.Blocks(ctx, c.EventID)
+	var missing []string
+	for _, g := range list.Items {
+		if g.Channel != "" && !slices.Contains(c.sameSeats, g.Channel) {
+			continue
+		}
+		r := BlockRequest{EventID: ref.ID, Reason: g.Reason, Channel: g.Channel}
+		if g.Until != nil {
+			end := movedWithStart(*g.Until, &c.source.Settings.Spec, &c.spec)
+			if r.Until = end.Format(time.RFC3339Nano); !end.After(instanceOf(c.eng).cfg.Clock.Wall()) {
+				continue
+			}
+		}
+		var seats []string
+		for _, id := range g.SeatIDs {
+			if _, has := ref.Chart.Find(id); has {
+				seats = append(seats, id)
+			} else {
+				missing = append(missing, id)
+			}
+		}
+		for _, a := range g.Areas {
+			if _, has := ref.Chart.FindArea(a.AreaID); has {
+				r.Areas = append(r.Areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
+			} else {
+				missing = append(missing, a.AreaID)
+			}
+		}
+		for part := 0; len(seats)+len(r.Areas) > 0; part++ {
+			r.SeatIDs, r.IdempotencyKey = seats[:min(len(seats), inventory.MaxBlockSeats)], c.key(r.Channel, r.Reason, r.Until, part)
+			_, err := c.eng.Block(ctx, r)
+			if err = c.afterStep(ctx, "blocks", err); err != nil {
+				return err
+			}
+			seats, r.Areas = seats[len(r.SeatIDs):], nil
+		}
+	}
+	if len(missing) > 0 {
+		c.warn("blocks", "the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(missing), strings.Join(firstOfNight(missing), ", "))
+	}
+	return err
+}
+
+func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
+	var list []CodedVoucher
+	renewed := 0
+	for q, more := (VoucherQuery{EventID: c.EventID}), true; more; more = q.After != "" {
+		page, err := c.eng.ListVouchers(ctx, q)
+		if err != nil {
+			return err
+		}
+		for _, v := range page.Items {
+			if _, decided := c.inSpec[v.Code]; !decided {
+				list = append(list, CodedVoucher{Code: v.Code, Voucher: v.Voucher})
+			} else {
+				v.Voucher = ref.Settings.Vouchers[v.Code]
+			}
+			if v.Uses+v.Tickets > 0 {
+				renewed++
+			}
+		}
+		q.After = page.Next
+	}
+	if renewed > 0 {
+		c.warn("vouchers", "the limits of %d count from zero in the copy, even if they are used up in the source", renewed)
+	}
+	_, err := c.eng.AddVouchers(ctx, VoucherAddition{EventID: ref.ID, List: list}) // adding them again changes nothing
+	return c.afterStep(ctx, "vouchers", err)
+}

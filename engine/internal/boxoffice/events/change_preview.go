@@ -1,0 +1,104 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/preview"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// PreviewChange checks a change as PlanChange and the log would, except for quotas, and returns its differences and warnings. It
+// sets res.Err to the log's reason to reject it.
+func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error, res *shard.Result) ([]preview.Difference, []chart.Problem, error) {
+	p, err := m.plan(ctx, ref, named, change)
+	if err != nil {
+		return nil, nil, err
+	}
+	was := ref.Settings
+	if _, was.Vouchers, err = vouchers.Begin(ctx, ref, named); err != nil {
+		return nil, nil, err
+	}
+	from, fromErr := documentOf(&was)
+	to, toErr := documentOf(p.next)
+	found := differences(nil, from, to)
+	err = txn.Local(ctx, ref, func(v txn.View) error {
+		if p.cmd.Preview(v.Office, res); res.Err == nil && len(p.cmd.Channels) > 0 {
+			found = append(found, channelDifferences(v.Inventory(), p.cmd.Channels)...)
+		}
+		return nil
+	})
+	return found, p.warnings, cmp.Or(fromErr, toErr, err)
+}
+
+// documentOf returns the settings as JSON, without those that are derived.
+func documentOf(s *settings.Settings) (json.RawMessage, error) {
+	return json.Marshal(struct {
+		*eventspec.Spec
+		Presales map[string]eventspec.Presale `json:"presales,omitempty"`
+	}{&s.Spec, s.Presales})
+}
+
+// differences compares two JSON values at a path; nil means absent. An amount is one value, and so is an entry of a setting that
+// is added or removed, such as a fee.
+func differences(path []string, from, to json.RawMessage) (found []preview.Difference) {
+	if slices.Equal(from, to) {
+		return nil
+	}
+	var a, b map[string]json.RawMessage
+	_, _ = json.Unmarshal(from, &a), json.Unmarshal(to, &b) // they stay nil for what is no object
+	isAmount := len(a) == 2 && a["amount"] != nil && a["currency"] != nil
+	if isAmount || a == nil && b == nil || len(path) > 1 && (from == nil || to == nil) {
+		return []preview.Difference{{Path: path, From: from, To: to}}
+	}
+	names := map[string]json.RawMessage{}
+	maps.Copy(names, a)
+	maps.Copy(names, b)
+	for _, name := range input.SortedKeys(names) {
+		found = append(found, differences(append(slices.Clip(path), name), a[name], b[name])...)
+	}
+	return found
+}
+
+// channelDifferences describes changes of channels without their keys, and counts their seats.
+func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (found []preview.Difference) {
+	counts := ev.ChannelSeats()
+	for _, c := range changes {
+		note := func(what, to string) {
+			found = append(found, preview.Difference{Path: []string{"channels", c.Name, what}, To: json.RawMessage(to)})
+		}
+		if c.End {
+			found = append(found, preview.Difference{Path: []string{"channels", c.Name}, From: json.RawMessage("{}")})
+		} else if c.Hash != [16]byte{} && c.Hash != ev.KeyOf(c.Name) {
+			note("key", "true")
+		}
+		seats := slices.Collect(c.Seats.All())
+		named := len(seats)
+		for seat := range c.IfFree.All() {
+			if _, twice := slices.BinarySearch(seats[:named], seat); !twice && (ev.Status(seat) == inventory.Available || ev.Channel(seat) == c.Name) {
+				seats = append(seats, seat)
+			}
+		}
+		had, after := counts[c.Name], len(seats)
+		added := len(slices.DeleteFunc(seats, func(seat uint32) bool { return ev.KeptFor(seat) == c.Name }))
+		if added > 0 {
+			note("seats_added", strconv.Itoa(added))
+		}
+		if removed := int(had.Blocked+had.Held+had.Booked) + added - after; c.SetSeats && removed > 0 {
+			note("seats_removed", strconv.Itoa(removed))
+		}
+	}
+	return found
+}

@@ -1,0 +1,79 @@
+package vouchers
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file has what a list of vouchers for several events needs besides Add and Withdraw.
+
+// WithCodes returns a copy of a list in which each voucher has a code, and those that got one. They are the codes that Add would
+// generate for the event.
+func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (all, made []pricing.CodedVoucher, _ error) {
+	fresh, err := makeCodes(ctx, ref, list, key)
+	all = slices.Clone(list)
+	for i := range all {
+		if all[i].Code == "" {
+			all[i].Code = fresh[len(made)]
+			made = append(made, all[i])
+		}
+	}
+	return all, made, err
+}
+
+// PreviewAdd returns how many vouchers Add would add or give other values, or its error. It does not check quotas.
+func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) (int, error) {
+	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
+	for i, v := range list {
+		v.Code = pricing.Code(v.Code)
+		err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, "")
+		if err == nil {
+			err = check(&v, ref.Prices.Currency, known[v.Code])
+		}
+		if err != nil {
+			return 0, input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		}
+		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
+	}
+	if err := makeRoom(ctx, ref, entries, func(context.Context, *catalog.Event, int) error { return nil }); err != nil {
+		return 0, err
+	}
+	return countWhere(ctx, ref, entries, func(v txn.View, entry boxoffice.Voucher) bool {
+		old, has := Find(v, entry.Code)
+		return !has || entryOf(entry.Code, old) != entry
+	})
+}
+
+// PreviewWithdraw returns what Withdraw would.
+func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (int, error) {
+	counted := map[string]bool{}
+	return countWhere(ctx, ref, typed, func(v txn.View, code string) bool {
+		code = pricing.Code(code)
+		_, has := Find(v, code)
+		has, counted[code] = has && !counted[code], true
+		return has
+	})
+}
+
+func countWhere[T any](ctx context.Context, ref *catalog.Event, list []T, matches func(txn.View, T) bool) (n int, _ error) {
+	for part := range slices.Chunk(list, perCommand) { // so that the group's lock is held briefly
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			for _, one := range part {
+				if matches(v, one) {
+					n++
+				}
+			}
+			return nil
+		}); err != nil {
+			return 0, err
+		}
+	}
+	return n, nil
+}

@@ -1,0 +1,161 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+)
+
+// CalendarQuery selects a page of the events of a series.
+type CalendarQuery struct {
+	EventID     string // any event of the series
+	From        string // YYYY-MM-DD, inclusive; empty leaves out the events that have begun and sell no more
+	To          string // YYYY-MM-DD, inclusive
+	Unpublished bool   // adds the unpublished events that the caller may see
+	Limit       int    // 1…1000; 0 means 100
+	After       string // Calendar.Next of the previous page
+}
+
+// Calendar is one page of a series, by date; Next is empty on the last page.
+type Calendar struct {
+	Series string          `json:"series,omitempty"` // empty: the event has none, and there are no items
+	Items  []CalendarEntry `json:"items"`
+	Next   string          `json:"next,omitempty"`
+}
+
+// CalendarStatus says whether the public can buy tickets for an event.
+type CalendarStatus string
+
+// The states of an event in a calendar.
+const (
+	CalendarUpcoming  CalendarStatus = "upcoming" // the general sale has not begun
+	CalendarOnSale    CalendarStatus = "on_sale"
+	CalendarSoldOut   CalendarStatus = "sold_out" // held seats may come back
+	CalendarSaleOver  CalendarStatus = "sale_over"
+	CalendarCancelled CalendarStatus = "cancelled"
+)
+
+// CalendarEntry is an event as a visitor sees it. The fields after Status are zero if it is cancelled, or its sale is over.
+type CalendarEntry struct {
+	EventID     string         `json:"event_id"`
+	VenueID     string         `json:"venue_id"`
+	EventDate   string         `json:"event_date"`
+	ShowTime    string         `json:"show_time,omitempty"`
+	StartsAt    time.Time      `json:"starts_at"`             // as in Event
+	Unpublished bool           `json:"unpublished,omitempty"` // as in EventSpec
+	Status      CalendarStatus `json:"status"`
+	Name        string         `json:"name,omitempty"`
+	Left        int            `json:"left"`                // seats and places on general sale
+	Capacity    int            `json:"capacity,omitempty"`  // all seats and places
+	OnsaleAt    *time.Time     `json:"onsale_at,omitempty"` // nil: on sale since it was created
+	// Price is the lowest for one ticket with all fees, in the categories that have something left; nil: there is none.
+	Price   *Money `json:"price,omitempty"`
+	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
+}
+
+// Calendar lists the events of a series with what they have left. Without Unpublished, the result is the same for all callers.
+// Errors: ErrUnknownEvent, *InvalidError, read errors.
+func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error) {
+	e, f := instanceOf(eng), EventFilter{From: q.From, To: q.To, Limit: q.Limit, After: q.After}
+	ref, _, err := e.find(ctx, catalog.EventID(q.EventID), f.check())
+	if err != nil {
+		return Calendar{}, err
+	}
+	all, err := e.datedNights(ctx, ref)
+	if err != nil {
+		return Calendar{}, err
+	}
+	page, last := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}, ""
+	for _, n := range all {
+		if n.Key <= f.After || !n.between(f.From, f.To) || n.past && f.From == "" || n.Unpublished && !q.Unpublished {
+			continue
+		}
+		if len(page.Items) == f.Limit {
+			page.Next = base64.RawURLEncoding.EncodeToString([]byte(last))
+			break
+		}
+		entry, err := e.calendarEntry(ctx, n)
+		if err = cmp.Or(err, replicas.Use(ctx, 0)); err == nil {
+			page.Items, last = append(page.Items, entry), n.Key
+		} else if !errors.Is(err, ErrUnknownEvent) { // it may have been deleted since
+			return Calendar{}, err
+		}
+	}
+	return page, nil
+}
+
+// datedNight is an event of a series, which need not be loaded.
+type datedNight struct {
+	*catalog.Listing
+	*catalog.Summary
+	past bool // it has begun, and its sale is over
+}
+
+func (n datedNight) between(from, to string) bool {
+	return n.EventDate >= from && (to == "" || n.EventDate <= to)
+}
+
+// datedNights returns the events of ref's series that the caller may see.
+func (e *instance) datedNights(ctx context.Context, ref *catalog.Event) (all []datedNight, _ error) {
+	listings, err := ref.SeriesListings(ctx)
+	caller, now := identityFrom(ctx), e.cfg.Clock.Wall()
+	for _, l := range listings {
+		s, err := e.catalog.Summary(l)
+		if err != nil {
+			return nil, err
+		}
+		if !s.Corrupt && (!s.Unpublished || caller.IsStaffOf(l.ID)) {
+			all = append(all, datedNight{l, s, l.Offsale != 0 && l.Offsale <= now.UnixMilli() && !now.Before(s.StartsAt)})
+		}
+	}
+	return all, err
+}
+
+// calendarEntry does not load an event that sells no more, since it may be archived.
+func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEntry, error) {
+	now := e.cfg.Clock.Wall().UnixMilli()
+	c := CalendarEntry{EventID: n.ID, VenueID: n.Venue(), EventDate: n.EventDate, ShowTime: n.ShowTime, StartsAt: n.StartsAt, Unpublished: n.Unpublished}
+	if c.Status = CalendarCancelled; n.Cancelled {
+		return c, nil
+	}
+	if c.Status = CalendarSaleOver; n.Offsale != 0 && n.Offsale <= now {
+		return c, nil
+	}
+	ref, err := e.catalog.Event(ctx, n.ID)
+	if err != nil {
+		return c, err
+	}
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		ref, c.Left, c.Capacity = v.Event, int(v.Inventory().Counts().Available), int(v.Inventory().SeatsInChart())
+		for _, a := range areaCounts(ref, v.Inventory()) {
+			c.Left, c.Capacity = c.Left+a.Free, c.Capacity+a.Capacity
+		}
+		return nil
+	}); err != nil {
+		return c, err
+	}
+	onsale := ref.Settings.Onsale()
+	c.Name, c.OnsaleAt, c.Status = ref.Settings.Name, localtime.Optional(onsale), CalendarOnSale
+	if now < onsale {
+		c.Status = CalendarUpcoming
+	} else if c.Left == 0 {
+		c.Status = CalendarSoldOut
+	}
+	stock, err := stockOf(ctx, ref, "", max(now, onsale))
+	if stock == nil || stock.Currency == "" {
+		return c, err
+	}
+	for _, category := range stock.Categories {
+		if category.Left > 0 && (c.Price == nil || category.Price < c.Price.Amount) {
+			c.Price, c.PlusTax = &Money{Amount: category.Price, Currency: stock.Currency}, category.PlusTax
+		}
+	}
+	return c, nil
+}

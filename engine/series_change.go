@@ -1,0 +1,232 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/preview"
+)
+
+// MaxSeriesChange is how many events one SeriesChange may select.
+const MaxSeriesChange = 1000
+
+// SeriesChange applies one operation to several events of a series, its nights.
+type SeriesChange struct {
+	// Exactly one of these four is set. Its EventID is any event of the series, which is changed only if Nights selects it.
+	Settings         *EventChange       // Change gets each night's own settings; IfVersion must be 0
+	Block            *BlockRequest      // see also ShiftUntil
+	AddVouchers      *VoucherAddition   // generated codes are the same on all nights; at most MaxVouchers, counted for each night
+	WithdrawVouchers *VoucherWithdrawal // with the same limit
+
+	Nights NightFilter // the zero value selects all that are to come
+	// ShiftUntil means that Block.Until is meant for Block.EventID. Each night's block then ends as long before its own start.
+	ShiftUntil bool
+	DryRun     bool // changes nothing, and returns what would happen. It does not check quotas
+}
+
+// NightFilter selects the events of a series that match all its fields. Past ones are selected only with EventIDs or From.
+type NightFilter struct {
+	EventIDs []string       // empty: any
+	From     string         // YYYY-MM-DD, inclusive
+	To       string         // YYYY-MM-DD, inclusive
+	Weekdays []time.Weekday // empty: any
+	ShowTime string         // HH:MM; empty: any
+}
+
+// SeriesResult says what a SeriesChange has done to each night.
+type SeriesResult struct {
+	Series   string         `json:"series"`
+	DryRun   bool           `json:"dry_run,omitempty"` // as in the request
+	Rejected int            `json:"rejected"`          // how many of Items are ChangeRejected
+	Made     []CodedVoucher `json:"made,omitempty"`    // the vouchers that got a generated code; none in a dry run
+	Items    []NightResult  `json:"items"`             // by date
+}
+
+// ChangeStatus says whether a night takes a SeriesChange.
+type ChangeStatus string
+
+// The values of ChangeStatus.
+const (
+	ChangeApplied  ChangeStatus = "applied"      // also if the night already was as requested
+	ChangePossible ChangeStatus = "would_change" // in a dry run
+	ChangeNeedless ChangeStatus = "unchanged"    // in a dry run: the night already is as requested
+	ChangeSkipped  ChangeStatus = "skipped"      // see NightResult.Reason
+	ChangeRejected ChangeStatus = "rejected"     // see NightResult.Err
+)
+
+// NightResult is the result of a SeriesChange for one event.
+type NightResult struct {
+	EventID   string       `json:"event_id"`
+	EventDate string       `json:"event_date"`
+	ShowTime  string       `json:"show_time,omitempty"`
+	Status    ChangeStatus `json:"status"`
+	// Reason says why a night is skipped: "out_of_scope" of the caller, "cancelled", or "past" if it has begun and sells no more.
+	Reason string `json:"reason,omitempty"`
+	Err    error  `json:"-"` // that of the operation on this event alone; it lists at most 50 seats
+	// Changed counts the seats and places that leave or return to general sale, the vouchers, or the differences of a dry run.
+	Changed  int                  `json:"changed,omitempty"`
+	Changes  []preview.Difference `json:"changes,omitempty"`  // of a dry run of Settings: the first 50
+	Warnings []chart.Problem      `json:"warnings,omitempty"` // the first 50
+}
+
+// maxPerNight bounds the lists in a NightResult.
+const maxPerNight = 50
+
+// ChangeSeries changes the selected nights one after the other, each as the operation on a single event does. A night that rejects
+// the change does not stop the others. After an error with OutcomeUnknown some nights may have changed: retry. A retry with the
+// idempotency key changes no night twice, and tries the rejected ones again.
+//
+// Errors: ErrUnknownEvent, also for a named night that is not in the series or the caller's scope; *InvalidError;
+// ErrTooManyVouchers; idempotency errors; and consensus errors.
+func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResult, error) {
+	e := instanceOf(eng)
+	eventID, codes, err := r.check()
+	ref, _, err := e.find(ctx, catalog.EventID(eventID), err, (&EventFilter{From: r.Nights.From, To: r.Nights.To}).check())
+	if err != nil {
+		return SeriesResult{}, err
+	}
+	out := SeriesResult{Series: ref.Settings.Series, DryRun: r.DryRun}
+	if out.Items, err = e.selectNights(ctx, ref, &r.Nights); err != nil {
+		return SeriesResult{}, err
+	}
+	if codes*len(out.Items) > MaxVouchers {
+		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, len(out.Items), MaxVouchers)
+	}
+	step, err := stepOfSeries(ctx, eng, ref, &r, &out)
+	if err != nil {
+		return SeriesResult{}, err
+	}
+	applied := 0
+	for i := range out.Items {
+		n := &out.Items[i]
+		if n.Status == ChangeSkipped {
+			continue
+		}
+		replicas.Pause(ctx) // each night takes a turn of its own, as a request for it would
+		if err := cmp.Or(replicas.Resume(ctx), ctx.Err()); err != nil {
+			return SeriesResult{}, replicas.AfterSteps(applied, err)
+		}
+		switch err := e.changeOneNight(ctx, n, step, r.DryRun); {
+		case err == nil && !r.DryRun:
+			applied++
+		case err == nil:
+		case replicas.IsRejection(err) && (applied > 0 || !errors.Is(err, ErrIdempotencyMismatch)):
+			n.reject(err)
+			out.Rejected++
+		case OutcomeOf(err) == OutcomeApplied: // to this night, but not to the later ones
+			return SeriesResult{}, replicas.MaybeApplied(err)
+		default:
+			return SeriesResult{}, replicas.AfterSteps(applied, err)
+		}
+	}
+	return out, nil
+}
+
+// check returns the event that names the series, and the number of vouchers.
+func (r *SeriesChange) check() (eventID string, codes int, err error) {
+	var ids []string
+	if s := r.Settings; s != nil {
+		if ids, err = append(ids, s.EventID), input.Required("change", s.Change != nil); s.IfVersion != 0 {
+			err = input.Invalid("if_version", "is for a single event: each night has its own version")
+		}
+	}
+	if b := r.Block; b != nil {
+		ids, err = append(ids, b.EventID), b.check()
+	}
+	if v := r.AddVouchers; v != nil {
+		ids, codes = append(ids, v.EventID), len(v.List)
+	}
+	if v := r.WithdrawVouchers; v != nil {
+		ids, codes = append(ids, v.EventID), len(v.Codes)
+	}
+	if len(ids) != 1 {
+		return "", 0, input.Invalid("change", "needs exactly one of Settings, Block, AddVouchers and WithdrawVouchers")
+	}
+	if r.ShiftUntil && (r.Block == nil || r.Block.Until == "") {
+		err = input.Invalid("shift_until", "needs until")
+	}
+	return ids[0], codes, err
+}
+
+// selectNights returns a result for each selected night. Only those to skip have a status.
+func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *NightFilter) (selected []NightResult, _ error) {
+	if ref.Settings.Series == "" {
+		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
+	}
+	all, err := e.datedNights(WithConsistency(ctx, Linearizable), ref) // a night may just have been created through another node
+	if err != nil {
+		return nil, err
+	}
+	caller, found := identityFrom(ctx), make(map[string]bool)
+	for _, id := range f.EventIDs {
+		found[id] = false
+	}
+	for _, n := range all {
+		if _, named := found[n.ID]; named {
+			found[n.ID] = caller.Reaches(n.ID)
+		} else if len(found) > 0 || n.past && f.From == "" {
+			continue
+		}
+		day, _ := time.Parse(time.DateOnly, n.EventDate)
+		if !n.between(f.From, f.To) || len(f.Weekdays) > 0 && !slices.Contains(f.Weekdays, day.Weekday()) || f.ShowTime != "" && f.ShowTime != n.ShowTime {
+			continue
+		}
+		r := NightResult{EventID: n.ID, EventDate: n.EventDate, ShowTime: n.ShowTime}
+		switch {
+		case !caller.Reaches(n.ID):
+			r.Status, r.Reason = ChangeSkipped, "out_of_scope"
+		case n.Cancelled:
+			r.Status, r.Reason = ChangeSkipped, "cancelled"
+		case n.past:
+			r.Status, r.Reason = ChangeSkipped, "past"
+		}
+		selected = append(selected, r)
+	}
+	switch missing := slices.IndexFunc(f.EventIDs, func(id string) bool { return !found[id] }); {
+	case missing >= 0:
+		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, f.EventIDs[missing])
+	case len(selected) == 0:
+		return nil, input.Invalid("night", "no night of the series %s matches, except for past ones", ref.Settings.Series)
+	case len(selected) > MaxSeriesChange:
+		return nil, input.Invalid("to", "%d nights are selected, at most %d are allowed: choose a shorter period", len(selected), MaxSeriesChange)
+	}
+	return selected, nil
+}
+
+func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seriesStep, dryRun bool) error {
+	ref, err := e.catalog.Event(ctx, n.EventID)
+	if err == nil {
+		ref, err = e.catalog.Local(ctx, ref)
+	}
+	if err != nil {
+		return err
+	}
+	n.Status = ChangeNeedless
+	if err = step(ref, n); !dryRun {
+		n.Status = ChangeApplied
+	} else if n.Changed > 0 {
+		n.Status = ChangePossible
+	}
+	n.Changes, n.Warnings = firstOfNight(n.Changes), firstOfNight(n.Warnings)
+	return err
+}
+
+func (n *NightResult) reject(err error) {
+	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
+		taken.Conflicts = firstOfNight(taken.Conflicts)
+	} else if unknown, ok := errors.AsType[*UnknownSeatError](err); ok {
+		err = &UnknownSeatError{SeatIDs: firstOfNight(unknown.SeatIDs)}
+	}
+	n.Status, n.Err, n.Changed, n.Changes, n.Warnings = ChangeRejected, err, 0, nil, nil
+}
+
+// firstOfNight returns a copy, so that the rest of the list is freed.
+func firstOfNight[T any](list []T) []T { return slices.Clone(list[:min(len(list), maxPerNight)]) }

@@ -1,0 +1,113 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+)
+
+// seriesStep applies the operation of a SeriesChange to one night, or previews it. All nights get the caller's idempotency key,
+// since a key's scope is one event.
+type seriesStep func(*catalog.Event, *NightResult) error
+
+// stepOfSeries returns the step for a request that names the event ref. It sets out.Made.
+func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange, out *SeriesResult) (seriesStep, error) {
+	switch {
+	case r.Settings != nil:
+		return settingsStep(ctx, eng, *r.Settings, r.DryRun), nil
+	case r.Block != nil:
+		return blockStep(ctx, eng, ref, r)
+	case r.WithdrawVouchers != nil:
+		return withdrawalStep(ctx, eng, *r.WithdrawVouchers, r.DryRun), nil
+	}
+	key := r.AddVouchers.IdempotencyKey
+	list, made, err := vouchers.WithCodes(ctx, ref, r.AddVouchers.List, idempotencyKey(ctx, "add vouchers", key))
+	if !r.DryRun {
+		out.Made = made
+	}
+	warnings := vouchers.Warnings(r.AddVouchers.List)
+	return func(night *catalog.Event, n *NightResult) (err error) {
+		if n.Changed, n.Warnings = len(list), warnings; r.DryRun {
+			n.Changed, err = vouchers.PreviewAdd(ctx, night, list)
+		} else {
+			_, err = eng.AddVouchers(ctx, VoucherAddition{EventID: night.ID, List: list, IdempotencyKey: key})
+		}
+		return err
+	}, err
+}
+
+func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRun bool) seriesStep {
+	return func(night *catalog.Event, n *NightResult) (err error) {
+		if r.EventID = night.ID; dryRun {
+			n.Changed, err = vouchers.PreviewWithdraw(ctx, night, r.Codes)
+		} else {
+			n.Changed, err = eng.WithdrawVouchers(ctx, r)
+		}
+		return err
+	}
+}
+
+func settingsStep(ctx context.Context, eng *Engine, r EventChange, dryRun bool) seriesStep {
+	return func(night *catalog.Event, n *NightResult) (err error) {
+		if r.EventID = night.ID; !dryRun {
+			ev, err := eng.ChangeEvent(ctx, r)
+			n.Warnings = ev.Warnings
+			return err
+		}
+		var res shard.Result
+		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, r.Vouchers, r.Change, &res)
+		if n.Changed = len(n.Changes); res.Err != nil {
+			return cmp.Or(changeRejected(night, &res), rejection(night, &res, nil))
+		}
+		return err
+	}
+}
+
+func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange) (seriesStep, error) {
+	end, err := blockEnd(r.Block, ref)
+	return func(night *catalog.Event, n *NightResult) error {
+		b := *r.Block
+		if b.EventID = night.ID; r.ShiftUntil {
+			b.Until = movedWithStart(unixMilli(end), &ref.Settings.Spec, &night.Settings.Spec).Format(time.RFC3339Nano)
+		}
+		if r.DryRun {
+			return previewBlock(ctx, night, &b, n)
+		}
+		res, err := eng.Block(ctx, b)
+		n.Changed = res.Changed
+		return err
+	}, err
+}
+
+func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, n *NightResult) error {
+	cmd, err := restriction(r, night)
+	if err != nil {
+		return err
+	}
+	var res shard.Result
+	changes, err := txn.Get(ctx, night, func(v txn.View) (bool, error) { return cmd.Preview(v.Inventory(), v.Now, &res), nil })
+	if res.Err != nil {
+		return cmp.Or(blockRejected(r, night, &res), rejection(night, &res, nil))
+	}
+	if n.Changed = res.Changed(); changes {
+		n.Status = ChangePossible
+	}
+	return err
+}
+
+// movedWithStart returns the time that is as long before the event to as t is before the event from. It goes by the venues' clocks,
+// so noon of the day before stays noon when they change.
+func movedWithStart(t time.Time, from, to *EventSpec) time.Time {
+	start := func(s *EventSpec) int64 {
+		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event cannot be created with others
+		return at.Unix() / 60
+	}
+	t = t.In(localtime.Zone(from.Timezone))
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute()+int(start(to)-start(from)), t.Second(), t.Nanosecond(), localtime.Zone(to.Timezone))
+}

@@ -1,0 +1,160 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// seriesRoutes returns the routes of runs. Each change has the path, the permission and the body of that for a single event.
+func (a *API) seriesRoutes() []Route {
+	const path = "/v1/events/{event_id}/series"
+	change := func(method, rest string, permission access.Right, read func(*Request, *seriesChange)) Route {
+		return dispatch.Define(method, path+rest, permission, scope.Event, func(c *Request) seriesChange {
+			r := readNightFilter(c)
+			read(c, &r)
+			return r
+		}, a.changeSeries, dispatch.OK).Costly().If(a.Backend.ChangeSeries != nil)
+	}
+	return []Route{
+		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Calendar, dispatch.OK).Costly().Then(shareCalendar).If(a.Backend.Calendar != nil),
+		change("PATCH", "", access.Make, readSeriesSettings),
+		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
+			r.ShiftUntil, r.Block = c.Query().Flag("shift_until"), new(readBlock(c))
+		}),
+		change("POST", "/vouchers", access.Make, func(c *Request, r *seriesChange) {
+			r.file = a.readNewVouchers(c).voucherList
+			r.AddVouchers = &engine.VoucherAddition{EventID: r.file.EventID, List: r.file.Items, IdempotencyKey: r.file.Key}
+		}).Long(),
+		change("POST", "/vouchers/withdraw", access.Make, func(c *Request, r *seriesChange) {
+			r.file = readOldVouchers(c)
+			r.WithdrawVouchers = &engine.VoucherWithdrawal{EventID: r.file.EventID, IdempotencyKey: r.file.Key}
+			for _, v := range r.file.Items {
+				r.WithdrawVouchers.Codes = append(r.WithdrawVouchers.Codes, v.Code)
+			}
+		}).Long(),
+		dispatch.Define("POST", "/v1/events/{event_id}/copy", access.Make, scope.Event, readEventCopy, a.Backend.CopyEvent, eventCreated).Costly(),
+	}
+}
+
+func readCalendarQuery(c *Request) engine.CalendarQuery {
+	c.Consistency()
+	q := c.Query()
+	r := engine.CalendarQuery{EventID: c.Path("event_id"), From: q.Text("from"), To: q.Text("to"), Unpublished: q.Flag("unpublished")}
+	r.After, r.Limit = q.Page()
+	return r
+}
+
+// shareCalendar lets caches keep the calendar that all callers get.
+func shareCalendar(c *Request, res Response) (Response, error) {
+	if c.URL.Query().Has("unpublished") || engine.ConsistencyFrom(c.Context()) != engine.Stale {
+		return private(res), nil
+	}
+	res.Header = http.Header{}
+	shareBriefly(res.Header)
+	return currentForKnownCallers(c, res)
+}
+
+type seriesChange struct {
+	engine.SeriesChange
+	file voucherList // as it was read
+}
+
+var weekdayNames = []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}
+
+// readNightFilter reads the nights from the query, which the audit log records.
+func readNightFilter(c *Request) (r seriesChange) {
+	q := c.Query()
+	r.Nights = engine.NightFilter{EventIDs: q.Texts("night"), From: q.Text("from"), To: q.Text("to"), ShowTime: q.Text("show_time")}
+	for _, name := range q.Texts("weekday") {
+		day := slices.Index(weekdayNames, name)
+		if r.Nights.Weekdays = append(r.Nights.Weekdays, time.Weekday(day)); day < 0 {
+			q.Refuse("weekday", "must be one of "+request.Joined(weekdayNames))
+		}
+	}
+	if r.DryRun = q.Flag("dry_run"); r.DryRun {
+		c.SkipAudit()
+	}
+	return r
+}
+
+// readPatch reads a merge patch of the settings of {event_id}. Unlike readChange, it leaves If-Match to the pipeline.
+func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.EventDocument) {
+	patch := request.EventPatch(body)
+	return engine.EventChange{
+		EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey(), Change: patch.Apply, Fingerprint: string(patch.Text()), Vouchers: patch.VoucherCodes(),
+	}, patch
+}
+
+func readSeriesSettings(c *Request, r *seriesChange) {
+	const why = "differs from night to night: use it for one event at a time"
+	body := c.BodyOf(request.MaxList)
+	body.Forbid(why, "event_date", "show_time", "if_version")
+	change, patch := readPatch(c, body)
+	if r.Settings = &change; patch["offsale_at"] != nil {
+		body.Refuse("offsale_at", why)
+	}
+}
+
+func readEventCopy(c *Request) engine.EventCopy {
+	body, caller := c.BodyOf(request.MaxList), c.Caller.Identity
+	change, patch := readPatch(c, body)
+	if patch["event_date"] == nil {
+		body.Refuse("event_date", "is missing")
+	}
+	change.Change = func(spec *engine.EventSpec) error {
+		if err := patch.Apply(spec); err != nil {
+			return err
+		}
+		return scope.CheckVenues(caller, spec.VenueID)
+	}
+	return engine.EventCopy{EventChange: change, WithoutBlocks: !body.Flag("copy_blocks", true), WithoutVouchers: !body.Flag("copy_vouchers", true)}
+}
+
+// changedSeries is a result with problem documents in place of errors.
+type changedSeries struct {
+	engine.SeriesResult
+	Items    []changedNight  `json:"items"`
+	Warnings []chart.Problem `json:"warnings,omitempty"`
+}
+
+type changedNight struct {
+	engine.NightResult
+	Error json.RawMessage `json:"error,omitempty"`
+}
+
+// changeSeries reports a request that is invalid for every night in the same way as one error. A merge patch can only be checked
+// against each night's settings.
+func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
+	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
+	out, alike := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}, true
+	var last *problem.Problem
+	for _, n := range res.Items {
+		item := changedNight{NightResult: n}
+		if n.Err != nil {
+			p := problem.Of(r.file.Explain(n.Err))
+			if p.Status == http.StatusInternalServerError { // so that it is logged
+				return out, n.Err
+			}
+			alike = alike && p.Status == http.StatusBadRequest && (last == nil || last.Detail == p.Detail)
+			item.Error, last = p.Body(engine.OutcomeNotApplied), p
+		} else if n.Status != engine.ChangeSkipped {
+			alike = false
+		}
+		out.Items = append(out.Items, item)
+	}
+	if alike && last != nil {
+		return out, last
+	}
+	return out, err
+}
