@@ -251,9 +251,4 @@ func TestSeriesRoomsAreEqual(t *testing.T) {
 		w.SessionSeconds, w.FirstUseSeconds, w.Lobby, w.Pace, w.Scope = 600, 120, &yes, "fixed", engine.ScopeSeries
 	})
 	wantIs(t, "the same, spelled out", errOf(e.CreateEvent(ctx, filled)), nil)
-	for day := 5; day <= 18; day++ { // with the first and the fourth of August these are 16 events
-		must(e.CreateEvent(ctx, night(fmt.Sprintf("2027-08-%02d", day), nil)))(t)
-	}
-	_, err := e.CreateEvent(ctx, night("2027-08-19", nil))
-	wantInvalid(t, "a seventeenth", err, "waiting_room.scope")
 }

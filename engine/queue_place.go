@@ -207,37 +207,37 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 }
 
 // nights converts the ids of the wanted events to the log's form.
-func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string) (waitroom.Nights, error) {
+func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string) (none waitroom.Nights, _ error) {
 	if len(ids) == 0 {
-		return 0, nil
+		return none, nil
 	}
 	if len(ids) > waitroom.MaxNights {
-		return 0, input.Invalid("nights", "%d events, at most %d are allowed", len(ids), waitroom.MaxNights)
+		return none, input.Invalid("nights", "%d events, at most %d are allowed", len(ids), waitroom.MaxNights)
 	}
 	wanted := make([]int, 0, len(ids))
 	for i, id := range ids {
-		field := fmt.Sprintf("nights[%d]", i)
+		field := func() string { return fmt.Sprintf("nights[%d]", i) }
 		ref, err := e.catalog.Visible(ctx, id)
 		if err != nil {
-			return 0, err
+			return none, err
 		}
 		if ref.Settings.WaitingRoom == nil {
-			return 0, input.Invalid(field, "%s has no waiting room", id)
+			return none, input.Invalid(field(), "%s has no waiting room", id)
 		}
 		other, err := e.events.Room(ctx, ref)
 		switch {
 		case err != nil:
-			return 0, err
+			return none, err
 		case other.Group != room.Group || other.No != room.General:
-			return 0, input.Invalid(field, "%s has another waiting room", id)
+			return none, input.Invalid(field(), "%s has another waiting room", id)
 		case slices.Contains(wanted, other.Night):
-			return 0, input.Invalid(field, "%s is listed twice", id)
+			return none, input.Invalid(field(), "%s is listed twice", id)
 		}
 		wanted = append(wanted, other.Night)
 	}
 	n, ok := waitroom.Prefer(wanted...)
 	if !ok {
-		return 0, fmt.Errorf("%w: events %v of a waiting room", ErrDamaged, wanted)
+		return none, fmt.Errorf("%w: events %v of a waiting room", ErrDamaged, wanted)
 	}
 	return n, nil
 }
@@ -249,6 +249,7 @@ func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *wai
 	if len(list) == 0 {
 		return "", nil, fmt.Errorf("%w: waiting room %s has no events", ErrDamaged, room.ID)
 	}
+	ids = make([]string, 0, len(list))
 	for _, i := range list {
 		ref, err := e.catalog.ByNumber(ctx, room.Group, info.Events[i])
 		if err != nil && !errors.Is(err, ErrUnknownEvent) {

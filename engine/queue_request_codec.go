@@ -38,8 +38,8 @@ type requestCodec struct {
 	categories, types numberedNames
 	categoryNames     [1 + waitroom.MaxCategoryNames]string
 	typeNames         [1 + waitroom.MaxTypeNames]string
-	sizes             [1 + waitroom.MaxQuantity]uint16 // the nights that allow a party
-	existing, public  uint16
+	sizes             [1 + waitroom.MaxQuantity]uint64 // the nights that allow a party
+	existing, public  uint64
 }
 
 // numberedNames is a list, because a room has few names, and a scan of those is faster than a map.
@@ -48,11 +48,11 @@ type numberedNames []numberedName
 type numberedName struct {
 	name   string
 	number uint8  // in waitroom.Names; 0: there was no room for it
-	nights uint16 // that have it
+	nights uint64 // that have it
 }
 
 // isAt reports whether the name can be requested for all these nights.
-func (n numberedName) isAt(nights uint16) bool { return nights&^n.nights == 0 && n.number != 0 }
+func (n numberedName) isAt(nights uint64) bool { return nights&^n.nights == 0 && n.number != 0 }
 
 // find returns the zero value for an unknown name.
 func (list numberedNames) find(name string) numberedName {
@@ -65,7 +65,7 @@ func (list numberedNames) find(name string) numberedName {
 }
 
 // with adds a night to a name. It keeps the list in the order of the numbers, so that a retry packs the same on any node.
-func (list numberedNames) with(name string, number uint8, night uint16) numberedNames {
+func (list numberedNames) with(name string, number uint8, night uint64) numberedNames {
 	at, known := slices.BinarySearchFunc(list, name, func(n numberedName, name string) int {
 		return cmp.Or(cmp.Compare(n.number, number), cmp.Compare(n.name, name))
 	})
@@ -118,7 +118,7 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 }
 
 // addNight adds what an event allows, and returns the names that the room needs for it.
-func (c *requestCodec) addNight(night uint16, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
+func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
 	if c.existing |= night; !rules.Hidden && !over {
 		c.public |= night
 	}
@@ -254,8 +254,8 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 }
 
 // first returns the first event in a set of existing nights.
-func (c *requestCodec) first(nights uint16) *catalog.Event {
-	return c.nights[bits.TrailingZeros16(nights)]
+func (c *requestCodec) first(nights uint64) *catalog.Event {
+	return c.nights[bits.TrailingZeros64(nights)]
 }
 
 func checkMaxPrice(ref *catalog.Event, price *Money) error {
@@ -268,7 +268,7 @@ func checkMaxPrice(ref *catalog.Event, price *Money) error {
 	return nil
 }
 
-func (c *requestCodec) checkParty(wanted uint16, r *SeatRequest) error {
+func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 	err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity)
 	if err == nil && (r.Accessible != 0 || r.Companion != 0) {
 		err = c.checkSpecialSeats(wanted, r)
@@ -280,7 +280,7 @@ func (c *requestCodec) checkParty(wanted uint16, r *SeatRequest) error {
 	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.Limits.PerHolder))
 }
 
-func (c *requestCodec) checkSpecialSeats(wanted uint16, r *SeatRequest) (alone error) {
+func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (alone error) {
 	for ; wanted != 0; wanted &= wanted - 1 {
 		if alone = checkCompanions(c.first(wanted), r.Accessible, r.Companion); alone == nil {
 			break
@@ -293,7 +293,7 @@ func (c *requestCodec) checkSpecialSeats(wanted uint16, r *SeatRequest) (alone e
 	)
 }
 
-func (c *requestCodec) packCategories(wanted uint16, names []string, q *waitroom.Request) error {
+func (c *requestCodec) packCategories(wanted uint64, names []string, q *waitroom.Request) error {
 	if len(names) > waitroom.MaxRanked {
 		return input.Invalid("categories", "%d categories, at most %d are allowed", len(names), waitroom.MaxRanked)
 	}
@@ -312,7 +312,7 @@ func (c *requestCodec) packCategories(wanted uint16, names []string, q *waitroom
 	return nil
 }
 
-func (c *requestCodec) packTypes(wanted uint16, r *SeatRequest, q *waitroom.Request) error {
+func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Request) error {
 	if len(r.Types) == 0 {
 		return nil
 	}
@@ -348,7 +348,7 @@ func (c *requestCodec) packTypes(wanted uint16, r *SeatRequest, q *waitroom.Requ
 }
 
 // checkTypes returns why packTypes has left out a type, or nil if that was only for a count of 0.
-func (c *requestCodec) checkTypes(wanted uint16, r *SeatRequest) error {
+func (c *requestCodec) checkTypes(wanted uint64, r *SeatRequest) error {
 	for name, count := range r.Types {
 		if count < 0 || count > r.Quantity {
 			return input.InRange("ticket_types."+name, count, 0, r.Quantity)

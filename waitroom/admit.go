@@ -54,14 +54,14 @@ func (r *Room) admit(now int64, limit int) uint32 {
 }
 
 // admitTicket returns what remains of left, the set of events with seats.
-func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint16) uint16 {
+func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64) uint64 {
 	l := &r.lanes[lane]
 	n := l.ticket(slot)
 	r.advanceClock(lane)
 	r.leaveSlot(l, slot)
 	r.setTicketState(n, Admitted)
 	t := r.ticket(n)
-	r.countSet(t.nights.Set(), -1)
+	r.countSet(r.wanted(n).Set(), -1)
 	r.sum += r.active.put(r.rooms.gen, n, now+r.cfg.FirstUse)
 	if t.quantity() > 0 {
 		left = r.offer(now, n, left)

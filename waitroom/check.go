@@ -43,7 +43,7 @@ func (rs *Rooms) Check() error {
 // recount has what Check counts in a room.
 type recount struct {
 	states  [ticketStates]uint32
-	sets    map[uint16]uint32 // waiting tickets, by the set of events ("nights") that they want
+	sets    map[uint64]uint32 // waiting tickets, by the set of events ("nights") that they want
 	lanes   [1 + MaxTiers]struct{ waiting, leftUndrawn, lobby, requested uint32 }
 	demand  demand
 	entered uint32 // tickets in the draw
@@ -58,7 +58,7 @@ func (r *Room) check() error {
 	if err := r.checkFamily(); err != nil {
 		return err
 	}
-	c := recount{sets: map[uint16]uint32{}}
+	c := recount{sets: map[uint64]uint32{}}
 	for n := uint32(1); n <= r.tickets; n++ {
 		if err := r.checkTicket(&c, n); err != nil {
 			return fmt.Errorf("ticket %d: %w", n, err)
@@ -84,7 +84,7 @@ func (r *Room) check() error {
 	case c.sum != r.sum:
 		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
 	}
-	for _, s := range r.sets {
+	for _, s := range append([]setCount{{count: r.sets.anyNight}}, r.sets.list...) {
 		if c.sets[s.set] != s.count {
 			return fmt.Errorf("%d wait for nights %04x, counted %d", s.count, s.set, c.sets[s.set])
 		}
@@ -105,7 +105,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	if q := r.request(n); !r.allows(&q) || !state.live() && r.Contact(n) != nil {
 		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
 	} else if state.waits() {
-		c.demand.add(t.nights, &q, 1)
+		c.demand.add(r.wanted(n), &q, 1)
 	}
 	if t.state&inDraw != 0 {
 		c.entered++
@@ -122,7 +122,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	case Waiting:
 		lane.waiting++
 		lane.requested += t.quantity()
-		c.sets[t.nights.Set()]++
+		c.sets[r.wanted(n).Set()]++
 	case GaveUp:
 		if slot == noSlot && t.state&inDraw != 0 && r.phase == Drawing {
 			lane.leftUndrawn++

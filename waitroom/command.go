@@ -77,6 +77,7 @@ type Join struct {
 	Room     uint32
 	Entrants []Entrant
 	Requests bool // the entrants may have requests; there are then at most MaxJoinRequests
+	Wide     bool // they may have requests and Nights.High; there are then at most MaxJoinWide
 }
 
 const (
@@ -84,6 +85,8 @@ const (
 	MaxJoin = 4096
 	// MaxJoinRequests is MaxJoin with Requests, which must fit into opcode.MaxBytes.
 	MaxJoinRequests = 3300
+	// MaxJoinWide is MaxJoin with Wide.
+	MaxJoinWide = 2600
 	// entrantBytes is the size of an encoded entrant: id (16), lane (1), nights (4).
 	entrantBytes = 16 + 1 + 4
 	// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one place in the queue.
@@ -93,9 +96,13 @@ const (
 var (
 	opJoin         = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
 	opJoinRequests = opcode.Define[Join](opcode.Op{Number: 224, Since: requestsSince})
+	opJoinWide     = opcode.Define[Join](opcode.Op{Number: 240, Since: seasonsSince})
 )
 
 func (c *Join) Op() *opcode.Op {
+	if c.Wide {
+		return opJoinWide
+	}
 	if c.Requests {
 		return opJoinRequests
 	}
@@ -106,22 +113,47 @@ func (c *Join) Reset() { *c = Join{Entrants: c.Entrants[:0]} }
 
 func (c *Join) Fields(f *fields.Fields) {
 	if fields.Fixed32(f, &c.Room); f.Reading() {
-		c.Requests = f.Variant() == opJoinRequests.Number
+		c.Requests, c.Wide = f.Variant() == opJoinRequests.Number, f.Variant() == opJoinWide.Number
 	}
-	if !c.Requests {
-		fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoin, entrantFields)
-		return
-	}
-	fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoinRequests, func(f *fields.Fields, e *Entrant) {
+	fields.FixedList(f, fields.Len32, &c.Entrants, c.MaxEntrants(), func(f *fields.Fields, e *Entrant) {
 		entrantFields(f, e)
-		f.Array(e.Request[:])
+		optionalFields(f, e, c.Requests, c.Wide)
 	})
+}
+
+// MaxEntrants returns how many entrants fit into the command.
+func (c *Join) MaxEntrants() int {
+	switch {
+	case c.Wide:
+		return MaxJoinWide
+	case c.Requests:
+		return MaxJoinRequests
+	}
+	return MaxJoin
 }
 
 func entrantFields(f *fields.Fields, e *Entrant) {
 	f.Array(e.ID[:])
 	fields.Fixed8(f, &e.Lane)
-	fields.Fixed32(f, &e.Nights)
+	fields.Fixed32(f, &e.Nights.Low)
+}
+
+// MaxOptionalBytes is the most that Requests or Wide add to an encoded entrant.
+const MaxOptionalBytes = len(PackedRequest{}) + 8
+
+// optionalFields lists the fields that only some ops have, and returns their size.
+func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
+	f.Limit(wide || e.Nights.High == 0)
+	switch {
+	case wide:
+		f.Array(e.Request[:])
+		fields.Fixed64(f, &e.Nights.High)
+		return MaxOptionalBytes
+	case requests:
+		f.Array(e.Request[:])
+		return len(e.Request)
+	}
+	return 0
 }
 
 func (c *Join) Work() int { return 1 + len(c.Entrants)/entrantsInWork }

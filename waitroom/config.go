@@ -2,7 +2,7 @@ package waitroom
 
 // Limits of a room.
 const (
-	MaxNights  = 16 // events of a room
+	MaxNights  = 64 // events of a room
 	MaxTiers   = 16
 	MaxID      = 200           // bytes
 	MaxReason  = 200           // bytes

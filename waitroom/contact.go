@@ -105,7 +105,7 @@ const announced = 1 << 31
 func TicketSubject(line int, n uint32) uint32 { return announced + uint32(line)*maxTickets + n - 1 }
 
 // announce reports the admission of ticket n, if it has a contact. The event is that of its offer, or its first one in a set.
-func (r *Room) announce(now int64, n uint32, set uint16) {
+func (r *Room) announce(now int64, n uint32, set uint64) {
 	if r.Contact(n) == nil {
 		return
 	}

@@ -36,7 +36,8 @@ func (rs *Rooms) empty(now int64, old *Room) {
 	rs.list[no], rs.byID[r.id] = r, no
 }
 
-// ReuseNight gives the event of c the place of a deleted one, if its room has MaxNights events. Call it before c is applied.
+// ReuseNight gives the event of c the place of a deleted one, if its room has at least NarrowNights events. Call it before c is
+// applied.
 func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) bool) {
 	no, exists := rs.byID[c.ID]
 	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists || rs.Room(no).channel != "" {
@@ -44,7 +45,7 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	}
 	events := rs.Room(no).events
 	at := slices.IndexFunc(events, deleted)
-	if len(events) < MaxNights || at < 0 {
+	if len(events) < NarrowNights || at < 0 {
 		return
 	}
 	for _, r := range append(rs.channelRooms(events[0]), rs.own(no)) {
@@ -63,23 +64,24 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 // events of the room, so it stays.
 func (r *Room) forgetNight(now int64, night int) {
 	for n := uint32(1); n <= r.tickets; n++ {
-		t := r.ticket(n)
-		state, set := t.current(), t.nights.Set()
+		was := r.wanted(n)
+		state, set := r.ticket(n).current(), was.Set()
 		switch {
 		case !state.live() || set&(1<<night) == 0:
 		case set != 1<<night:
-			t = r.own(n)
-			r.sum -= t.sum(n)
+			rest := was.without(night)
 			if q := r.request(n); state.waits() {
-				r.demand.add(t.nights, &q, -1)
-				r.demand.add(t.nights.without(night), &q, 1)
+				r.demand.add(was, &q, -1)
+				r.demand.add(rest, &q, 1)
 			}
-			t.nights = t.nights.without(night)
-			r.sum += t.sum(n)
+			page, i := r.ownPage(n)
+			r.sum -= page.sum(n)
+			page.setWanted(i, rest)
+			r.sum += page.sum(n)
 			r.noteChange(n)
 			if state == Waiting {
 				r.countSet(set, -1)
-				r.countSet(t.nights.Set(), 1)
+				r.countSet(rest.Set(), 1)
 			}
 		case state == InLobby || state == Waiting:
 			r.leave(now, n)

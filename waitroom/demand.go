@@ -1,31 +1,36 @@
 package waitroom
 
-import "sort"
+import (
+	"slices"
+	"sort"
+)
 
 // demand counts the requests of the tickets in the lobby and in line. It is derived.
 type demand struct {
 	requests uint32
-	byChoice *[1 + MaxNights][1 + MaxCategoryNames][1 + MaxQuantity]uint32 // as in Demand; nil until the first request
+	byChoice []nightDemand // by Demand.Night, up to the last one that was requested
 }
+
+type nightDemand [1 + MaxCategoryNames][1 + MaxQuantity]uint32
 
 // add counts the request of a ticket, if it has one (by = 1), or takes it away (by = -1).
 func (d *demand) add(n Nights, q *PackedRequest, by int32) {
 	if q.Quantity() == 0 {
 		return
 	}
-	if d.byChoice == nil {
-		d.byChoice = new([1 + MaxNights][1 + MaxCategoryNames][1 + MaxQuantity]uint32)
-	}
 	night := 0
 	if n.Set() != 0 {
-		night = 1 + int(n>>16&15)
+		night = 1 + n.choice(0)
+	}
+	for len(d.byChoice) <= night {
+		d.byChoice = append(d.byChoice, nightDemand{})
 	}
 	d.requests += uint32(by)
 	d.byChoice[night][q.rest()&MaxCategoryNames][q.Quantity()] += uint32(by)
 }
 
 func (d *demand) equal(other *demand) bool {
-	return d.requests == other.requests && (d.requests == 0 || *d.byChoice == *other.byChoice)
+	return d.requests == other.requests && slices.Equal(d.list(), other.list())
 }
 
 // Demand counts the waiting requests that have the same first choices.
@@ -37,10 +42,12 @@ type Demand struct {
 }
 
 // Demand returns what those in the lobby and in line have requested, ordered by night, category and quantity.
-func (r *Room) Demand() (list []Demand) {
-	for night := 0; night <= len(r.events) && r.demand.requests > 0; night++ {
-		for category := range r.demand.byChoice[night] {
-			for quantity, n := range &r.demand.byChoice[night][category] {
+func (r *Room) Demand() []Demand { return r.demand.list() }
+
+func (d *demand) list() (list []Demand) {
+	for night := 0; night < len(d.byChoice) && d.requests > 0; night++ {
+		for category := range d.byChoice[night] {
+			for quantity, n := range &d.byChoice[night][category] {
 				if n > 0 {
 					list = append(list, Demand{night, category, quantity, int(n)})
 				}

@@ -169,9 +169,9 @@ func (r *Room) drawPlace(n uint32) {
 		r.leaveSlot(l, slot)
 		return
 	}
-	l.noteNights(slot, t.nights)
+	l.noteNights(slot, r.wanted(n))
 	l.setQuantity(slot, t.quantity())
-	r.countSet(t.nights.Set(), 1)
+	r.countSet(r.wanted(n).Set(), 1)
 	r.setTicketState(n, Waiting)
 }
 

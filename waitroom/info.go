@@ -21,7 +21,7 @@ type RoomInfo struct {
 
 	Channel       string // empty: it is a general room
 	General       uint32 // the number of its general room, which may be No
-	Left          uint16 // bit set of the Events with seats left
+	Left          uint64 // bit set of the Events with seats left
 	TakesRequests bool
 	Names         Names  // callers must not change them
 	Requests      uint32 // of the tickets in the lobby and in line
@@ -83,8 +83,11 @@ func (r *Room) Version() uint64 { return r.version }
 
 // Bytes returns about how much memory the room's tickets, requests, invitations and indexes take.
 func (r *Room) Bytes() int {
-	n := len(r.pages)*(ticketsInPage*28+32) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes()
+	n := len(r.pages)*(ticketsInPage*28+40) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes()
 	for i := range r.pages {
+		if r.pages[i].highNights != nil {
+			n += ticketsInPage * 8
+		}
 		if r.pages[i].requests != nil {
 			n += ticketsInPage * 8
 		}

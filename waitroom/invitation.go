@@ -95,9 +95,9 @@ func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Wi
 
 // JoinInvited is Join for a room with Config.Invited.
 type JoinInvited struct {
-	Room     uint32
-	Guests   []Guest
-	Requests bool // as in Join
+	Room           uint32
+	Guests         []Guest
+	Requests, Wide bool // as in Join
 }
 
 // Limits of one JoinInvited.
@@ -106,15 +106,19 @@ const (
 	MaxJoinBytes = opcode.MaxBytes - 9 // of the sum of the guests' JoinBytes; op, room and count take 9 bytes
 )
 
-// JoinBytes returns the largest size that the encoded guest may have, without a request.
+// JoinBytes returns the largest size that the encoded guest may have, without MaxOptionalBytes.
 func JoinBytes(g *Guest) int { return entrantBytes + 1 + len(g.Code) + 3 + len(g.Holder) }
 
 var (
 	opJoinInvited         = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
 	opJoinInvitedRequests = opcode.Define[JoinInvited](opcode.Op{Number: 225, Since: requestsSince})
+	opJoinInvitedWide     = opcode.Define[JoinInvited](opcode.Op{Number: 241, Since: seasonsSince})
 )
 
 func (c *JoinInvited) Op() *opcode.Op {
+	if c.Wide {
+		return opJoinInvitedWide
+	}
 	if c.Requests {
 		return opJoinInvitedRequests
 	}
@@ -123,17 +127,14 @@ func (c *JoinInvited) Op() *opcode.Op {
 
 func (c *JoinInvited) Fields(f *fields.Fields) {
 	if fields.Fixed32(f, &c.Room); f.Reading() {
-		c.Requests = f.Variant() == opJoinInvitedRequests.Number
+		c.Requests, c.Wide = f.Variant() == opJoinInvitedRequests.Number, f.Variant() == opJoinInvitedWide.Number
 	}
 	size := 0
 	fields.FixedList(f, fields.Len32, &c.Guests, MaxGuests, func(f *fields.Fields, g *Guest) {
 		entrantFields(f, &g.Entrant)
 		fields.Blob(f, fields.Len8, &g.Code, MaxCode)
 		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxGuest)
-		if size += JoinBytes(g); c.Requests {
-			f.Array(g.Request[:])
-			size += len(g.Request)
-		}
+		size += JoinBytes(g) + optionalFields(f, &g.Entrant, c.Requests, c.Wide)
 	})
 	f.Limit(size <= MaxJoinBytes)
 }
@@ -264,7 +265,7 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 	return list, nil
 }
 
-func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint16) Joined {
+func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint64) Joined {
 	n, err := r.general().usable(g.Code, g.Holder)
 	if err != nil || g.Holder == "" || len(g.Holder) > MaxGuest {
 		return Joined{}

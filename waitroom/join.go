@@ -34,7 +34,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
 // all is the bit set of the room's events, and onSale that of those whose sale has not ended.
-func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint16) Joined {
+func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
 	if int(e.Lane) >= len(r.lanes) || !e.Nights.valid(all) || !r.allows(&e.Request) {
 		return Joined{}
 	}
@@ -119,7 +119,7 @@ func (r *Room) leaveLine(now int64, n uint32) {
 	t := r.ticket(n)
 	near := r.position(t.lane, t.slot) <= r.countNear()
 	r.leaveSlot(&r.lanes[t.lane], t.slot)
-	r.countSet(t.nights.Set(), -1)
+	r.countSet(r.wanted(n).Set(), -1)
 	r.setTicketState(n, GaveUp)
 	r.gaveUp.add(now, 1)
 	if near {

@@ -128,7 +128,7 @@ func (r *Room) advanceClock(lane uint8) {
 // left, must stay the same meanwhile.
 type picker struct {
 	room  *Room
-	left  uint16
+	left  uint64
 	lanes [1 + MaxTiers]struct {
 		from  uint32 // nobody below can be admitted
 		slot  uint32
@@ -136,7 +136,7 @@ type picker struct {
 	}
 }
 
-func (r *Room) pick(left uint16) *picker {
+func (r *Room) pick(left uint64) *picker {
 	p := &picker{room: r, left: left}
 	for i := range r.lanes {
 		p.lanes[i].from = r.lanes[i].low

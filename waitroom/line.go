@@ -27,7 +27,7 @@ type line struct {
 	words     []uint64   // bit s%64 of word s/64: the ticket at slot s waits
 	tree      fenwick
 	requested fenwick
-	sets      []uint16 // by block: a superset of the events ("nights") that its waiting tickets want
+	sets      []uint64 // by block: a superset of the events ("nights") that its waiting tickets want
 }
 
 // extend adds n places without a ticket.
@@ -155,7 +155,7 @@ func (l *line) rank(slot uint32) (n uint32) {
 // firstWaiting returns the lowest of the slots from…stop-1 whose ticket waits for one of the nights in
 // left. It is for commands only: where it finds no such ticket in a block, it removes nights from
 // the block's set that nobody there wants any more.
-func (r *Room) firstWaiting(l *line, from, stop uint32, left uint16) (slot uint32, ok bool) {
+func (r *Room) firstWaiting(l *line, from, stop uint32, left uint64) (slot uint32, ok bool) {
 	all := r.nights()
 	for from < stop {
 		block := from >> blockShift
@@ -164,7 +164,7 @@ func (r *Room) firstWaiting(l *line, from, stop uint32, left uint16) (slot uint3
 			from = end
 			continue
 		}
-		set := uint16(0)
+		set := uint64(0)
 		for s := from; s < end; s++ {
 			w := l.words[s/64] >> (s % 64)
 			if w == 0 {
@@ -177,11 +177,11 @@ func (r *Room) firstWaiting(l *line, from, stop uint32, left uint16) (slot uint3
 			if left == all {
 				return s, true
 			}
-			t := r.ticket(l.ticket(s))
-			if t.nights.within(left) {
+			nights := r.wanted(l.ticket(s))
+			if nights.within(left) {
 				return s, true
 			}
-			if n := t.nights.Set(); n != 0 {
+			if n := nights.Set(); n != 0 {
 				set |= n
 			} else {
 				set = 1<<MaxNights - 1
@@ -196,5 +196,5 @@ func (r *Room) firstWaiting(l *line, from, stop uint32, left uint16) (slot uint3
 }
 
 func (l *line) bytes() int {
-	return 4*linePage*len(l.tickets) + 8*cap(l.words) + 4*cap(l.tree) + 4*cap(l.requested) + 2*cap(l.sets)
+	return 4*linePage*len(l.tickets) + 8*cap(l.words) + 4*cap(l.tree) + 4*cap(l.requested) + 8*cap(l.sets)
 }

@@ -8,27 +8,29 @@ import (
 func TestPrefer(t *testing.T) {
 	for _, c := range []struct {
 		events, order []int
-		set           uint16
+		set           uint64
 	}{
 		{nil, nil, 0}, {[]int{0}, []int{0}, 1}, {[]int{3, 0, 2}, []int{3, 0, 2}, 0b1101},
 		{[]int{15, 14, 13, 12, 11, 0}, []int{15, 14, 13, 12}, 0xf801},
+		{[]int{63, 16, 2, 47, 32}, []int{63, 16, 2, 47}, 1<<63 | 1<<47 | 1<<32 | 1<<16 | 1<<2},
 	} {
 		n, ok := Prefer(c.events...)
-		if !ok || n.Set() != c.set || !slices.Equal(n.Preferred(), c.order) || !n.valid(1<<16-1) {
-			t.Errorf("%v: %08x, %v, %v", c.events, uint32(n), ok, n.Preferred())
+		if !ok || n.Set() != c.set || !slices.Equal(n.Preferred(), c.order) || !n.valid(1<<64-1) {
+			t.Errorf("%v: %08x, %v, %v", c.events, n, ok, n.Preferred())
 		}
 	}
-	for _, bad := range [][]int{{16}, {-1}, {2, 2}} {
+	for _, bad := range [][]int{{64}, {-1}, {2, 2}} {
 		if n, ok := Prefer(bad...); ok {
-			t.Errorf("%v: %08x", bad, uint32(n))
+			t.Errorf("%v: %08x", bad, n)
 		}
 	}
 }
 
 func TestNightsThatCannotBe(t *testing.T) {
 	for name, n := range map[string]Nights{
-		"a night that the room has not": 1<<3 | 3<<16, "an order of what is not wanted": 1 | 1<<16, "twice the same": 0b11 | 1<<16 | 1<<20,
-		"an order of none": 1 << 16, "a longer order than the set": 1 | 1<<20,
+		"a night that the room has not": {Low: 1<<3 | 3<<16}, "an order of what is not wanted": {Low: 1 | 1<<16}, "twice the same": {Low: 0b11 | 1<<16 | 1<<20},
+		"an order of none": {Low: 1 << 16}, "a longer order than the set": {Low: 1 | 1<<20},
+		"a high night that the room has not": {0, 1<<16 | 1}, "a high order of what is not wanted": {1, 1}, "a longer high order": {1, 1 << 2},
 	} {
 		if n.valid(0b111) {
 			t.Errorf("%s is sound", name)
@@ -74,31 +76,53 @@ func stateOf(r *Room, n uint32) TicketState { s, _, _ := r.State(n); return s }
 
 // TestReusedNightIsNotWanted by the tickets that named the deleted event, whether they are in the lobby or in the line.
 func TestReusedNightIsNotWanted(t *testing.T) {
-	for _, lobby := range []bool{false, true} {
+	for i := range 4 {
+		lobby, nights := i%2 == 1, []int{NarrowNights, MaxNights}[i/2]
+		gone := nights - 1
 		inv, c := newStock(), wide()
 		c.OpensAt, c.Lobby = 10, lobby
 		rs := New(inv)
-		for night := range uint32(MaxNights) {
+		for night := range uint32(nights) {
 			if _, err := rs.Open(1, &OpenRoom{ID: "series/x", Event: night, Config: c}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		join := new(Join)
-		for i, wanted := range [][]int{{1}, {3, 1, 0}, nil} {
+		for i, wanted := range [][]int{{gone}, {3, gone, 0}, nil} {
 			n, _ := Prefer(wanted...)
 			join.Entrants = append(join.Entrants, Entrant{ID: ident(uint64(i + 1)), Nights: n})
 		}
 		if res := rs.Apply(1, join); res.Err != nil {
 			t.Fatal(res.Err)
 		}
-		rs.ReuseNight(2, &OpenRoom{ID: "series/x", Event: MaxNights}, func(event uint32) bool { return event == 1 })
+		rs.ReuseNight(2, &OpenRoom{ID: "series/x", Event: MaxNights}, func(event uint32) bool { return int(event) == gone })
 		r := thaw(t, freeze(t, rs), inv).Room(0)
 		only, several, all := r.ticket(1), r.ticket(2), r.ticket(3)
-		if only.current() != GaveUp || !several.current().live() || !slices.Equal(several.nights.Preferred(), []int{3, 0}) || !all.current().live() {
+		if only.current() != GaveUp || !several.current().live() || !slices.Equal(r.wanted(2).Preferred(), []int{3, 0}) || !all.current().live() {
 			t.Errorf("lobby: %v; the tickets are %+v, %+v and %+v", lobby, only, several, all)
 		}
 		if err := rs.Room(0).check(); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+func TestSeasonsNeedTheirVersion(t *testing.T) {
+	for _, c := range []struct {
+		version uint32
+		nights  int
+		booked  TicketState
+	}{{16, 16, InShop}, {17, 64, Finished}} {
+		rs, r := newRoomOf(t, newStock(), wide())
+		rs.FollowVersion(func() uint32 { return c.version })
+		joinMany(t, rs, 1, 0, 1, 0)
+		rs.Apply(1, &Enter{Pass: Pass{0, 1}})
+		for n := uint32(1); n <= 70; n++ {
+			rs.Apply(1, &OpenRoom{ID: r.id, Event: n})
+			rs.NoteHold(Pass{0, 1}, 0, n) // and it ends at once
+		}
+		if rs.NoteBooking(1, 0, 70); len(r.events) != c.nights || stateOf(r, 1) != c.booked {
+			t.Errorf("version %d: %d nights, and state %d after the booking", c.version, len(r.events), stateOf(r, 1))
 		}
 	}
 }

@@ -84,8 +84,8 @@ const (
 func (rs *Rooms) BeginEntry() { rs.worked = 0 }
 
 // wantedEvents returns those of ticket n's events that are in the set left, the preferred one first.
-func (r *Room) wantedEvents(n uint32, left uint16) (events []uint32) {
-	for _, night := range r.ticket(n).nights.List(len(r.events)) {
+func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
+	for _, night := range r.wanted(n).List(len(r.events)) {
 		if left>>night&1 != 0 {
 			events = append(events, r.events[night])
 		}
@@ -94,7 +94,7 @@ func (r *Room) wantedEvents(n uint32, left uint16) (events []uint32) {
 }
 
 // offer makes the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
-func (r *Room) offer(now int64, n uint32, left uint16) uint16 {
+func (r *Room) offer(now int64, n uint32, left uint64) uint64 {
 	request, id := r.request(n), r.ticket(n).id
 	o, work := r.rooms.seller.Offer(now, &Turn{
 		Request: request.Unpack(), Names: r.names, Events: r.wantedEvents(n, left), Channel: r.channel, Entrant: id, Key: &r.entrantKey,

@@ -9,8 +9,8 @@ const exactPositions = 1000
 // number that it has in its lane. Its size grows with the logarithm of the queue's length.
 type Outline struct {
 	Clock  uint64 // see lane.go
-	Left   uint16 // bit set of the room's events ("nights") with seats left
-	OnSale uint16 // the set of nights whose sale has not ended
+	Left   uint64 // bit set of the room's events ("nights") with seats left
+	OnSale uint64 // the set of nights whose sale has not ended
 	Lanes  []LaneOutline
 
 	epoch   [16]byte
@@ -118,7 +118,7 @@ func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
 }
 
 // frontSlot returns the first slot, beginning at from, that waits for a wanted night, or else the first one without a ticket.
-func (r *Room) frontSlot(l *lane, from uint32, wanted uint16) uint32 {
+func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 	stop := l.slots
 	if r.phase == Drawing && l.filled < l.drawn {
 		stop = l.filled
@@ -130,7 +130,7 @@ func (r *Room) frontSlot(l *lane, from uint32, wanted uint16) uint32 {
 			slot = (slot | (blockSlots - 1)) + 1
 		case word&1 == 0:
 			slot += min(uint32(bits.TrailingZeros64(word)), 64-slot%64)
-		case r.ticket(l.ticket(slot)).nights.within(wanted):
+		case r.wanted(l.ticket(slot)).within(wanted):
 			return slot
 		default:
 			slot++
@@ -143,7 +143,7 @@ func (r *Room) frontSlot(l *lane, from uint32, wanted uint16) uint32 {
 func (r *Room) EachUnused(fn func(lane uint8, place uint32, nights Nights)) {
 	r.EachAdmission(func(n uint32, _ int64, started bool) {
 		if t := r.ticket(n); !started {
-			fn(t.lane, t.slot+1, t.nights)
+			fn(t.lane, t.slot+1, r.wanted(n))
 		}
 	})
 }

@@ -87,7 +87,7 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 // nextLive returns the first of the tickets from…to that has not ended and wants event r.events[night], or else a number above to.
 func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	for ; from <= to; from++ {
-		if t := r.ticket(from); t.current().live() && t.nights.within(1<<night) {
+		if r.ticket(from).current().live() && r.wanted(from).within(1<<night) {
 			break
 		}
 	}

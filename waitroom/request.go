@@ -232,8 +232,8 @@ func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	page, i := r.ownPage(n)
 	page.setRequest(i, to)
 	r.sum += requestSum(n, to) - requestSum(n, &was)
-	r.demand.add(t.nights, &was, -1)
-	r.demand.add(t.nights, to, 1)
+	r.demand.add(r.wanted(n), &was, -1)
+	r.demand.add(r.wanted(n), to, 1)
 	if t.current() == Waiting {
 		r.lanes[t.lane].setQuantity(t.slot, to.Quantity())
 	}

@@ -201,8 +201,8 @@ func (r *Room) readTickets(f *frame.Reader) {
 		f.Fail("%d tickets in page %d of room %s, which has %d", used, no, r.id, r.tickets)
 		return
 	}
-	page := new([ticketsInPage]ticket)
-	list := page[:used]
+	page := ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)}
+	list := page.tickets[:used]
 	for i := range list {
 		copy(list[i].id[:], f.Take(16))
 	}
@@ -210,7 +210,7 @@ func (r *Room) readTickets(f *frame.Reader) {
 		list[i].slot = f.U32()
 	}
 	for i := range list {
-		list[i].nights = Nights(f.U32())
+		list[i].lowNights = f.U32()
 	}
 	for i := range list {
 		list[i].lane = f.U8()
@@ -218,15 +218,23 @@ func (r *Room) readTickets(f *frame.Reader) {
 	for i := range list {
 		list[i].state = f.U8()
 	}
+	if len(r.events) > NarrowNights && f.Flag() {
+		for i := range used {
+			page.setWanted(i, Nights{list[i].lowNights, f.U64()})
+		}
+		if page.highNights == nil {
+			f.Fail("room %s has an empty list of nights", r.id)
+		}
+	}
 	all := r.nights()
 	for i := range list {
 		t := &list[i]
-		if t.current() >= ticketStates || int(t.lane) >= len(r.lanes) || !t.nights.valid(all) || t.slot != noSlot && t.slot >= r.tickets {
+		if t.current() >= ticketStates || int(t.lane) >= len(r.lanes) || !page.wanted(uint32(i)).valid(all) || t.slot != noSlot && t.slot >= r.tickets {
 			f.Fail("ticket %d of room %s", int(no)*ticketsInPage+i+1, r.id)
 			return
 		}
 	}
-	r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: page})
+	r.pages = append(r.pages, page)
 	r.readRequests(f, &r.pages[no], used)
 }
 

@@ -60,7 +60,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	l := &r.lanes[t.lane]
 	r.sum += r.pages[(n-1)>>ticketShift].sum(n)
 	if t.current().waits() {
-		r.demand.add(t.nights, new(r.request(n)), 1)
+		r.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
 	r.states[t.current()]++
 	slot := t.slot
@@ -81,11 +81,11 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 			f.Fail("ticket %d of room %s waits without a place", n, r.id)
 			return
 		}
-		l.noteNights(slot, t.nights)
+		l.noteNights(slot, r.wanted(n))
 		l.setQuantity(slot, t.quantity())
 		l.set(slot)
 		l.waiting++
-		r.countSet(t.nights.Set(), 1)
+		r.countSet(r.wanted(n).Set(), 1)
 	case GaveUp:
 		if r.phase == Drawing && slot == noSlot && t.state&inDraw != 0 {
 			l.leftUndrawn++

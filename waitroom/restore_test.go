@@ -150,7 +150,7 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 		"two tickets in one place":              func(_ *head, p []ticket) { p[0].slot, p[1].slot, p[2].slot = 0, 0, 0 },
 		"two live tickets of one person":        func(_ *head, p []ticket) { p[1].id = p[0].id },
 		"an admission that is nobody's":         func(_ *head, p []ticket) { p[0].state = p[0].state&inDraw | uint8(Admitted) },
-		"nights that the room has not":          func(_ *head, p []ticket) { p[0].nights = 1 << 15 },
+		"nights that the room has not":          func(_ *head, p []ticket) { p[0].lowNights = 1 << 15 },
 		"an era that is not the first of all":   func(h *head, _ []ticket) { h.eras = []Era{{First: 3}} },
 		"pace above what may be":                func(h *head, _ []ticket) { h.pace = h.cfg.NewPerMinute + 1 },
 		"the draw is through, but the room not": func(h *head, _ []ticket) { h.drawn = h.entrants },

@@ -27,8 +27,8 @@ type Room struct {
 	index  index
 	lanes  []lane // derived except for their schedules
 	states [ticketStates]uint32
-	sets   []setCount // waiting tickets, by the set of events ("nights") that they want
-	lobby  []uint32   // tickets InLobby by lane, until the draw begins
+	sets   setCounts
+	lobby  []uint32 // tickets InLobby by lane, until the draw begins
 	draw   drawing
 	demand demand
 
@@ -108,6 +108,7 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 // init sets what is derived, for an empty room.
 func (r *Room) init() {
 	r.guests.init()
+	r.sets.index = make(map[uint64]uint32)
 	r.entrantKey = NewEntrantKey(r.secret)
 	r.changes.floor = r.version
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
@@ -137,10 +138,10 @@ func (r *Room) openIfDue(now int64) {
 }
 
 // nights returns the set of all the room's events.
-func (r *Room) nights() uint16 { return uint16(1<<len(r.events) - 1) }
+func (r *Room) nights() uint64 { return uint64(1<<len(r.events) - 1) }
 
 // onSale returns the set of events whose sale has not ended. It may not have begun.
-func (r *Room) onSale(now int64) (set uint16) {
+func (r *Room) onSale(now int64) (set uint64) {
 	for i, e := range r.events {
 		if !r.rooms.inv.Over(e, now) && (r.channel == "" || !r.supply(e, now).Over) {
 			set |= 1 << i
@@ -153,7 +154,7 @@ func (r *Room) onSale(now int64) (set uint16) {
 func (r *Room) SaleOver(n Nights, now int64) bool { return !n.within(r.onSale(now)) }
 
 // eventsWithSeats returns the set of events with something left.
-func (r *Room) eventsWithSeats(now int64) (set uint16) {
+func (r *Room) eventsWithSeats(now int64) (set uint64) {
 	for i, e := range r.events {
 		if r.hasSeats(e, now) {
 			set |= 1 << i

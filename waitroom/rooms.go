@@ -3,6 +3,8 @@ package waitroom
 import (
 	"math"
 	"slices"
+
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Rooms are the waiting rooms of one group. Len, Find, ForEvent, Room, Due, Check and Digest are reads.
@@ -20,16 +22,21 @@ type Rooms struct {
 	sharing  int                 // how many rooms share offerWork in the current step; 0 outside one
 	moved    []*Room             // see TakeMoved
 	onWrite  func(event uint32)
+	version  func() uint32 // see FollowVersion
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
 func New(inv Inventory) *Rooms {
 	return &Rooms{
 		inv: inv, gen: 1, onWrite: func(uint32) {}, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32), families: make(map[uint32][]uint32),
+		version: func() uint32 { return opcode.Newest },
 	}
 }
 
-// OnWrite sets a function that is called for each event of a room that a command may change.
+// FollowVersion sets the source of the cluster version whose rules apply. Without it, they are the newest.
+func (rs *Rooms) FollowVersion(version func() uint32) { rs.version = version }
+
+// OnWrite sets a function that is called for each event of a room whose due times a command may change.
 func (rs *Rooms) OnWrite(note func(event uint32)) { rs.onWrite = note }
 
 func (r *Room) noteWrite() {
@@ -91,7 +98,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 	}
 	if no, ok := rs.byID[c.ID]; ok {
 		r := rs.own(no)
-		if len(r.events) >= MaxNights {
+		if len(r.events) >= MaxNights || len(r.events) >= NarrowNights && rs.version() < seasonsSince {
 			return 0, ErrTooManyNights
 		}
 		if r.channel != "" {

@@ -6,6 +6,15 @@ import "slices"
 // the session ends, in unix ms. Errors: ErrUnknownRoom, ErrUnknownTicket, ErrOtherEvent,
 // ErrNotAdmitted, ErrLapsed, ErrSessionOver.
 func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
+	if r, a := rs.inside(pass); a != nil && a.deadline > now && slices.Contains(r.events, event) {
+		if r.ticket(pass.Ticket).current() == InShop {
+			return a.deadline, nil
+		}
+		if now+r.cfg.Session < a.deadline { // otherwise nothing becomes due sooner
+			r.noteWrite()
+		}
+		return r.startSession(now, pass.Ticket), nil
+	}
 	r, err := rs.room(pass.Room)
 	if err != nil {
 		return 0, err
@@ -18,23 +27,28 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	case !slices.Contains(r.events, event):
 		return 0, ErrOtherEvent
 	}
-	a := r.active.get(n)
-	if a != nil && a.deadline <= now {
+	if r.active.get(n) != nil {
 		r.endOverdue(now, n)
 	}
 	t := r.ticket(n)
 	switch t.current() {
 	case InLobby, Waiting:
 		return 0, ErrNotAdmitted
-	case Admitted:
-		return r.startSession(now, n), nil
-	case InShop:
-		return a.deadline, nil
 	case Lapsed:
 		return 0, ErrLapsed
 	default:
 		return 0, ErrSessionOver
 	}
+}
+
+// inside returns the record of an admission with its room, or nil. Unlike Rooms.room it notes no write, which costs a call for each
+// event of the room.
+func (rs *Rooms) inside(pass Pass) (*Room, *active) {
+	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil { // nobody is inside an archived room
+		return nil, nil
+	}
+	r := rs.list[pass.Room]
+	return r, r.active.get(pass.Ticket)
 }
 
 // Settled reports whether Enter would change nothing at now, because the session continues or the admission has ended. err is
@@ -101,11 +115,7 @@ func (r *Room) startSession(now int64, n uint32) int64 {
 
 // NoteHold notes a hold that was granted to a session. A hold that another session has stays there.
 func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
-	r, err := rs.room(pass.Room)
-	if err != nil {
-		return
-	}
-	a := r.active.get(pass.Ticket)
+	r, a := rs.inside(pass)
 	if a == nil || len(a.holds) > maxHolds {
 		return
 	}
@@ -114,9 +124,26 @@ func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
 		return
 	}
 	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
+		if len(a.holds) == maxHolds && rs.version() >= seasonsSince {
+			r.forgetEndedHolds(a)
+		}
 		a.holds = append(a.holds[:len(a.holds):len(a.holds)], at)
 	})
 	r.active.byHold.Set(at.key(), pass.Ticket)
+}
+
+// forgetEndedHolds makes space in a session's list, which a second choice of seats for a season would overflow. The offer stays,
+// for AdmissionOf.
+func (r *Room) forgetEndedHolds(a *active) {
+	var kept []holdRef
+	for _, h := range a.holds {
+		if h == (holdRef{a.offer.Event, a.offer.Hold}) || r.rooms.inv.Held(h.event, h.hold) {
+			kept = append(kept, h)
+		} else {
+			r.active.byHold.Set(h.key(), 0)
+		}
+	}
+	a.holds = kept
 }
 
 // sessionOf returns the room and the ticket whose admission has a hold; 0: none has. Nobody is inside an archived room.

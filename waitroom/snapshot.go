@@ -110,7 +110,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	sum := z.head.headSum(z.sched)
 	for i, p := range z.pages {
 		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
-		p.write(f, uint32(i), used)
+		p.write(f, uint32(i), used, len(z.events) > NarrowNights)
 		for k := range used {
 			sum += p.sum(uint32(i)*ticketsInPage + k + 1)
 		}
@@ -186,8 +186,8 @@ func (m *minute) write(f *frame.Writer) {
 	}
 }
 
-// write writes a page's tickets field by field, so that equal bytes stand together.
-func (p *ticketPage) write(f *frame.Writer, no, used uint32) {
+// write writes a page's tickets field by field, so that equal bytes stand together. wide: the room has more than NarrowNights events.
+func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 	list := p.tickets[:used]
 	f.Begin(frameTickets)
 	f.U32(no)
@@ -199,13 +199,20 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32) {
 		f.U32(list[i].slot)
 	}
 	for i := range list {
-		f.U32(uint32(list[i].nights))
+		f.U32(list[i].lowNights)
 	}
 	for i := range list {
 		f.U8(list[i].lane)
 	}
 	for i := range list {
 		f.U8(list[i].state)
+	}
+	if wide {
+		named := p.highNights != nil && *p.highNights != [ticketsInPage]uint64{}
+		f.Flag(named)
+		for i := uint32(0); named && i < used; i++ {
+			f.U64(p.highNights[i])
+		}
 	}
 	contacts := p.contacts != nil && *p.contacts != [ticketsInPage]*Contact{}
 	if contacts || slices.ContainsFunc(list, func(t ticket) bool { return t.request != 0 }) {

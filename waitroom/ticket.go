@@ -49,21 +49,22 @@ const (
 
 // ticket is a queue ticket. Its 28 bytes stand together, because most readers need all of them.
 type ticket struct {
-	id      [16]byte
-	slot    uint32 // in the lane's line; noSlot: not drawn yet
-	nights  Nights
-	lane    uint8
-	state   uint8  // a TicketState, and the bit inDraw
-	request uint16 // the first bytes of its PackedRequest, which fit into the padding
+	id        [16]byte
+	slot      uint32 // in the lane's line; noSlot: not drawn yet
+	lowNights uint32 // Nights.Low, see Room.wanted
+	lane      uint8
+	state     uint8  // a TicketState, and the bit inDraw
+	request   uint16 // the first bytes of its PackedRequest, which fit into the padding
 }
 
 // ticketPage has 1024 tickets; ticket n is number n-1 over all pages. The generation is not beside the
 // tickets, so that checking it does not load their memory.
 type ticketPage struct {
-	gen      uint64
-	tickets  *[ticketsInPage]ticket
-	requests *[ticketsInPage]uint64   // the rest of each PackedRequest; nil: all are zero
-	contacts *[ticketsInPage]*Contact // nil: there are none
+	gen        uint64
+	tickets    *[ticketsInPage]ticket
+	requests   *[ticketsInPage]uint64   // the rest of each PackedRequest; nil: all are zero
+	contacts   *[ticketsInPage]*Contact // nil: there are none
+	highNights *[ticketsInPage]uint64   // each Nights.High; nil: all are zero
 }
 
 func (t *ticket) current() TicketState { return TicketState(t.state & stateMask) }
@@ -85,7 +86,7 @@ func (r *Room) own(n uint32) *ticket {
 func (r *Room) ownPage(n uint32) (*ticketPage, uint32) {
 	p := &r.pages[(n-1)>>ticketShift]
 	if p.gen != r.rooms.gen {
-		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts)}
+		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts), clone(p.highNights)}
 	}
 	return p, (n - 1) & (ticketsInPage - 1)
 }
@@ -100,7 +101,7 @@ func clone[T any](p *T) *T {
 // sum returns the digest of ticket n, which is in the page, with its request and its contact.
 func (p *ticketPage) sum(n uint32) uint64 {
 	i := (n - 1) & (ticketsInPage - 1)
-	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n)
+	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n) + p.wanted(i).highSum(n)
 }
 
 // hasTicket reports whether there is a ticket n.
@@ -115,7 +116,11 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	}
 	p, i := r.ownPage(n)
 	t = &p.tickets[i]
-	*t = ticket{id: e.ID, slot: noSlot, nights: e.Nights, lane: e.Lane}
+	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Nights.Low, lane: e.Lane}
+	if e.Nights.High != 0 {
+		p.setWanted(i, e.Nights)
+		r.sum += e.Nights.highSum(n)
+	}
 	if e.Request.Quantity() > 0 {
 		p.setRequest(i, &e.Request)
 		r.sum += requestSum(n, &e.Request)
@@ -126,7 +131,7 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 
 // sum returns the digest of ticket n.
 func (t *ticket) sum(n uint32) uint64 {
-	h := frame.Mix(uint64(n)<<32|uint64(t.slot), uint64(t.nights)<<16|uint64(t.lane)<<8|uint64(t.state))
+	h := frame.Mix(uint64(n)<<32|uint64(t.slot), uint64(t.lowNights)<<16|uint64(t.lane)<<8|uint64(t.state))
 	return frame.Mix(h^binary.LittleEndian.Uint64(t.id[:8]), binary.LittleEndian.Uint64(t.id[8:]))
 }
 
@@ -134,7 +139,7 @@ func (t *ticket) sum(n uint32) uint64 {
 func (r *Room) setTicketState(n uint32, to TicketState) {
 	t := r.own(n)
 	if t.quantity() > 0 && t.current().waits() && !to.waits() {
-		r.demand.add(t.nights, new(r.request(n)), -1)
+		r.demand.add(r.wanted(n), new(r.request(n)), -1)
 	}
 	r.sum -= t.sum(n)
 	r.states[t.current()]--
@@ -158,8 +163,8 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	if !r.hasTicket(n) {
 		return TicketInfo{}, false
 	}
-	t := r.ticket(n)
-	info := TicketInfo{State: t.current(), Lane: t.lane, Nights: t.nights, Entrant: t.id, Possible: t.nights.within(r.eventsWithSeats(now)), Over: r.SaleOver(t.nights, now)}
+	t, nights := r.ticket(n), r.wanted(n)
+	info := TicketInfo{State: t.current(), Lane: t.lane, Nights: nights, Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SaleOver(nights, now)}
 	info.Request, info.Mailed = r.request(n), r.Contact(n) != nil
 	if t.slot != noSlot {
 		info.Place = t.slot + 1

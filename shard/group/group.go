@@ -36,6 +36,7 @@ func New() Group {
 func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
 	s.SetAllowances(rooms)
 	rooms.OnWrite(s.Writes().Note)
+	rooms.FollowVersion(s.Version)
 	office.SetQueues(rooms)
 	rooms.SetSeller(seller{seatsView{s}, office})
 	return Group{State: s, Rooms: rooms, Office: office}

@@ -19,7 +19,7 @@ func init() { maps.Copy(jobs, requestJobs) }
 // requestJobs serve the requests of a waiting room with 16 nights. Each night has a tenth of n seats.
 var requestJobs = map[string]func(r *run, n int){
 	"requests/usual": func(r *run, n int) {
-		r.tour(striped(n/10, n/50), waitroom.MaxNights, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid})
+		r.tour(striped(n/10, n/50), waitroom.NarrowNights, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid})
 		r.serve(0, n/50, func(i int) waitroom.Request { return ranked(1+i%6, i%2) })
 	},
 	// All 64 searches of a request fail at the last piece. Each kind comes just often enough to get rankings, which evict the others.
@@ -39,7 +39,7 @@ var requestJobs = map[string]func(r *run, n int){
 		for i := range spec.Seats {
 			spec.Seats[i].Row, spec.Seats[i].Whole = i%10 == 0, i%10 == 0
 		}
-		r.tour(spec, waitroom.MaxNights, inventory.Rules{})
+		r.tour(spec, waitroom.NarrowNights, inventory.Rules{})
 		r.serve(0, 24, oddParty)
 	},
 	"requests/areas_and_lots": func(r *run, n int) {
@@ -47,14 +47,14 @@ var requestJobs = map[string]func(r *run, n int){
 		for area := range uint32(min(n/1000, seating.MaxPlanAreas)) {
 			spec.Areas, lots = append(spec.Areas, seating.PlanArea{Capacity: 1}), append(lots, inventory.AreaCode(area, 1))
 		}
-		r.tour(spec, waitroom.MaxNights, inventory.Rules{})
-		for event := range uint32(waitroom.MaxNights) {
+		r.tour(spec, waitroom.NarrowNights, inventory.Rules{})
+		for event := range uint32(waitroom.NarrowNights) {
 			r.must(&shard.Restrict{Event: event, Places: lots, Label: inventory.Label{Channel: "club"}, Hash: [16]byte{1}})
 		}
 		r.serve(r.line("club"), 600, func(i int) waitroom.Request { return waitroom.Request{Quantity: uint8(1 + i/560)} })
 	},
 	"requests/too_expensive": func(r *run, n int) {
-		r.tour(striped(100, 1), waitroom.MaxNights, inventory.Rules{PerHolder: 8})
+		r.tour(striped(100, 1), waitroom.NarrowNights, inventory.Rules{PerHolder: 8})
 		r.serve(0, n/500, func(int) waitroom.Request {
 			q := ranked(4, 58)
 			q.HasMaxPrice, q.Types = true, [3]waitroom.TypeCount{{Type: 13, Count: 1}, {Type: 14, Count: 1}, {Type: 15, Count: 1}}
@@ -63,7 +63,7 @@ var requestJobs = map[string]func(r *run, n int){
 	},
 	// The offers of four lines end at once, and the leader's Admit comes before its Expire.
 	"requests/expiries": func(r *run, n int) {
-		r.tour(striped(n/10, n), waitroom.MaxNights, inventory.Rules{PerHolder: 60})
+		r.tour(striped(n/10, n), waitroom.NarrowNights, inventory.Rules{PerHolder: 60})
 		for event := range uint32(4) {
 			r.allot(event, fmt.Sprint(event))
 			r.ask(r.line(fmt.Sprint(event)), n/200, func(int) waitroom.Request { return waitroom.Request{Quantity: 15} })
@@ -181,9 +181,9 @@ func oddParty(i int) waitroom.Request {
 
 // serveFragmented leaves only pairs of free seats, and forbids orphans.
 func serveFragmented(r *run, n, stripe int, channel string, request func(i int) waitroom.Request) {
-	r.tour(striped(n/10, stripe), waitroom.MaxNights, inventory.Rules{Orphans: seating.OrphansForbid})
+	r.tour(striped(n/10, stripe), waitroom.NarrowNights, inventory.Rules{Orphans: seating.OrphansForbid})
 	gaps := slices.DeleteFunc(seats(0, n/10), func(seat uint32) bool { return seat%50%3 != 2 })
-	for event := range uint32(waitroom.MaxNights) {
+	for event := range uint32(waitroom.NarrowNights) {
 		for part := range slices.Chunk(gaps, inventory.MaxBlockSeats) {
 			r.must(&shard.Block{Event: event, Seats: part})
 		}
@@ -196,7 +196,7 @@ func serveFragmented(r *run, n, stripe int, channel string, request func(i int) 
 
 // serveManyKinds grants 140 kinds of requests in turn, so that all get their rankings at once.
 func serveManyKinds(r *run, n, stripe int) {
-	r.tour(striped(n/10, stripe), waitroom.MaxNights, inventory.Rules{Orphans: seating.OrphansForbid})
+	r.tour(striped(n/10, stripe), waitroom.NarrowNights, inventory.Rules{Orphans: seating.OrphansForbid})
 	r.serve(0, 1000, func(i int) waitroom.Request {
 		return waitroom.Request{Quantity: uint8(1 + i%7), HasMaxPrice: true, MaxPrice: int64(61 - i%20)}
 	})
@@ -204,8 +204,8 @@ func serveManyKinds(r *run, n, stripe int) {
 
 // crowdOfHolders gives all seats but one of each night to different holders.
 func crowdOfHolders(r *run, n int) {
-	r.tour(striped(n/10, n), waitroom.MaxNights, inventory.Rules{PerHolder: 20})
-	for event := range uint32(waitroom.MaxNights) {
+	r.tour(striped(n/10, n), waitroom.NarrowNights, inventory.Rules{PerHolder: 20})
+	for event := range uint32(waitroom.NarrowNights) {
 		r.must(&shard.Release{Event: event, Hold: r.holdAll(event, 1)[2]})
 	}
 }

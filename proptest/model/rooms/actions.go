@@ -70,7 +70,11 @@ func (x *Run) entrant(m *Model) waitroom.Entrant {
 	}
 	e.Nights, _ = waitroom.Prefer(nights...)
 	if property.OneIn(x.Dice, 30) {
-		e.Nights ^= 1 << x.Roll(32)
+		if bit := x.Roll(96); bit < 32 {
+			e.Nights.Low ^= 1 << bit
+		} else {
+			e.Nights.High ^= 1 << (bit - 32)
+		}
 	}
 	return e
 }
@@ -139,6 +143,9 @@ func sameErrors(a, b, want error, format string, args ...any) error {
 
 func (x *Run) openMore() error {
 	c := x.randomRoom("series/run", uint32(x.Roll(seriesNights)))
+	if n := len(x.models[0].Events); n > seriesNights {
+		c.Event = uint32(n)
+	}
 	switch x.Roll(6) {
 	case 0:
 		c.ID = "event/one"

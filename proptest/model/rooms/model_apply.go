@@ -54,16 +54,19 @@ func (m *Model) takesEntrants() bool {
 
 // validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set.
 func (m *Model) validNights(n waitroom.Nights) bool {
-	set := int(n.Set())
-	if set >= 1<<len(m.Events) {
-		return false
+	same, ok := waitroom.Prefer(m.namedNights(n)...)
+	return ok && same == n && bits.Len64(n.Set()) <= len(m.Events)
+}
+
+// namedNights returns the ranked nights, and then the others of the set.
+func (m *Model) namedNights(n waitroom.Nights) []int {
+	list := n.Preferred()
+	for night := range m.Events {
+		if n.Set()>>night&1 == 1 && !slices.Contains(list, night) {
+			list = append(list, night)
+		}
 	}
-	preferred, named := n.Preferred(), 0
-	for _, e := range preferred {
-		named |= 1 << e
-	}
-	return named&^set == 0 && bits.OnesCount(uint(named)) == min(4, bits.OnesCount(uint(set))) &&
-		uint32(n)>>16>>(4*len(preferred)) == 0
+	return list
 }
 
 // Leave gives up a place or ends an admission.
@@ -117,7 +120,7 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	return t.Deadline, nil
 }
 
-// NoteHold records a hold for a session, unless the hold belongs to one already.
+// NoteHold records a hold for a session, unless the hold belongs to one already. A full list first drops the holds that have ended.
 func (m *Model) NoteHold(n uint32, h Hold) {
 	t := m.ticket(n)
 	if t == nil || !t.inside() || len(t.Holds) > 64 {
@@ -127,6 +130,9 @@ func (m *Model) NoteHold(n uint32, h Hold) {
 		if slices.Contains(other.Holds, h) {
 			return
 		}
+	}
+	if len(t.Holds) == 64 {
+		t.Holds = slices.DeleteFunc(t.Holds, func(h Hold) bool { return !m.stock.Held(h.Event, h.Hold) && h != Hold{t.Offer.Event, t.Offer.Hold} })
 	}
 	t.Holds = append(t.Holds, h)
 }

@@ -55,7 +55,7 @@ func (m *Model) SetContact(n uint32, mailed bool) error {
 
 // ranked returns those of a ticket's events whose supply qualifies, the preferred one first.
 func (m *Model) ranked(t *Ticket, qualifies func(waitroom.Supply) bool) (events []uint32) {
-	for _, night := range t.Nights.Preferred() { // no series here has more nights than can be ranked
+	for _, night := range m.namedNights(t.Nights) {
 		events = append(events, m.Events[night])
 	}
 	if events == nil {

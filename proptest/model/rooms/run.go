@@ -38,12 +38,12 @@ type backup struct {
 
 // Numbers of the rooms' events: from 0 the nights of a series, from singleEvent single events.
 const (
-	singleEvent  = 10
+	singleEvent  = 80
 	startTime    = int64(1_700_000_000_000)
 	seriesNights = 4
 )
 
-// NewRun creates a waiting room for a series of one to four nights, and often one for a single event.
+// NewRun creates a waiting room for a series of one to four nights or a whole season, and often one for a single event.
 func NewRun(d property.Dice) (*Run, error) {
 	stock := NewStock()
 	x := &Run{Dice: d, rooms: waitroom.New(stock), replica: waitroom.New(stock), presales: property.OneIn(d, 3)}
@@ -51,7 +51,12 @@ func NewRun(d property.Dice) (*Run, error) {
 	x.rooms.SetSeller(stock)
 	x.replica.SetSeller(stock)
 	c := x.randomRoom("series/run", 0)
-	for night := range uint32(1 + x.Roll(seriesNights)) {
+	nights := 1 + x.Roll(seriesNights)
+	if property.OneIn(d, 6) {
+		nights = property.Pick(d, 16, 19, 64)
+	}
+	for night := range uint32(nights) {
+		stock.Ended[night] = nights > seriesNights && !property.OneIn(d, nights/4) // few are on sale, so that the choice matters
 		n := *c
 		n.Event = night
 		if err := x.open(&n); err != nil {

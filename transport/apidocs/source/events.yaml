@@ -1087,7 +1087,7 @@ components:
           description: 'Up to 16 priority [lanes](/docs/reference/waiting-room#tiers) for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.'
           additionalProperties: {type: string}
         pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.'}
-        scope: {type: string, enum: [event, series], description: 'With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
+        scope: {type: string, enum: [event, series], description: 'With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
         invited_only: {type: boolean, default: false, description: 'Only people with an [invitation](/docs/reference/waiting-room#invitations) code may join.'}
         return_urls:
           type: array

@@ -531,7 +531,7 @@ components:
         tier: {type: string, description: One of the room's tiers. The tier in a buyer's token is applied automatically.}
         nights:
           type: array
-          maxItems: 16
+          maxItems: 64
           items: {$ref: '#/components/schemas/EventID'}
           description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events that the token or key is for.'
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -115,6 +116,9 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 		if sharingEvents++; sharingEvents >= waitroom.MaxNights {
 			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, sharingEvents)
 		}
+	}
+	if sharingEvents >= waitroom.NarrowNights {
+		return m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "waiting rooms with more than 16 events")
 	}
 	return nil
 }

@@ -131,15 +131,15 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(guests))
 	for len(guests) > 0 {
-		n, size, requests := 0, 0, false
+		n, size, requests, wide := 0, 0, false, false
 		for n < min(len(guests), waitroom.MaxGuests) {
-			if size += waitroom.JoinBytes(&guests[n]) + len(guests[n].Request); size > waitroom.MaxJoinBytes {
+			if size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes; size > waitroom.MaxJoinBytes {
 				break
 			}
-			requests = requests || guests[n].Request.Quantity() > 0
+			requests, wide = requests || guests[n].Request.Quantity() > 0, wide || guests[n].Nights.High != 0
 			n++
 		}
-		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests}, n)
+		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests, Wide: wide}, n)
 		if err != nil {
 			return nil, err
 		}

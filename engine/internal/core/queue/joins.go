@@ -240,18 +240,21 @@ func (s *joinSenders) close() {
 	s.wg.Wait()
 }
 
-// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests need two. After an error the log may still use
-// the slice, so the caller must not change it.
+// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests or nights need two. After an error the log may
+// still use the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
-	requests := slices.ContainsFunc(entrants, func(e waitroom.Entrant) bool { return e.Request.Quantity() > 0 })
-	if !requests || len(entrants) <= waitroom.MaxJoinRequests {
-		return r.proposeJoin(ctx, &waitroom.Join{Room: r.No, Entrants: entrants, Requests: requests}, len(entrants))
+	c := &waitroom.Join{Room: r.No, Entrants: entrants}
+	for i := range entrants {
+		c.Requests, c.Wide = c.Requests || entrants[i].Request.Quantity() > 0, c.Wide || entrants[i].Nights.High != 0
 	}
-	first, err := r.JoinAll(ctx, entrants[:waitroom.MaxJoinRequests])
+	if len(entrants) <= c.MaxEntrants() {
+		return r.proposeJoin(ctx, c, len(entrants))
+	}
+	first, err := r.JoinAll(ctx, entrants[:c.MaxEntrants()])
 	if err != nil {
 		return nil, err
 	}
-	rest, err := r.JoinAll(ctx, entrants[waitroom.MaxJoinRequests:])
+	rest, err := r.JoinAll(ctx, entrants[c.MaxEntrants():])
 	if err != nil {
 		return nil, replicas.AfterSteps(1, err)
 	}

@@ -118,7 +118,7 @@ func (s *sale) document() (d *progress.Document) {
 func (s *sale) known(t waitroom.TicketInfo) progress.Ticket {
 	k := progress.Ticket{Tier: s.tiers[t.Lane], Drawn: int(t.Place)}
 	nights := []int{0, 1, 2}
-	if t.Nights != 0 {
+	if t.Nights.Set() != 0 {
 		nights = t.Nights.Preferred()
 	}
 	for _, night := range nights {
