@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
-	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -26,7 +25,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -37,6 +35,15 @@ type BookingStatus string
 const (
 	BookingBooked    BookingStatus = "booked"
 	BookingCancelled BookingStatus = "cancelled"
+)
+
+// ItemStatus says why one night of a booking has no tickets any more.
+type ItemStatus string
+
+// The states of a night that has ended.
+const (
+	ItemCancelled ItemStatus = "cancelled" // by staff, or with its event
+	ItemExchanged ItemStatus = "exchanged" // for another night
 )
 
 // PaymentStatus is the state of a booking's payment.
@@ -62,7 +69,7 @@ type Booking struct {
 	EventID       string        `json:"event_id"`
 	SeatIDs       []string      `json:"seat_ids"` // without cancelled seats
 	Areas         []AreaRequest `json:"areas,omitempty"`
-	Items         []HoldItem    `json:"items,omitempty"` // one for each event, if there are several; the fields above are the first event's
+	Items         []HoldItem    `json:"items,omitempty"` // one for each event, if there are several; the three fields above are those of the first that has not ended
 	HolderID      string        `json:"holder_id"`
 	PaymentID     string        `json:"payment_id"`               // the provider's id
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest
@@ -78,6 +85,11 @@ type Booking struct {
 	Imported      bool          `json:"imported,omitempty"`     // the booking came from another system, which has its money
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
+	// Series is that of all its events, whose tickets can then change night by night; empty: they have none in common.
+	Series string `json:"series,omitempty"`
+	// Package is the name of the package that it was sold as; empty: none.
+	Package string `json:"package,omitempty"`
+
 	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
@@ -97,147 +109,6 @@ func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, 
 		return Booking{}, err
 	}
 	return readBooking(ctx, ref, n, txn.Fresh, false)
-}
-
-// readBooking returns a booking's current state. With sold, it returns the booking as it was sold: with its tickets even if it
-// was cancelled since, and with the sale's amount in place of the ledger.
-func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
-	var bundle shard.BundleInfo // links the parts of a multi-event booking; zero for a booking of one event
-	var order boxoffice.OrderInfo
-	var account *billing.Account
-	caller := identityFrom(ctx)
-	forBuyer := caller != nil && caller.Role == access.Buyer
-	err = reader.View(ctx, ref, func(v txn.View) (err error) {
-		s := v.Seats()
-		info, found := v.Inventory().BookingInfo(n)
-		bundle, _ = s.Bundle(info.Bundle)
-		if !found || s.PaidFor(v.No, n) != 0 || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
-			return ErrUnknownBooking // also for the record of an extra payment, and for a part outside the first event's group
-		}
-		order = v.Office.Order(v.No, n)
-		if b = bookingOf(v.Event, &info); !forBuyer {
-			b.Seller = v.Office.Seller(v.No, n)
-		}
-		if sold {
-			b.Amount = billing.Money(s.PaidAmount(v.Inventory().Booking(n)), info.Currency)
-		} else if account, err = billing.TaxedAccountOf(v, n); err != nil {
-			return err
-		} else if forBuyer {
-			account.HideStaff()
-		}
-		if info.Bundle == 0 && sold {
-			b.Tax, err = billing.TaxOfSale(v, n)
-		}
-		if info.Bundle == 0 && err == nil {
-			err = addTickets(&b, v, n, 0, &order.Order, sold || b.Status == BookingBooked)
-		}
-		return err
-	})
-	if err == nil && bundle.Number != 0 {
-		err = addBookingParts(ctx, &b, ref, &bundle, &order.Order, account)
-	}
-	if err != nil {
-		return Booking{}, err
-	}
-	addOrder(&b, ref.Catalog, &order)
-	if account != nil {
-		account.HideVouchers(caller)
-		setMoney(&b, account)
-		addDisputes(&b, ref, n, account.Disputes)
-	}
-	return b, nil
-}
-
-// bookingAfter returns the ReadBack of an operation that changes booking n.
-func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Result) (Booking, error) {
-	return func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-		b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-		b.Version = res.Version
-		return b, err
-	}
-}
-
-func setMoney(b *Booking, a *billing.Account) {
-	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
-	b.Tax = a.Tax()
-	if b.PaymentMethod = a.Method; a.Ledger != nil && a.Ledger.Owed > 0 {
-		b.Owed = billing.Money(a.Ledger.Owed, a.Currency)
-	}
-	if a.Refunded > 0 {
-		b.Refunded = billing.Money(a.Refunded, a.Currency)
-	}
-	if a.ToReturn > 0 {
-		b.ToReturn = billing.Money(a.ToReturn, a.Currency)
-	}
-}
-
-// addDisputes adds the disputes of booking n, and shows them in its payment status.
-func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record) {
-	for _, r := range all {
-		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
-		switch {
-		case r.Status == dispute.Open:
-			b.PaymentStatus = PaymentDisputed
-		case r.Status == dispute.Lost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
-			b.PaymentStatus = PaymentChargedBack
-		}
-	}
-}
-
-// bookingOf converts the record of one event's booking, without its money.
-func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
-	seats, areas := placesOf(ref, info.Seats)
-	b := Booking{
-		BookingID: ref.BookingID(info.Number), Code: ref.BookingCode(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID,
-		SeatIDs: seats, Areas: areas, HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
-	}
-	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
-	if info.State == inventory.BookingCancelled {
-		b.Status, b.CancelledAt = BookingCancelled, new(unixMilli(info.CancelledAt))
-	}
-	return b
-}
-
-var paymentStatus = map[inventory.MoneyState]PaymentStatus{
-	inventory.MoneyTaken: PaymentCaptured, inventory.MoneyReserved: PaymentAuthorized, inventory.MoneyReturning: PaymentRefunding,
-	inventory.MoneyReturned: PaymentRefunded, inventory.MoneyUncollected: PaymentUncollected,
-	inventory.MoneyElsewhere: PaymentElsewhere,
-}
-
-// addBookingParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
-func addBookingParts(ctx context.Context, b *Booking, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
-	parts, err := records.Parts(ctx, ref, bundle)
-	if err != nil {
-		return err
-	}
-	if account != nil {
-		account.SplitByEvent(bundle, parts)
-	}
-	for i, p := range parts {
-		b.Items = append(b.Items, holdItem(p))
-		if p.Booking != 0 {
-			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
-				return cmp.Or(addTickets(b, v, p.Booking, i, order, account == nil || b.Status == BookingBooked), addTaxOfPart(b, v, p.Booking, account))
-			}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// addTaxOfPart adds the tax of one event to a multi-event booking, or to its account if it has one.
-func addTaxOfPart(b *Booking, v txn.View, booking uint32, account *billing.Account) error {
-	if account != nil {
-		part, err := billing.TaxOfPart(v, booking)
-		account.AddTaxOfPart(part)
-		return err
-	}
-	part, err := billing.TaxOfSale(v, booking)
-	if b.Amount != nil {
-		b.Tax = tax.Sum(b.Amount.Amount, b.Tax, part)
-	}
-	return err
 }
 
 // OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white

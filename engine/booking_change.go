@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/history"
@@ -26,7 +27,7 @@ import (
 )
 
 // CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
-// ticket is named, the whole booking is cancelled.
+// ticket and no event is named, the whole booking is cancelled.
 type CancelRequest struct {
 	BookingID      string
 	SeatIDs        []string      // seats still booked
@@ -34,6 +35,10 @@ type CancelRequest struct {
 	IdempotencyKey string
 	TicketIDs      []string
 	Tickets        []TicketRequest // more places of areas, by ticket type; the empty type means tickets without one
+
+	// EventIDs names nights of a booking whose events are in one series. If no ticket is named, these nights are cancelled. Otherwise
+	// the named seats and places are cancelled on each of them. It is not needed with TicketIDs, or for seats that only one night has.
+	EventIDs []string
 	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
 	Override bool
 	// Keep is how much of the refund is not made, such as a cancellation fee; KeepAll is all of it. No later cancellation
@@ -49,7 +54,7 @@ type CancelRequest struct {
 // It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
 // is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //
-// Errors: *InvalidError (also for some of the seats of a multi-event booking, or of a table that is sold as a whole),
+// Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
 // ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
 // freed, its outcome is OutcomeApplied.
 func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
@@ -73,26 +78,32 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
 		return e.afterChange(ctx, ref, change, res.Version)
 	}
-	if !change.Selection.IsAll() {
-		return changeTickets(ctx, e, change, resolver(&change.Selection), op)
+	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
+		return changeTickets(ctx, e, change, nil, op)
 	}
 	op.Idempotent, op.Optimistic = true, keepsMoney
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-		whole := &shard.CancelSeats{Event: ref.No, Booking: n, Key: key}
-		return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
-			whole.Keep, err = billing.ToKeep(v, n, billing.WholeBooking, r.Keep, r.KeepAll)
-			return err
-		})
+		return cancelWhole(ctx, ref, change, key)
 	}
 	return commit(ctx, ifRevision(ctx, op, n, r.IfRevision))
+}
+
+// cancelWhole returns the command that cancels a whole booking.
+func cancelWhole(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
+	whole := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
+	return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
+		whole.Keep, err = billing.ToKeep(v, r.Booking, billing.WholeBooking, r.Keep, r.KeepAll)
+		return err
+	})
 }
 
 // findCancellation returns the booking's event, and the request as a change of its tickets.
 func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
 	change = &bookings.Change{
 		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets),
-		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll,
+		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll, EventIDs: r.EventIDs,
 	}
+	change.Resolve = resolver(&change.Selection)
 	ref, change.Booking, err = e.find(ctx, catalog.BookingID(r.BookingID), change.Selection.Check())
 	return ref, change, err
 }
@@ -104,8 +115,10 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	if !change.Selection.IsAll() {
-		return previewChange(ctx, e, ref, change, resolver(&change.Selection))
+	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
+		if p, err := previewChange(ctx, e, ref, change); err != bookings.ErrWholeBooking {
+			return p, err
+		}
 	}
 	p, err := bookings.PreviewWhole(ctx, ref, change)
 	if err == nil {
@@ -115,28 +128,23 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 }
 
 // previewChange is changeTickets without the commit.
-func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *bookings.Change, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
+func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *bookings.Change) (p ledger.Preview, err error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return p, err
 	}
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
-		if prepare != nil {
-			err = prepare(ref)
-		}
 		var rejected shard.Result
-		if err == nil {
-			p, err = txn.Get(ctx, ref, func(v txn.View) (ledger.Preview, error) {
-				plan, err := planIn(v, r, inventory.Key{})
-				if ref = v.Event; err != nil {
-					return ledger.Preview{}, err
-				}
-				rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
-				return bookings.Preview(v, plan)
-			})
-		}
+		err = txn.WithNights(ctx, ref, r.Booking, r.To, func(v txn.View) error {
+			plan, err := planIn(v, r, inventory.Key{})
+			if ref = v.Event; err == nil {
+				rejected = plan.Refuse(v)
+				p, err = bookings.Preview(v, plan)
+			}
+			return err
+		})
 		if err == nil && rejected.Err != nil {
-			err = rejection(ref, &rejected, nil)
+			err = changeRejection(ctx, ref, &rejected)
 		}
 		return cmp.Or(checkRevision(ctx, ref, r.Booking, r.IfRevision), err)
 	})
@@ -217,14 +225,19 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
-	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
+	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return changeRejection(ctx, ref, res) }
 	if numbered := op.NumberedFields; numbered != nil {
 		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
 			fields, err := numbered(ref)
-			if err != nil { // the seat may be of another event of the booking, and that is the better error
-				err = cmp.Or(txn.Local(ctx, ref, func(v txn.View) error { return bookings.RefuseBooking(v, r) }), err)
+			if err == nil {
+				return fields, nil
 			}
-			return fields, err
+			return op.Fields, txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) error { // the seat may be of another event of the booking
+				if b := v.Bundle(r.Booking); v.InOneSeries(&b) {
+					return nil
+				}
+				return cmp.Or(bookings.RefuseBooking(v, r), err)
+			})
 		}
 	}
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -238,15 +251,28 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 	return commit(ctx, ifRevision(ctx, op, r.Booking, r.IfRevision))
 }
 
+// changeRejection is rejection for a change of tickets, which may be about another night than ref.
+func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result) (err error) {
+	if res.Event != ref.No && slices.ContainsFunc(aboutOneNight, func(kind error) bool { return errors.Is(res.Err, kind) }) {
+		if ref, err = ref.Catalog.ByNumber(ctx, ref.Group, res.Event); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(checkedInError(ctx, ref, res), rejection(ref, res, nil))
+}
+
+// aboutOneNight has the rejections whose details need their event.
+var aboutOneNight = []error{ErrSeatsUnavailable, ErrLimitExceeded, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrSaleOver, ErrAlreadyCheckedIn}
+
 // planIn is bookings.PlanChange with the engine's errors.
 func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.PlannedChange, error) {
 	plan, err := bookings.PlanChange(v, r, key)
 	if missing, broken := errors.AsType[*pricing.Missing](err); broken {
-		return nil, &TicketsMissingError{v.ID, missing.Type, missing.Rule}
+		return nil, &TicketsMissingError{r.Night.ID, missing.Type, missing.Rule}
 	} else if errors.Is(err, ErrEventCancelled) {
-		return nil, &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
+		return nil, &EventCancelledError{EventID: r.Night.ID, Reason: v.Office.Cancellation(r.Night.No).Reason}
 	} else if err == ErrSeatsUnavailable { // a search has found no seats
-		return nil, &SeatsUnavailableError{EventID: v.ID}
+		return nil, &SeatsUnavailableError{EventID: r.Night.ID}
 	}
 	return plan, err
 }
@@ -255,15 +281,22 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
 	r.Mixed = !e.replicas.Supports(raftfsm.Version16) // the cluster has nodes of an earlier release
 	var rejected shard.Result
-	plan, err := txn.Get(ctx, ref, func(v txn.View) (*bookings.PlannedChange, error) {
+	var plan *bookings.PlannedChange
+	err := txn.WithNights(ctx, ref, r.Booking, r.To, func(v txn.View) (err error) {
 		ref = v.Event
-		plan, err := planIn(v, r, key)
-		if err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
-			rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
+		if plan, err = planIn(v, r, key); err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
+			rejected = plan.Refuse(v)
 		}
-		return plan, err
+		return err
 	})
+	if err == nil && plan.Nights != nil {
+		if err = e.replicas.AwaitVersion(ctx, shard.SeasonsVersion, "changes of single nights"); err == nil {
+			err = e.replicas.Upgrade(ctx, ref.Group)
+		}
+	}
 	switch {
+	case err == bookings.ErrWholeBooking:
+		return cancelWhole(ctx, ref, r, key)
 	case err != nil:
 		return nil, err
 	case plan.Payment.Amount == 0:
@@ -274,16 +307,20 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 		}
 		return plan.Command, nil
 	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
-		return nil, rejection(ref, &rejected, nil)
+		return nil, changeRejection(ctx, ref, &rejected)
 	case len(r.Payment.Method) == 0:
-		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: ref.Prices.Currency}}
+		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: r.Night.Prices.Currency}}
 	}
 	return plan.Command, e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
 }
 
 // overriddenRules returns the warnings for a change that was made.
-func overriddenRules(ctx context.Context, ref *catalog.Event, r *bookings.Change) ([]chart.Problem, error) {
-	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return bookings.Warnings(v, r) })
+func overriddenRules(ctx context.Context, ref *catalog.Event, r *bookings.Change) (all []chart.Problem, err error) {
+	err = txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) (err error) {
+		all, err = bookings.Warnings(v, r)
+		return err
+	})
+	return all, err
 }
 
 // selectTickets converts the fields by which requests name tickets.

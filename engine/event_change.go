@@ -261,8 +261,8 @@ type EventCancellation struct {
 }
 
 // CancelEvent permanently cancels an event, which then sells nothing. Its holds are released, and its bookings are
-// cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A booking
-// in one series loses only this night, and another multi-event booking is cancelled as a whole.
+// cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
+// booking of several nights of its series loses only this one, and any other multi-event booking is cancelled as a whole.
 // Cancelling again is not an error, and keeps the original reason. Errors:
 // *InvalidError, ErrUnknownEvent, and consensus errors.
 func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
@@ -272,9 +272,16 @@ func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event,
 	if err != nil {
 		return Event{}, err
 	}
+	series, err := events.SeriesOf(ctx, ref)
+	if err == nil && series != nil {
+		err = e.replicas.Upgrade(ctx, ref.Group)
+	}
+	if err != nil {
+		return Event{}, err
+	}
 	return commit(ctx, txn.Op[Event]{
 		Event:   ref,
-		Command: txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings}),
+		Command: txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings, Series: series}),
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
 			return e.describe(ctx, ref, txn.Fresh, false)
 		},

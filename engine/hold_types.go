@@ -147,6 +147,7 @@ type HoldItem struct {
 	FencingToken uint64         `json:"fencing_token"`
 	Version      uint64         `json:"version"`               // the event's version after this change
 	Substituted  []Substitution `json:"substituted,omitempty"` // only in the response to a claim
+	Status       ItemStatus     `json:"status,omitempty"`      // only in a booking; empty: the night has not ended
 }
 
 // Hold is a set of seats that is reserved for one holder until ExpiresAt. In a multi-event hold, EventID, SeatIDs and

@@ -97,7 +97,7 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 		}
 		return err
 	}
-	parts, err := records.Parts(ctx, ref, bundle)
+	parts, err := records.Parts(ctx, ref, new(bundle.AsSold()))
 	if err != nil {
 		return err
 	}

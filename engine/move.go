@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
@@ -35,7 +36,7 @@ func (e *PaymentRequiredError) Error() string {
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest gives tickets of a booking other seats, other types, or both.
+// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these.
 type MoveRequest struct {
 	BookingID string
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
@@ -58,34 +59,53 @@ type MoveRequest struct {
 	// Best gives the best free seats to the tickets in BestFor, which are named as in Seats. Its Quantity is their number.
 	Best    *BestRequest
 	BestFor []string
+
+	// EventID exchanges the tickets for another night of their series, in which the new seats then are. If the request gives no ticket
+	// a new place, all tickets of the night go to the seats with the same ids.
+	EventID string
+	// EventIDs names the nights whose tickets move, as in CancelRequest. With EventID or Best it can name only one.
+	EventIDs []string
 }
 
-// moveChange returns the change of the booking's tickets, and the function that completes it for each attempt.
-func moveChange(r *MoveRequest, booking uint32) (*bookings.Change, func(*catalog.Event) error) {
-	change := &bookings.Change{
-		Action: boxoffice.ActionExchange, Booking: booking, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
-		Areas:   convert(r.Areas, func(a AreaMove) bookings.AreaMove { return bookings.AreaMove(a) }),
-		Channel: r.Channel, BestFor: r.BestFor,
+// findMove returns the booking's first event, and the request as a change of its tickets.
+func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event, *bookings.Change, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return nil, nil, err
 	}
-	return change, func(ref *catalog.Event) (err error) {
-		if change.OwnChannels = ref.Replicas.Supports(shard.LineageVersion); r.Best != nil {
+	change := &bookings.Change{
+		Action: boxoffice.ActionExchange, Booking: n, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
+		Areas:   convert(r.Areas, func(a AreaMove) bookings.AreaMove { return bookings.AreaMove(a) }),
+		Channel: r.Channel, OwnChannels: e.replicas.Supports(shard.LineageVersion), BestFor: r.BestFor, EventIDs: r.EventIDs,
+	}
+	if r.Best != nil {
+		change.Resolve = func(ref *catalog.Event) (err error) {
 			b := itemBuilder{ref: ref, in: ItemRequest{Best: r.Best}}
 			change.Best, err = b.best()
+			return err
 		}
-		return err
 	}
+	if r.EventID == "" {
+		return ref, change, nil
+	}
+	if caller := identityFrom(ctx); buyerOf(caller) != "" || !caller.Reaches(r.EventID) { // a buyer would get past its waiting room
+		return nil, nil, fmt.Errorf("%w: only the staff of %.200q can exchange tickets for it", ErrForbidden, r.EventID)
+	}
+	if change.To, _, err = e.find(ctx, catalog.EventID(r.EventID)); err == nil && change.To.ID != ref.ID && !ref.SameSeries(change.To) {
+		err = input.Invalid("event_id", "%s is not in one series with %s. Cancel the booking and book again", r.EventID, ref.ID)
+	}
+	return ref, change, err
 }
 
 // PreviewMove returns what MoveBooking would charge or refund, and changes nothing. It ignores the request's payment, and keeps no
 // seats. Errors: as MoveBooking, but none about payments, and read errors.
 func (eng *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview, error) {
 	e := instanceOf(eng)
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	ref, change, err := e.findMove(ctx, &r)
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	change, prepare := moveChange(&r, n)
-	return previewChange(ctx, e, ref, change, prepare)
+	return previewChange(ctx, e, ref, change)
 }
 
 // AreaMove moves places of a booking from one area to another.
@@ -100,21 +120,23 @@ type AreaMove struct {
 // current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
 // place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
 //
+// In an exchange for another night, the new tickets have that night's fees per ticket and taxes, and count against its limit per
+// holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
+//
 // The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
 // idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
-// booking, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
+// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a
+// booking over events of different series, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
 // See ErrRemembered for payments that the caller has taken itself.
 func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
 	e := instanceOf(eng)
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	ref, change, err := e.findMove(ctx, &r)
 	if err != nil {
 		return Booking{}, err
 	}
-	change, prepare := moveChange(&r, n)
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	if r.PaymentMethod != "" {
 		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
@@ -126,7 +148,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	}
-	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, prepare, op) })
+	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
 	}
@@ -187,6 +209,9 @@ func (r *MoveRequest) fields() []string {
 	}
 	if r.Override {
 		out = append(out, "override")
+	}
+	if r.EventID != "" || len(r.EventIDs) > 0 {
+		out = append(append(out, "night "+r.EventID), slices.Sorted(slices.Values(r.EventIDs))...)
 	}
 	if r.Channel != "" {
 		out = append(out, "channel "+r.Channel)

@@ -25,6 +25,7 @@ type ResaleRequest struct {
 	IdempotencyKey string
 	TicketIDs      []string // to take a ticket back, the id that it had: see ResaleItem
 	Tickets        []TicketRequest
+	EventIDs       []string // as in CancelRequest. GiveBack without any ticket or event leaves out the nights whose sale is over
 	// Override lets staff break the event's rules: the holder's limit, the seats of its invitations, ticket rules and whole tables.
 	// Resale.Warnings then says which. It has no effect for a buyer.
 	Override bool
@@ -38,11 +39,11 @@ const (
 	ResaleOnSale    ResaleStatus = "on_sale"
 	ResaleSold      ResaleStatus = "sold" // its price is refunded
 	ResaleTakenBack ResaleStatus = "taken_back"
-	ResaleCancelled ResaleStatus = "cancelled" // with its booking, before it was sold; the whole booking is refunded
+	ResaleCancelled ResaleStatus = "cancelled" // with its booking or its night, before it was sold; it is refunded
 )
 
 var resaleStatus = map[boxoffice.ResaleStatus]ResaleStatus{
-	boxoffice.ResaleOpen: ResaleOnSale, boxoffice.ResaleSold: ResaleSold, boxoffice.ResaleTakenBack: ResaleTakenBack,
+	boxoffice.ResaleOpen: ResaleOnSale, boxoffice.ResaleSold: ResaleSold, boxoffice.ResaleTakenBack: ResaleTakenBack, boxoffice.ResaleCancelled: ResaleCancelled,
 }
 
 // ResaleItem is a seat, or a place in an area, that was listed for resale.
@@ -56,9 +57,10 @@ type ResaleItem struct {
 	// TicketID is the id that the ticket had. It is empty if the ticket was listed before cluster version 16.
 	TicketID   string `json:"ticket_id,omitempty"`
 	TicketType string `json:"ticket_type,omitempty"`
+	EventID    string `json:"event_id,omitempty"` // only in a booking of several nights
 }
 
-// Resale has the tickets that a booking has listed for resale, in the order in which they were listed. A ticket
+// Resale has the tickets that a booking has listed for resale, by night and in the order in which they were listed. A ticket
 // that was withdrawn and listed again appears once. Withdrawn tickets may be dropped after 24 hours, or beyond 1,000.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
@@ -70,7 +72,7 @@ type Resale struct {
 // GiveBack lists a booking's tickets for resale, atomically. They end, and their seats are offered to the event's waiting list
 // first. Each is refunded when someone else buys its seat.
 //
-// Errors: *InvalidError, also for a multi-event booking, and for a part of a table that is sold as a whole; *TicketsMissingError if
+// Errors: *InvalidError, also for a booking over events of different series, and for a part of a table that is sold as a whole; *TicketsMissingError if
 // the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
 // the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea, ErrSaleOver,
 // idempotency errors, and consensus errors.
@@ -94,12 +96,13 @@ func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation
 	if err != nil {
 		return Resale{}, err
 	}
-	change := &bookings.Change{Action: action, Booking: n, Selection: named, Override: r.Override}
+	change := &bookings.Change{Action: action, Booking: n, Selection: named, Override: r.Override, EventIDs: r.EventIDs}
+	change.Resolve = resolver(&change.Selection)
 	fields, numbered := keyFields(r.BookingID, change)
-	return changeTickets(ctx, e, change, resolver(&change.Selection), txn.Op[Resale]{
+	return changeTickets(ctx, e, change, nil, txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {
-			s, err := txn.Get(ctx, ref, func(v txn.View) (Resale, error) { return resaleOf(v, n) })
+			s, err := readResale(ctx, ref, n, txn.AsIs)
 			if err == nil {
 				s.Warnings, err = overriddenRules(ctx, ref, change)
 			}
@@ -110,26 +113,43 @@ func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation
 
 // Resale returns the tickets that a booking has listed for resale. Errors: ErrUnknownBooking, read errors.
 func (eng *Engine) Resale(ctx context.Context, bookingID string) (Resale, error) {
-	return read(ctx, instanceOf(eng), catalog.BookingID(bookingID), resaleOf)
+	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return Resale{}, err
+	}
+	return readResale(ctx, ref, n, txn.Fresh)
 }
 
-func resaleOf(v txn.View, booking uint32) (Resale, error) {
-	if !v.Seats().BookingIsShown(v.No, booking) {
-		return Resale{}, ErrUnknownBooking
+func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader txn.Reader) (s Resale, err error) {
+	if err := reader.View(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return ErrUnknownBooking
+		}
+		return nil
+	}); err != nil {
+		return s, err
 	}
-	s := Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
-	for _, r := range v.Office.Resales(v.No, booking) {
-		s.Items = append(s.Items, resaleItem(v.Event, &r.Resale, v.Inventory().Booking(booking)))
-	}
-	return s, nil
+	err = txn.WithNights(ctx, ref, booking, nil, func(v txn.View) error {
+		s = Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
+		for _, n := range bookings.NightsOf(v, booking) {
+			for _, r := range v.Office.Resales(n.No, n.Booking) {
+				s.Items = append(s.Items, resaleItem(n.Event, &r.Resale, n.Inventory().Booking(n.Booking)))
+			}
+		}
+		return nil
+	})
+	return s, err
 }
 
 func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
 	it := ResaleItem{Status: resaleStatus[r.Status], GivenAt: unixMilli(r.GivenAt), TicketType: r.Type}
+	if b.Bundle != 0 {
+		it.EventID = ref.ID
+	}
 	if r.Ticket != 0 {
 		it.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, r.Booking, r.Code)
 	}
-	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled) {
+	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled && r.EndedAt > b.CancelledAt) {
 		it.Status, r.EndedAt = ResaleCancelled, b.CancelledAt
 	}
 	if no, _, area := inventory.SplitCode(r.Seat); area {

@@ -17,7 +17,7 @@ type Book struct {
 	Currency [3]byte // zero: no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
 	// Parts has the price of each hold of a bundle (a reservation over several events), in the bundle's order. The first hold
-	// always costs Amount, and other holds without an element are free. Surplus elements are ignored here, but are refused by Pay,
+	// always costs Amount, and other holds without an element are free. Surplus elements are ignored here, but not by Pay,
 	// the only command with which the engine sells.
 	Parts []int64
 	Key   inventory.Key

@@ -25,8 +25,9 @@ const (
 
 // Part is one hold of a bundle.
 type Part struct {
-	Group   uint16 // 0: this group
-	Event   uint32 // in its group
+	Group   uint16   // 0: this group
+	End     NightEnd // only in a split bundle
+	Event   uint32   // in its group
 	Hold    uint32
 	Booking uint32 // set once booked, for parts of this group
 	Amount  int64  // set once booked
@@ -41,6 +42,7 @@ type BundleInfo struct {
 	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state
 	Since   int64    // of an open bundle, unix ms: in the home group when it may be aborted, elsewhere when it began
+	Split   Split
 }
 
 // bundle is the stored record; BundleInfo explains its fields. Its slices are replaced, never changed in place.
@@ -51,7 +53,8 @@ type bundle struct {
 	since   int64
 	endedAt int64
 	life    inventory.Life // see Decide.Life
-	key     inventory.Key  // in the home group, while the bundle is open
+	split   Split
+	key     inventory.Key // in the home group, while the bundle is open
 	parts   []Part
 	pending []uint16 // groups that have not yet acknowledged the bundle's state
 }
@@ -119,8 +122,11 @@ func (r *bundle) Sum(n uint32) uint64 {
 	if r.life != (inventory.Life{}) {
 		h = frame.Mix(h^frame.K3, uint64(r.life.Buyer)<<32|uint64(r.life.Others))
 	}
+	if r.split.Sold > 0 {
+		h = frame.Mix(frame.Mix(h^uint64(r.split.Sold), uint64(r.split.Fees)), uint64(r.split.Refunded))
+	}
 	for _, p := range r.parts {
-		h = frame.Mix(frame.Mix(h, uint64(p.Group)<<32|uint64(p.Event)), uint64(p.Hold)<<32|uint64(p.Booking))
+		h = frame.Mix(frame.Mix(h, uint64(p.End)<<48|uint64(p.Group)<<32|uint64(p.Event)), uint64(p.Hold)<<32|uint64(p.Booking))
 		h = frame.Mix(h, uint64(p.Amount))
 	}
 	for _, g := range r.pending {
@@ -145,7 +151,7 @@ func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 	if r == nil {
 		return BundleInfo{}, false
 	}
-	return BundleInfo{Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since}, true
+	return BundleInfo{Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since, Split: r.split}, true
 }
 
 // JoinedBundle returns this group's part of a bundle that another group decides.

@@ -34,7 +34,7 @@ func (s *State) bookingIsShown(e *inventory.Event, n uint32) bool {
 		return s.PaidFor(e.No(), n) == 0
 	}
 	r := s.bundles.Get(b.Bundle)
-	return r != nil && r.isFirst(e.No(), b.Hold)
+	return r != nil && (r.isFirst(e.No(), b.Hold) || r.split.Sold > 0 && r.parts[0].Event == e.No()) // a move gives it another hold
 }
 
 // moveExpiry sets the expiry of a hold, and of all other holds of its bundle in this group.

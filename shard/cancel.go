@@ -46,8 +46,8 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// apply cancels a booking or some of its seats, and records how much to refund. A bundle (a reservation over several events) can
-// only be cancelled as a whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of
+// apply cancels a booking or some of its seats, and records how much to refund. It cancels a bundle (a reservation over several
+// events) only as a whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of
 // the checkout that refunds the money, or 0 if there is none.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
@@ -82,7 +82,7 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 // outlasts its last seat, because they are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
-	s.Keep(now, c.Event, c.Booking, c.Keep)
+	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, c.Keep)
 	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
 		s.cancelAndRefund(now, e, c.Booking)
 		return
@@ -142,22 +142,33 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	if b.State != inventory.BookingBooked {
 		return
 	}
-	left, why := s.refundable(e, n), RefundForCancellation
+	why := RefundForCancellation
 	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
 		why = RefundForMove // the change that it paid for was not made
 	}
+	if s.splitOf(&b) != nil { // these go first, so that each refunds the night that it was made for
+		for _, extra := range s.ExtraPayments(e.No(), n) {
+			s.cancelPayment(now, e, extra, why)
+		}
+	}
+	s.cancelPayment(now, e, n, why)
+}
+
+// cancelPayment is cancelAndRefund for a record that is booked.
+func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why RefundReason) {
+	b, left := *e.Booking(n), s.refundable(e, n)
 	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 { // the payment stands, and is not voided
-		s.refundRecord(now, e, n, left, why)
+		s.refundRecord(now, e, n, left, why, everyNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
 	money, number := inventory.MoneyReturning, b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Amount: left})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: everyNight, Amount: left})
 		next := *r
 		next.unwind("the booking was cancelled")
 		s.putCheckout(b.Checkout, next)
-	} else if at, ok := s.addRefund(now, e, n, left, why); ok {
+	} else if at, ok := s.addRefund(now, e, n, left, why, everyNight); ok {
 		number = at
 	} else if r == nil || r.state != CheckoutRefunding { // nothing is left to refund
 		money = inventory.MoneyReturned
@@ -172,7 +183,7 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 // refundable returns how much of the money of a booking record and its bundle is neither refunded nor kept.
 func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	b := e.Booking(n)
-	left := s.PaidAmount(b) - b.Refunded
+	left := s.PaidAmount(b) - s.Refunded(b)
 	if r := s.checkouts.Get(b.Checkout); r != nil {
 		left = r.refundable()
 	} else if b.Money == inventory.MoneyElsewhere {
@@ -195,7 +206,14 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 
 // record adds an entry to the journal, unless its amount is 0.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
-	if entry.At = now; entry.Amount > 0 && s.version >= TicketsVersion {
+	switch entry.At = now; {
+	case entry.Amount <= 0 || s.version < TicketsVersion:
+	case entry.Night == everyNight:
+		for night, share := range s.divide(e, &entry) {
+			entry.Night, entry.Amount = uint8(night), share
+			s.record(now, e, entry)
+		}
+	default:
 		s.office.Record(e.No(), entry)
 	}
 }
@@ -229,12 +247,12 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 
 // addRefund adds amount to the booking's refunds, after any current one. It returns the checkout that makes the
 // refund; false if the amount is 0, or if another system has taken the money, and now owes it.
-func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason) (number uint32, ok bool) {
+func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
 	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
 	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
 		amount = min(amount, s.refundable(e, n))
 	}
-	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Amount: amount})
+	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: night, Amount: amount})
 	if amount == 0 || elsewhere {
 		return 0, false
 	}
@@ -262,7 +280,7 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	method, payment := splitPayment(string(e.BookingPayment(n)))
 	return checkout{
 		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.PaidAmount(b), currency: b.Currency,
-		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: b.Refunded, method: method, payment: payment,
+		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: s.Refunded(b), method: method, payment: payment,
 	}
 }
 
@@ -270,7 +288,7 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 // the amount that is neither refunded, kept by the organizer, nor covered by a chargeback.
 func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
 	r := s.checkoutFrom(now, e, n)
-	if e.Booking(n).Bundle != 0 { // a part knows only its share of the refunds
+	if b := e.Booking(n); b.Bundle != 0 && s.splitOf(b) == nil { // a part knows only its share of the refunds
 		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
 	}
 	return s.newCheckout(r)

@@ -123,6 +123,13 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	if sold := r.state == BundleBooked || r.state == BundleCancelled; sold != (part.Booking != 0) || part.Booking > e.Bookings() {
 		return fmt.Errorf("its booking is %d of %d, but the bundle is in state %d", part.Booking, e.Bookings(), r.state)
 	}
+	if r.split.Sold > 0 { // its records may have other holds by now
+		b := e.Booking(part.Booking)
+		if b.Bundle != n || (b.State == inventory.BookingBooked) != (r.state == BundleBooked) || part.End != 0 && len(e.BookingSeats(part.Booking)) > 0 {
+			return fmt.Errorf("its booking %d is in state %d, of bundle %d, with the end %d", part.Booking, b.State, b.Bundle, part.End)
+		}
+		return nil
+	}
 	if n := part.Booking; n != 0 {
 		if b := e.Booking(n); b.Hold != part.Hold {
 			return fmt.Errorf("its booking %d belongs to hold %d", n, b.Hold)
@@ -230,7 +237,7 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 	r := s.checkouts.Get(b.Checkout)
-	if r == nil {
+	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) { // a later night does not follow the payment
 		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
 			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
 		}
@@ -401,7 +408,7 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 	if r.booking == 0 {
 		return nil
 	}
-	if b := e.Booking(r.booking); b.Checkout != n || b.Bundle == 0 && b.Refunded != r.returned {
+	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
 		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
 	}
 	return nil

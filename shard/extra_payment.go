@@ -121,31 +121,48 @@ func (s *State) Refundable(event, booking uint32) int64 {
 	return left
 }
 
-// Refund refunds an amount, at most Refundable. Disputed money goes first, because the buyer already has it back. Then the last
-// payment is refunded first.
+// Refund refunds an amount of one night of a booking, at most RefundableFor.
 func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
 	s.beginFeed()
-	e := s.own(event)
-	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
-	slices.Reverse(payments)
-	parts, rest := s.apportion(e, payments, amount, true)
-	parts[len(parts)-1] += rest // the tickets of an imported booking may be worth more than was paid
+	if s.splitOf(s.at(event).Booking(booking)) != nil { // only imported tickets can be worth more
+		amount = min(amount, s.RefundableFor(event, booking))
+	}
+	at := s.NightOf(event, booking)
+	e := s.own(at.Event)
+	payments, parts := s.SourcesOfRefund(at, amount)
 	for i, n := range payments {
-		s.refundRecord(now, e, n, parts[i], why)
+		s.refundRecord(now, e, n, parts[i], why, at.Index)
 	}
 }
 
-// Keep makes up to amount of a booking's money the organizer's: only RefundKept refunds it. Undisputed money is kept
+// SourcesOfRefund returns how much of a night's refund comes from each payment. Disputed money goes first, because the buyer
+// already has it back. Then the night's last payment is refunded first. Read-only.
+func (s *State) SourcesOfRefund(at Night, amount int64) (payments []uint32, parts []int64) {
+	own, others := s.paymentsFor(at)
+	payments = append(others, own...)
+	slices.Reverse(payments)
+	parts, rest := s.apportion(s.at(at.Event), payments, amount, true)
+	parts[len(own)-1] += rest // the tickets of an imported booking may be worth more than was paid
+	return payments, parts
+}
+
+// Keep makes up to amount of a night's money the organizer's: only RefundKept refunds it. Undisputed money is kept
 // first, from the first payment on. It is for tickets that the same command then cancels, and needs TicketsVersion.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
+	if amount > 0 {
+		s.keep(now, s.NightOf(event, booking), min(amount, s.RefundableFor(event, booking)))
+	}
+}
+
+func (s *State) keep(now int64, at Night, amount int64) {
 	if amount == 0 {
 		return
 	}
-	e := s.own(event)
-	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
+	e := s.own(at.Event)
+	payments := slices.Concat(s.paymentsFor(at))
 	parts, _ := s.apportion(e, payments, amount, false)
 	for i, n := range payments {
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Amount: parts[i]})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: at.Index, Amount: parts[i]})
 	}
 }
 
@@ -156,7 +173,7 @@ func (s *State) Kept(event, payment uint32) int64 {
 	if b.Money == inventory.MoneyUncollected || b.Money == inventory.MoneyReturned {
 		return 0
 	}
-	return min(s.journaled(e, payment, JournalKept), s.PaidAmount(b)-b.Refunded-s.Refunding(b))
+	return min(s.journaled(e, payment, JournalKept), s.PaidAmount(b)-s.Refunded(b)-s.Refunding(b))
 }
 
 // RefundKept refunds an amount of one payment, at most Kept.
@@ -167,7 +184,7 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 		n := s.reviveCheckout(now, e, payment, 0)
 		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
 	}
-	s.refundRecord(now, e, payment, amount, RefundOfKept)
+	s.refundRecord(now, e, payment, amount, RefundOfKept, everyNight)
 }
 
 // apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or
@@ -188,8 +205,8 @@ func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, d
 	return parts, amount
 }
 
-func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason) {
-	n, ok := s.addRefund(now, e, booking, amount, why)
+func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason, night uint8) {
+	n, ok := s.addRefund(now, e, booking, amount, why, night)
 	if !ok {
 		return
 	}

@@ -88,9 +88,10 @@ func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inve
 	}
 }
 
-// bookedTogether returns booking n and the others of its bundle in this group.
+// bookedTogether returns the records that have the state of a payment: booking n and, unless its bundle is split, the others of
+// that in this group.
 func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
-	if r := s.bundles.Get(e.Booking(n).Bundle); r != nil {
+	if r := s.bundles.Get(e.Booking(n).Bundle); r != nil && r.split.Sold == 0 {
 		return r.ownParts()
 	}
 	return []Part{{Event: e.No(), Booking: n}}

@@ -29,6 +29,11 @@ const (
 	JournalCovered JournalKind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
 	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
 	JournalTax     JournalKind = 6 // a change of tickets has changed the tax: see boxoffice.JournalRecord. From TaxVersion on
+
+	// These are only for split bookings, see nights.go.
+	JournalShare       JournalKind = 7 // this part of an extra payment is for the night
+	JournalTransferOut JournalKind = 8 // an exchange takes money from the night. Payment is the sale
+	JournalTransferIn  JournalKind = 9 // and gives it to another
 )
 
 // RefundReason says why money is refunded or kept, or how it was paid out.
@@ -52,6 +57,7 @@ type JournalEntry struct {
 	Payment uint32 // the number of its booking record
 	Kind    JournalKind
 	Reason  RefundReason // 0 for JournalCovered, and for a JournalPayout by the method of the payment
+	Night   uint8        // in a split booking, the index of the part whose money it is. boxoffice.JournalRecord encodes it
 	Amount  int64        // minor units, above 0; 0 for JournalTax
 	At      int64        // unix ms
 	// For JournalPayout and JournalCovered, From is an offset in the payment's total refunds: the entry is about From…From+Amount.
@@ -62,7 +68,7 @@ type JournalEntry struct {
 // Fields lists the fields of the entry.
 func (e *JournalEntry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
-	fields.Enum(f, &e.Kind, JournalTax)
+	fields.Enum(f, &e.Kind, JournalTransferIn)
 	fields.Enum(f, &e.Reason, RefundOfKept)
 	f.I64(&e.Amount)
 	f.I64(&e.At)
@@ -73,12 +79,12 @@ func (e *JournalEntry) Fields(f *fields.Fields) {
 // Valid reports whether the entry's values are in range.
 func (e *JournalEntry) Valid() bool {
 	if e.Kind == JournalTax {
-		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, At: e.At}
+		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, Night: e.Night, At: e.At}
 	}
 	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
 	switch e.Reason {
 	case 0:
-		reasonFits = e.Kind == JournalPayout || e.Kind == JournalCovered
+		reasonFits = e.Kind == JournalPayout || e.Kind == JournalCovered || e.Kind >= JournalShare
 	case TenderCash, TenderCard:
 		reasonFits = e.Kind == JournalPayout || e.Kind == JournalTender
 	case RefundOfKept:

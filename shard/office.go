@@ -198,7 +198,7 @@ func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32)
 	e := s.own(event)
 	e.Vacate(booking, seats)
 	e.KeepSeats(booking, left)
-	s.noteChange(now, e, booking, inventory.ChangeResale, nil)
+	s.NoteSeats(now, event, booking, inventory.ChangeResale)
 }
 
 // TakeBack undoes a GiveBack for some of its seats, which must not be held or booked. The booking gets a new hold,
@@ -207,15 +207,15 @@ func (s *State) TakeBack(now int64, event, booking uint32, seats []uint32) {
 	s.beginFeed()
 	e := s.own(event)
 	e.Rebook(now, booking, inventory.Union(e.BookingSeats(booking), seats))
-	s.noteChange(now, e, booking, inventory.ChangeResale, nil)
+	s.NoteSeats(now, event, booking, inventory.ChangeResale)
 }
 
 // RefundResold refunds a booking's money for seats that were given back and have been sold, as far as it has not been
 // refunded before. It returns how much that is.
 func (s *State) RefundResold(now int64, event, booking uint32, amount int64) int64 {
-	amount = min(amount, s.Refundable(event, booking))
+	amount = min(amount, s.RefundableFor(event, booking))
 	s.Refund(now, event, booking, amount, RefundForResale)
-	s.NoteChange(now, event, booking, inventory.ChangeResale, nil)
+	s.NoteSeats(now, event, booking, inventory.ChangeResale)
 	return amount
 }
 
@@ -230,6 +230,11 @@ func (s *State) EndSale(now int64, event uint32) {
 // with. A payment for it that is in progress is refunded. The result is the hold's number; 0: there is none. Holds
 // about which another group decides, and those of bundles that are not complete yet, stay: they can still be booked.
 func (s *State) ReleaseNext(now int64, event, after uint32) uint32 {
+	return s.ReleaseNextUnless(now, event, after, func(inventory.Hold) bool { return false })
+}
+
+// ReleaseNextUnless is ReleaseNext, but only returns the number of a hold that is to stay.
+func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inventory.Hold) bool) uint32 {
 	for {
 		e := s.own(event)
 		n := e.NextHeld(after)
@@ -241,8 +246,10 @@ func (s *State) ReleaseNext(now int64, event, after uint32) uint32 {
 			after = n
 			continue
 		}
-		e.EndHold(now, n, inventory.HoldReleased)
-		s.endDependents(now, e)
+		if !stays(h) {
+			e.EndHold(now, n, inventory.HoldReleased)
+			s.endDependents(now, e)
+		}
 		return n
 	}
 }

@@ -17,7 +17,7 @@ type Pay struct {
 	Token    uint64        // 0: not checked
 	Amount   int64         // minor units
 	Currency [3]byte       // zero: no amount
-	Parts    []int64       // as in Book, but their sum is Amount
+	Parts    []int64       // as in Book, but their sum is Amount. From SeasonsVersion on, one more element is Split.Fees
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
@@ -148,7 +148,10 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 func (s *State) checkParts(e *inventory.Event, c *Pay) error {
 	holds := 1
 	if h, _ := e.Hold(c.Hold); h.Bundle() != 0 {
-		holds = len(s.bundles.Get(h.Bundle()).parts)
+		b, _ := s.Bundle(h.Bundle())
+		if holds = len(b.Parts); holds > 1 && b.InOneGroup() && s.version >= SeasonsVersion {
+			holds++ // the fees of the booking
+		}
 	}
 	if len(c.Parts) > holds {
 		return inventory.ErrBadRequest

@@ -158,8 +158,9 @@ func (s *State) readBundles(f *frame.Reader) frame.Kind {
 }
 
 func (s *State) readBundle(f *frame.Reader, r *bundle) {
-	if r.state = BundleState(f.U8()); r.state&bundleHasLife != 0 {
-		r.state, r.life = r.state&^bundleHasLife, inventory.Life{Buyer: f.U32(), Others: f.U32()}
+	flags := f.U8()
+	if r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit)); flags&bundleHasLife != 0 {
+		r.life = inventory.Life{Buyer: f.U32(), Others: f.U32()}
 	}
 	r.home, r.at = f.U16(), f.U32()
 	r.since, r.endedAt = f.I64(), f.I64()
@@ -179,5 +180,14 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	}
 	for range n {
 		r.pending = append(r.pending, f.U16())
+	}
+	if flags&bundleIsSplit != 0 {
+		r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
+		for i := range r.parts {
+			r.parts[i].End = NightEnd(f.U8())
+		}
+		if r.split.Sold == 0 || int(r.split.Sold) > len(r.parts) || r.state < BundleBooked || r.home != 0 || len(otherGroups(r.parts)) > 0 {
+			f.Fail("a split bundle in state %d that was sold with %d of %d parts", r.state, r.split.Sold, len(r.parts))
+		}
 	}
 }

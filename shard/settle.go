@@ -2,6 +2,7 @@ package shard
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -216,6 +217,8 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	b := r.book(hold, append(append(append(make([]byte, 0, 96), r.method...), ':'), r.payment...))
 	key := r.pending.rememberResult()
 	e := s.own(r.event)
+	fees := s.bookingFees(e, b)
+	b.Amount += fees
 	r.booking = s.sell(t.now, e, hold, b.sale())
 	s.sellRest(t.now, e, b)
 	kind, money := inventory.ChangeBooked, inventory.MoneyReserved
@@ -227,9 +230,24 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	}
 	s.putCheckout(t.n, *r)
 	s.noteChangeAll(t.now, e, r.booking, kind, func(b *inventory.Booking) { b.Money, b.Checkout = money, t.n })
+	if fees > 0 {
+		s.SplitBooking(r.event, r.booking)
+		s.changeBundle(e.Booking(r.booking).Bundle, func(r *bundle) { r.split.Fees = fees })
+	}
 	var answer inventory.Outcome
 	e.AnswerBooking(r.booking, &answer)
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
+}
+
+// bookingFees returns the surplus element of Pay.Parts, or 0.
+func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
+	if last := len(c.Parts) - 1; last > 1 {
+		h, _ := e.Hold(c.Hold)
+		if r := s.bundles.Get(h.Bundle()); r != nil && len(r.parts) == last {
+			return c.Parts[last]
+		}
+	}
+	return 0
 }
 
 // rememberResult returns the key under which the event remembers the result.
@@ -258,6 +276,13 @@ func (s *State) endHold(t *step, end inventory.HoldState) {
 
 // releaseDeclined releases the hold after the provider has declined the payment.
 func (s *State) releaseDeclined(t *step) {
+	if h, _ := s.at(t.r.event).Hold(t.r.hold); h.Renewal() { // a declined card must not cost a subscriber the seats
+		kept := *t.settle
+		kept.Reason = []byte(KeptDecline + strings.ToValidUTF8(string(kept.Reason[:min(len(kept.Reason), inventory.MaxReasonLen-len(KeptDecline))]), ""))
+		t.settle = &kept
+		s.keepHold(t)
+		return
+	}
 	key, ends, parts := t.r.pending.key, t.r.pending.ends, t.r.pending.parts
 	t.noteRefusal()
 	t.r.finish(t.now, CheckoutDeclined)
@@ -364,7 +389,7 @@ func (s *State) finishRefunded(t *step) {
 	t.r.returned = max(t.r.returned, t.r.amount-s.disputes.Totals(t.r.disputeKey()).Covered)
 	t.r.finish(t.now, CheckoutRefunded)
 	s.putCheckout(t.n, t.r)
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = inventory.MoneyReturned, min(t.r.returned, b.Amount) })
+	s.setRefunded(t, inventory.MoneyReturned)
 }
 
 // noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier
@@ -389,7 +414,7 @@ func (s *State) noteRefund(t *step) {
 		r.finish(t.now, CheckoutCaptured)
 	}
 	s.putCheckout(t.n, *r)
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = money, min(r.returned, b.Amount) })
+	s.setRefunded(t, money)
 }
 
 // isStillBooked reports whether the checkout's booking has not been cancelled.

@@ -104,14 +104,21 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	return f.Written(), f.Err
 }
 
-// bundleHasLife is set in the state byte of a stored bundle (see bundle.go) if its maximum lifetime follows.
-const bundleHasLife = 0x80
+// Flags in the state byte of a stored bundle (see bundle.go).
+const (
+	bundleHasLife = 0x80 // its maximum lifetime follows
+	bundleIsSplit = 0x40 // it ends with its Split and the ends of its nights
+)
 
 func (r *bundle) Write(f *frame.Writer) {
+	state := uint8(r.state)
+	if r.split.Sold > 0 {
+		state |= bundleIsSplit
+	}
 	if r.life == (inventory.Life{}) {
-		f.U8(uint8(r.state))
+		f.U8(state)
 	} else {
-		f.U8(uint8(r.state) | bundleHasLife)
+		f.U8(state | bundleHasLife)
 		f.U32(r.life.Buyer)
 		f.U32(r.life.Others)
 	}
@@ -132,6 +139,14 @@ func (r *bundle) Write(f *frame.Writer) {
 	f.U32(uint32(len(r.pending)))
 	for _, g := range r.pending {
 		f.U16(g)
+	}
+	if r.split.Sold > 0 {
+		f.U8(r.split.Sold)
+		f.I64(r.split.Fees)
+		f.I64(r.split.Refunded)
+		for _, p := range r.parts {
+			f.U8(uint8(p.End))
+		}
 	}
 }
 

@@ -15,11 +15,17 @@ type Ledger struct {
 	Paid        int64   `json:"paid"`
 	Refunded    int64   `json:"refunded"` // including refunds that are pending or owed
 	ChargedBack int64   `json:"charged_back"`
-	Net         int64   `json:"net"`                  // Paid − Refunded − ChargedBack
+	Net         int64   `json:"net"`                  // Paid − Refunded − ChargedBack + Transferred
 	Owed        int64   `json:"owed"`                 // the part of Refunded that the shop or an earlier system has yet to pay out
 	Kept        int64   `json:"kept"`                 // the part of Net that was paid for cancelled tickets
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
+
+	// Transferred is what exchanges have moved to an event's share, less what they have moved away. It is 0 for a whole booking.
+	Transferred int64 `json:"transferred,omitempty"`
+
+	// ForResaleByEvent divides ForResale, for OfEvent. It is nil for a booking of one event.
+	ForResaleByEvent map[string]int64 `json:"-"`
 	// Tax is the tax in Net; nil if no entry has any.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
@@ -55,6 +61,10 @@ const (
 	Chargeback         Type = "chargeback"
 	ChargebackReversal Type = "chargeback_reversal"
 	TaxAdjustment      Type = "tax_adjustment" // a move has changed the tax, but not the total. Its Amount is 0
+
+	// An exchange for another night moves money between the shares of two events. The buyer neither pays it nor gets it.
+	TransferOut Type = "transfer_out"
+	TransferIn  Type = "transfer_in"
 )
 
 // Reason says why an entry was made.
@@ -63,7 +73,7 @@ type Reason string
 // The reasons for entries.
 const (
 	Sale         Reason = "sale"
-	Move         Reason = "move" // to other seats, or another ticket type
+	Move         Reason = "move" // to other seats, another ticket type, or another night
 	Cancellation Reason = "cancellation"
 	Resale       Reason = "resale"
 	Waived       Reason = "waived" // staff have refunded money that was kept
@@ -97,7 +107,7 @@ func (e *Entry) Sign() int64 {
 	switch {
 	case e.State == Cancelled || e.Type == Kept:
 		return 0
-	case e.Type == Refund || e.Type == Chargeback:
+	case e.Type == Refund || e.Type == Chargeback || e.Type == TransferOut:
 		return -1
 	}
 	return 1
@@ -124,11 +134,13 @@ func (l *Ledger) add(e *Entry) {
 		l.ChargedBack += e.Amount
 	case ChargebackReversal:
 		l.ChargedBack -= e.Amount
+	case TransferIn, TransferOut:
+		l.Transferred += e.Sign() * e.Amount
 	}
 	if e.State == Owed {
 		l.Owed += e.Amount
 	}
-	l.Net = l.Paid - l.Refunded - l.ChargedBack
+	l.Net = l.Paid - l.Refunded - l.ChargedBack + l.Transferred
 }
 
 // OfEvent returns one event's share of the ledger.
@@ -137,5 +149,7 @@ func (l *Ledger) OfEvent(eventID string) *Ledger {
 	if !slices.ContainsFunc(l.Entries, other) {
 		return l
 	}
-	return New(l.Currency, slices.DeleteFunc(slices.Clone(l.Entries), other))
+	share := New(l.Currency, slices.DeleteFunc(slices.Clone(l.Entries), other))
+	share.ForResale = l.ForResaleByEvent[eventID]
+	return share
 }

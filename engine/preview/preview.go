@@ -6,10 +6,12 @@ import "github.com/usherhq/usher/engine/chart"
 
 // Cancellation is what cancelling an event would do to its bookings.
 type Cancellation struct {
-	Bookings           int       `json:"bookings"`             // that would be cancelled, also free ones
-	Tickets            int       `json:"tickets"`              // that they have for this event
-	MultiEventBookings int       `json:"multi_event_bookings"` // those of Bookings that would lose their tickets for other events too
-	Refunds            []Refunds `json:"refunds"`              // by currency; never nil
+	Bookings           int `json:"bookings"`             // that would be cancelled, also free ones
+	Tickets            int `json:"tickets"`              // that they have for this event
+	MultiEventBookings int `json:"multi_event_bookings"` // those of Bookings that would lose their tickets for other events too
+	// SeriesBookings is how many of Bookings lose only this night, and keep others of its series.
+	SeriesBookings int       `json:"series_bookings,omitempty"`
+	Refunds        []Refunds `json:"refunds"` // by currency; never nil
 }
 
 // Refunds sums the refunds in one currency, in minor units: ByProvider + ByStaff == Amount. They leave out what was refunded

@@ -35,6 +35,7 @@ type soldTicket struct {
 	amount    int64 // as in boxoffice.Ticket
 	forMoves  int64 // the part of refunded that is for moves to a cheaper seat
 	exchanged bool  // it was sold with another place or type
+	arrived   bool  // from another night
 	cancelled bool  // it has ended, and its refund does not depend on a resale
 	resale    resaleState
 
@@ -69,6 +70,12 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	}
 	// A booking that was sold without tax can only gain some through a change of its tickets. Looking for it costs a tenth more.
 	switch mayHaveTax := b.charges.Taxed() || sold.Revision != 0; {
+	case v.Bundle(n).Split.Sold > 0:
+		var account *billing.Account
+		if account, err = billing.TaxedAccountOf(v, n); account.Ledger != nil {
+			b.ledger = account.Ledger.OfEvent(v.ID)
+		}
+		b.part, b.sale = partOf(v, record), billing.SaleOf(v.First(n))
 	case record.Bundle != 0:
 		if b.part = partOf(v, record); mayHaveTax {
 			b.part.tax, err = billing.TaxOfPart(v, n)
@@ -86,7 +93,7 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	if err != nil {
 		return booking{}, err
 	}
-	booked := record.State == inventory.BookingBooked
+	booked := record.State == inventory.BookingBooked && v.Seats().NightOf(v.No, n).End == 0
 	admits := booked && !v.Office.IsCancelled(v.No)
 	for i := range sold.List {
 		from, t := &sold.List[i], &b.tickets[i]
@@ -120,6 +127,14 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	return b, nil
 }
 
+// sold counts the tickets of the sale.
+func (b *booking) sold() (n int) {
+	for i := range b.tickets {
+		n += int(onlyIf(!b.tickets[i].arrived, 1))
+	}
+	return n
+}
+
 // saleOf is billing.SaleOf, but takes the entry from the booking's ledger if it can, which is faster. l may be nil.
 func saleOf(v txn.View, n uint32, l *ledger.Ledger) ledger.Entry {
 	if l != nil && len(l.Entries) > 0 && l.Entries[0].Type == ledger.Payment && l.Entries[0].Reason == ledger.Sale {
@@ -130,7 +145,7 @@ func saleOf(v txn.View, n uint32, l *ledger.Ledger) ledger.Entry {
 
 // describe sets where the ticket is now, and how it was sold.
 func (t *soldTicket) describe(v txn.View, from *boxoffice.Ticket, terms *boxoffice.PriceTerms) {
-	t.kind, t.amount = from.Type, from.Amount
+	t.kind, t.amount, t.arrived = from.Type, from.Amount, from.Arrived()
 	if no, _, inArea := inventory.SplitCode(from.Seat); inArea {
 		area := &v.Chart.Areas()[no]
 		t.category, t.section = area.Category, area.AreaID

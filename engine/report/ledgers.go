@@ -24,7 +24,7 @@ type LedgerQuery struct {
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event
-	Sold               int // all its tickets for this event, including cancelled and resold ones
+	Sold               int // those that it was sold for this event, including cancelled and resold ones
 	*ledger.Ledger         // with all its entries, also those before LedgerQuery.Since
 }
 
@@ -68,7 +68,7 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64
 		if b.ledger == nil || lastMovement(b.ledger) < since {
 			continue
 		}
-		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Sold: len(b.tickets), Ledger: b.ledger}
+		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Sold: b.sold(), Ledger: b.ledger}
 		if b.part != nil {
 			share.BookingID = b.part.bookingID
 		}

@@ -50,9 +50,9 @@ func movementsOf(list []booking) (all []Movement) {
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})
-		if !b.imported && b.sale.State != ledger.Cancelled {
+		if sold := b.sold(); sold > 0 && !b.imported && b.sale.State != ledger.Cancelled {
 			m := at(b.sale.At, l.Currency)
-			m.Tickets, m.Bookings = m.Tickets+int32(len(b.tickets)), m.Bookings+1
+			m.Tickets, m.Bookings = m.Tickets+int32(sold), m.Bookings+1
 		}
 		for j := range l.Entries {
 			at(cmp.Or(l.Entries[j].At, b.sale.At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount

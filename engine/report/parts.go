@@ -30,6 +30,7 @@ type part struct {
 	// digest is that of the first event when this event's tickets were read, if both are in one group; else 0. Check-ins change
 	// only the first event's digest, so a later one could hide some.
 	digest uint64
+	split  bool // the booking has its share already, which was read with its tickets
 }
 
 func partOf(v txn.View, record *inventory.Booking) *part {
@@ -37,7 +38,8 @@ func partOf(v txn.View, record *inventory.Booking) *part {
 	if b, _ := v.Seats().Bundle(record.Bundle); b.Home != 0 {
 		p.group, p.bundle = int(b.Home), b.At
 	} else if len(b.Parts) > 0 && b.Parts[0].Booking != 0 {
-		p.digest = v.Seats().DigestOf(b.Parts[0].Event)
+		p.digest, p.split = v.Seats().DigestOf(b.Parts[0].Event), b.IsSplit()
+		p.hold = b.Parts[slices.IndexFunc(b.Parts, func(q shard.Part) bool { return q.Group == 0 && q.Event == v.No })].Hold // before any move
 	}
 	return p
 }
@@ -133,9 +135,12 @@ func readShares(first txn.View, eventID string, bookings []*booking, from source
 		if p.record > first.Inventory().Bookings() || p.index >= len(bundle.Parts) {
 			continue // this view is of a replica that is behind the last one
 		}
+		if p.bookingID = first.BookingID(p.record); p.split {
+			continue
+		}
 		account := billing.AccountOf(first, p.record)
 		account.KeepShare(&bundle, p.index, eventID)
 		account.AddTaxOfPart(p.tax)
-		b.sale, b.ledger, p.bookingID = billing.SaleOf(first, p.record), account.Ledger, first.BookingID(p.record)
+		b.sale, b.ledger = billing.SaleOf(first, p.record), account.Ledger
 	}
 }

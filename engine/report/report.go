@@ -111,6 +111,10 @@ type Figures struct {
 	Fees        payment.Money `json:"fees"`      // in the prices of Tickets, and of their bookings
 	Discounts   payment.Money `json:"discounts"` // how much more Tickets would have cost without vouchers
 
+	// Transferred is the part of Net that exchanges have brought from other nights, less what they have taken there. It is zero,
+	// without a currency, if that is nothing.
+	Transferred payment.Money `json:"transferred,omitzero"`
+
 	// Tax is the tax in Net; nil if no ledger in this currency has any, and in the items of groupings by a property of tickets.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 }

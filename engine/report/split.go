@@ -2,6 +2,7 @@ package report
 
 import (
 	"math/bits"
+	"slices"
 
 	"github.com/usherhq/usher/engine/ledger"
 )
@@ -22,15 +23,34 @@ func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
 
 	// The tickets' amounts do not include what moves have refunded, so that is divided separately, among the exchanged tickets. The
 	// fees per booking are divided in proportion to the amounts.
-	d.all(l.Paid-forMoves, paid, func(t *soldTicket) int64 { return t.amount })
+	// An exchange for another night ends its old tickets with their amounts, so the refund for it counts like one for a cancellation.
+	in, out, forExchanges := transfersOf(l)
+	forMoves -= forExchanges
+	d.all(l.Paid+in-forMoves, paid, func(t *soldTicket) int64 { return t.amount })
 	d.all(forMoves, func(t *soldTicket, share int64) { t.paid, t.refunded, t.forMoves = t.paid+share, share, share },
 		func(t *soldTicket) int64 { return onlyIf(t.exchanged, 1) })
 
 	rest := d.upTo(forResales, refunded, func(t *soldTicket) int64 { return onlyIf(t.resale == resold, t.amount) })
 	d.takeBack(l.Refunded-forMoves-forResales+rest, refunded)
+	d.takeBack(out, func(t *soldTicket, share int64) { t.transferred -= share })
 	d.takeBack(l.Kept, func(t *soldTicket, share int64) { t.kept += share })
 	d.takeBack(l.ChargedBack, func(t *soldTicket, share int64) { t.chargedBack += share })
 	d.all(l.Owed, func(t *soldTicket, share int64) { t.owed += share }, func(t *soldTicket) int64 { return t.refunded })
+	d.all(in, func(t *soldTicket, share int64) { t.paid, t.transferred = t.paid-share, t.transferred+share },
+		func(t *soldTicket) int64 { return onlyIf(t.arrived, t.paid) })
+}
+
+// transfersOf returns what exchanges have brought to an event's share and taken from it, and what the latter have refunded.
+func transfersOf(l *ledger.Ledger) (in, out, refunded int64) {
+	for i := range l.Entries {
+		e := &l.Entries[i]
+		in, out = in+onlyIf(e.Type == ledger.TransferIn, e.Amount), out+onlyIf(e.Type == ledger.TransferOut, e.Amount)
+		if e.Type == ledger.Refund && e.Reason == ledger.Move && e.State != ledger.Cancelled &&
+			slices.ContainsFunc(l.Entries, func(t ledger.Entry) bool { return t.Type == ledger.TransferOut && t.At.Equal(e.At) }) {
+			refunded += e.Amount
+		}
+	}
+	return in, out, refunded
 }
 
 func refundsFor(l *ledger.Ledger, why ledger.Reason) (sum int64) {
@@ -60,10 +80,10 @@ type divider struct {
 // it then draws on what was kept, and any rest is divided by what each ticket paid.
 func (d divider) takeBack(amount int64, give func(*soldTicket, int64)) {
 	amount = d.upTo(amount, give, func(t *soldTicket) int64 {
-		return onlyIf(t.cancelled, t.amount-(t.refunded-t.forMoves)-t.kept-t.chargedBack)
+		return onlyIf(t.cancelled, t.amount-(t.refunded-t.forMoves)-t.kept-t.chargedBack+t.transferred)
 	})
-	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.paid - t.refunded - t.kept - t.chargedBack })
-	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.paid - t.refunded - t.chargedBack })
+	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.net() - t.kept })
+	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.net() })
 	d.all(amount, give, func(t *soldTicket) int64 { return t.paid })
 }
 

@@ -9,7 +9,7 @@ import (
 type sums struct {
 	tickets, checkedIn, bookings            int32
 	paid, refunded, chargedBack, owed, kept int64
-	fees, discounts                         int64
+	fees, discounts, transferred            int64
 }
 
 func (s *sums) add(more *sums) { s.addTimes(more, 1) }
@@ -24,15 +24,17 @@ func (s *sums) addTimes(more *sums, sign int64) {
 	s.chargedBack += sign * more.chargedBack
 	s.owed += sign * more.owed
 	s.kept += sign * more.kept
+	s.transferred += sign * more.transferred
 	s.fees += sign * more.fees
 	s.discounts += sign * more.discounts
 }
 
-func (s *sums) net() int64 { return s.paid - s.refunded - s.chargedBack }
+func (s *sums) net() int64 { return s.paid - s.refunded - s.chargedBack + s.transferred }
 
 // setMoney takes the totals of a ledger.
 func (s *sums) setMoney(l *ledger.Ledger) {
 	s.paid, s.refunded, s.chargedBack, s.owed, s.kept = l.Paid, l.Refunded, l.ChargedBack, l.Owed, l.Kept
+	s.transferred = l.Transferred
 }
 
 // moneyOf returns what an entry's amount, or a part of it, adds to the totals of its ledger.
@@ -51,6 +53,8 @@ func moneyOf(e *ledger.Entry, amount int64) (s sums) {
 		s.chargedBack = amount
 	case ledger.ChargebackReversal:
 		s.chargedBack = -amount
+	case ledger.TransferIn, ledger.TransferOut:
+		s.transferred = e.Sign() * amount
 	}
 	s.owed = onlyIf(e.State == ledger.Owed, amount)
 	return s
@@ -58,11 +62,15 @@ func moneyOf(e *ledger.Entry, amount int64) (s sums) {
 
 func (s *sums) figures(currency string, capacity int) Figures {
 	money := func(amount int64) payment.Money { return payment.Money{Amount: amount, Currency: currency} }
-	return Figures{
+	f := Figures{
 		Tickets: int(s.tickets), CheckedIn: int(s.checkedIn), Bookings: int(s.bookings), Capacity: capacity,
 		Paid: money(s.paid), Refunded: money(s.refunded), ChargedBack: money(s.chargedBack), Net: money(s.net()),
 		Owed: money(s.owed), Kept: money(s.kept), Fees: money(s.fees), Discounts: money(s.discounts),
 	}
+	if s.transferred != 0 {
+		f.Transferred = money(s.transferred)
+	}
+	return f
 }
 
 // heading names one sum of an event. An empty by stands for the total.

@@ -36,6 +36,8 @@ const (
 	cancelledAtOnce = 512
 	// maxElsewhere limits an event's bookings that belong to a bundle (a reservation over several events) of another group.
 	maxElsewhere = 1 << 20
+	// MaxSeries is the maximum length of CancelEvent.Series, which fits a command.
+	MaxSeries = 30_000
 )
 
 // CancelEvent cancels an event permanently.
@@ -45,6 +47,9 @@ type CancelEvent struct {
 	// Refund cancels all bookings and refunds their money. Without it they stay as they are, until they are cancelled one
 	// by one or the command is sent again with Refund.
 	Refund bool
+
+	// Series has the events of its series, ascending. A booking of only such events loses just this night.
+	Series []uint32
 }
 
 var opCancelEvent = opcode.Define[CancelEvent](opcode.Op{Number: 3, Since: 8, Office: true})
@@ -55,6 +60,15 @@ func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.Text(&c.Reason, MaxReason)
 	f.Bool(&c.Refund)
+	f.U32s(&c.Series, MaxSeries)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *CancelEvent) MinVersion() uint32 {
+	if len(c.Series) > 0 {
+		return shard.SeasonsVersion
+	}
+	return 0
 }
 
 // apply cancels the event. A retry is not an error: the first reason stays, and Refund may be added.
@@ -72,7 +86,7 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	if first {
 		r = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
 	}
-	if r.Refund = c.Refund; c.Refund {
+	if r.Refund, r.Series = c.Refund, c.Series; c.Refund {
 		r.LastBooking = e.Bookings()
 	}
 	f := o.write(c.Event)
@@ -95,6 +109,7 @@ type cancellation struct {
 	DoneHold, LastHold       uint32
 	DoneBooking, LastBooking uint32
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
+	Series                   []uint32 // as in CancelEvent
 }
 
 func (r *cancellation) list(f *fields.Fields) {
@@ -106,11 +121,25 @@ func (r *cancellation) list(f *fields.Fields) {
 	f.U32(&r.DoneBooking)
 	f.U32(&r.LastBooking)
 	f.U32s(&r.Elsewhere, maxElsewhere)
+	f.U32s(&r.Series, MaxSeries)
 }
 
 // open reports whether there are holds or bookings to end.
 func (r *cancellation) open() bool {
 	return r.DoneHold < r.LastHold || r.DoneBooking < r.LastBooking
+}
+
+// KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series.
+func KeepsOtherNights(series []uint32, b *shard.BundleInfo) bool {
+	return b.IsSplit() || b.InOneGroup() && !slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
+		_, found := slices.BinarySearch(series, p.Event)
+		return !found
+	})
+}
+
+// CancelsWhole reports whether the cancellation of an event ends a whole bundle, or is about to. Read-only.
+func (o *Office) CancelsWhole(event uint32, b *shard.BundleInfo) bool {
+	return o.Cancellation(event).Refund && !KeepsOtherNights(o.read(event).header.cancellation.Series, b)
 }
 
 func (r *cancellation) check(e *inventory.Event) error {
@@ -149,14 +178,21 @@ func (f *file) cancelToo(booking uint32) {
 // scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	r := f.header.cancellation
+	// A long hold, such as a renewal, keeps the seats of its other nights. cancelToo refunds this one if the hold is paid.
+	stays := func(h inventory.Hold) bool {
+		b, _ := o.seats.Bundle(h.Bundle())
+		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(r.Series, &b)
+	}
 	for ; done < limit && r.DoneHold < r.LastHold; done++ {
-		if r.DoneHold = o.seats.ReleaseNext(now, f.event, r.DoneHold); r.DoneHold == 0 {
+		if r.DoneHold = o.seats.ReleaseNextUnless(now, f.event, r.DoneHold, stays); r.DoneHold == 0 {
 			r.DoneHold = r.LastHold
 		}
 	}
 	for ; done < limit && r.DoneBooking < r.LastBooking; done++ {
 		r.DoneBooking++
-		if !o.seats.CancelAnyBooking(now, f.event, r.DoneBooking) {
+		if b := o.seats.BundleOf(f.event, r.DoneBooking); KeepsOtherNights(r.Series, &b) {
+			o.callOff(now, f.event, r.DoneBooking)
+		} else if !o.seats.CancelAnyBooking(now, f.event, r.DoneBooking) {
 			r.Elsewhere = append(slices.Clip(r.Elsewhere), r.DoneBooking)
 		}
 	}

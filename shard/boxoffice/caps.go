@@ -152,7 +152,7 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	b, paid := e.Booking(booking), c.file.paid.of(booking)
 	switch {
-	case b.State != inventory.BookingBooked:
+	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0: // or a cancelled night
 		return nil
 	case paid.Tickets.Revision == 0 && !paid.Listed:
 		return c.file.terms.typesOf(b.Hold)

@@ -157,12 +157,17 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 		if c.Refund > 0 {
 			o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForMove)
 		}
-		o.reseat(now, c.Event, c.Booking, after)
-		e := o.seats.Own(c.Event)
-		e.TakePlaces(c.Channel, e.Booking(c.Booking).Hold, take)
-		o.noteResold(now, o.write(c.Event), take)
+		c.take(o, now, after, take)
 	}
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
+}
+
+// take gives the booking the places of its new tickets. take has those that it lacked.
+func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint32) {
+	o.reseat(now, c.Event, c.Booking, after)
+	e := o.seats.Own(c.Event)
+	e.TakePlaces(c.Channel, e.Booking(c.Booking).Hold, take)
+	o.noteResold(now, o.write(c.Event), take)
 }
 
 // reseat gives a booking the places of its exchanged tickets, which must be its own or available.
@@ -172,7 +177,7 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 		kind = inventory.ChangeMoved
 		o.seats.Own(event).Rebook(now, booking, seats)
 	}
-	o.seats.NoteChange(now, event, booking, kind, nil)
+	o.seats.NoteSeats(now, event, booking, kind)
 }
 
 // RefuseChange returns why tickets cannot be changed at now, or nil. Read-only.
@@ -183,10 +188,24 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 // ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
 // exchange is being paid; shard.ErrRefundTooHigh.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
-	e := o.seats.Event(c.Event)
-	if err := c.refuseBooking(o, now, e); err != nil {
-		return err
+	if !hasBooking(o.seats.Event(c.Event), c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
+		return inventory.ErrUnknownBooking
 	}
+	switch b := o.seats.BundleOf(c.Event, c.Booking); {
+	case b.Number == 0 || c.Action == ActionReissue:
+		if err := c.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
+			return err
+		}
+		return c.refuseTickets(o, now, out)
+	case b.IsSplit(): // it takes a ChangeNights now
+		return ErrBookingChanged
+	}
+	return inventory.ErrBadRequest
+}
+
+// refuseTickets is the part of RefuseChange that follows refuseBooking.
+func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) error {
+	e := o.seats.Event(c.Event)
 	before := c.before(o).List
 	if err := cmp.Or(c.refuseOutdated(o, e, before), c.refuseMalformed(before)); err != nil {
 		return err
@@ -211,7 +230,7 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		return inventory.ErrTooManyHolds
 	case after.Check() != nil:
 		return inventory.ErrBadRequest
-	case c.Refund > o.seats.Refundable(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
+	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
 	case inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel:
 		return ErrBookingChanged
@@ -227,14 +246,10 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 	return o.seats.RefuseMore(c.Event, e.BookingHolder(c.Booking), inventory.People(take), &out.Outcome)
 }
 
-// refuseBooking returns why the booking or its event allows no such action.
-func (c *ChangeTickets) refuseBooking(o *Office, now int64, e *inventory.Event) error {
-	if !hasBooking(e, c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
-		return inventory.ErrUnknownBooking
-	}
+// refuseBooking returns why the booking or its event allows no such action. paying says whether another change is being paid.
+func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
+	e := o.seats.Event(c.Event)
 	switch b := e.Booking(c.Booking); {
-	case b.Bundle != 0 && c.Action != ActionReissue: // a booking over several events
-		return inventory.ErrBadRequest
 	case c.Action == ActionTakeBack && len(c.Resales) == 0:
 		return nil // all are sold, or were taken back before
 	case o.IsCancelled(c.Event) && (c.Action == ActionExchange || c.Action == ActionReissue):
@@ -247,7 +262,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, e *inventory.Event) 
 		return ErrBookingCancelled
 	case b.State != inventory.BookingBooked:
 		return inventory.ErrNotOfBooking
-	case c.Action != ActionCancel && o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
+	case c.Action != ActionCancel && paying:
 		return shard.ErrPaymentOpen
 	case c.Keep != 0 && (c.Keep < 0 || c.Action != ActionCancel || o.seats.Version() < shard.TicketsVersion):
 		return inventory.ErrBadRequest

@@ -83,7 +83,8 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 const maxTaxNote = 64 << 10
 
 // JournalRecord is an entry in its table. A shard.JournalTax has one of the other fields. It precedes the entries for the money
-// that its change refunds or keeps. Its Payment is the extra payment for the change, or else the booking.
+// that its change refunds or keeps. Its Payment is the extra payment for the change, or else the booking. An entry that
+// gives a night money has the Tax of that money.
 type JournalRecord struct {
 	shard.JournalEntry
 	Tax    string // as in ChangeTickets
@@ -95,6 +96,7 @@ func (r *JournalRecord) Fields(f *fields.Fields) {
 	r.JournalEntry.Fields(f)
 	f.Text(&r.Tax, maxTaxNote)
 	f.U32(&r.Resold)
+	fields.Enum(f, &r.Night, shard.MaxItems)
 }
 
 func (r *JournalRecord) keptUntil() int64 { return never }
@@ -133,8 +135,17 @@ func (o *Office) Journal(event, payment uint32) iter.Seq[*shard.JournalEntry] {
 // recordTax adds a shard.JournalTax, unless r is empty.
 func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	if r != (JournalRecord{}) {
-		r.JournalEntry = shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, At: now}
-		o.write(event).journal.add(o.gen, r)
+		at := o.seats.NightOf(event, payment)
+		r.JournalEntry = shard.JournalEntry{Payment: at.Booking, Kind: shard.JournalTax, Night: at.Index, At: now}
+		o.write(at.Event).journal.add(o.gen, r)
+	}
+}
+
+// recordForNight adds an entry that moves money to or from a night of a split booking, unless the amount is 0.
+func (o *Office) recordForNight(now int64, at shard.Night, payment uint32, kind shard.JournalKind, amount int64, tax string) {
+	if amount > 0 {
+		e := shard.JournalEntry{Payment: payment, Kind: kind, Night: at.Index, Amount: amount, At: now}
+		o.write(at.Event).journal.add(o.gen, JournalRecord{JournalEntry: e, Tax: tax})
 	}
 }
 

@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/usherhq/usher/shard"
@@ -103,6 +104,10 @@ type moveRecord struct {
 	Revision uint32 // that the booking's tickets must still have; 0: the move is a MoveBooking
 	Changes  []TicketChange
 	Tax      string
+
+	// Of a ChangeNights:
+	Nights *ChangeNights // without its key and its payment's details
+	Holds  []uint32      // of the seats that each of its changes takes; 0: none
 }
 
 // Fields lists the fields of the record.
@@ -116,6 +121,12 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Revision)
 	listTicketChanges(f, &r.Changes)
 	f.Text(&r.Tax, maxTaxNote)
+	if f.U32s(&r.Holds, shard.MaxItems); len(r.Holds) > 0 {
+		if f.Reading() {
+			r.Nights = new(ChangeNights)
+		}
+		r.Nights.Fields(f)
+	}
 }
 
 // keptUntil is later than that of the checkout, which a late payment could still revive.
@@ -152,6 +163,12 @@ func (m *moves) init(seats *shard.State) {
 	})
 }
 
+// isPaying reports whether a change of any night of a booking is being paid.
+func (o *Office) isPaying(event, booking uint32) bool {
+	at := o.seats.NightOf(event, booking)
+	return o.moves.open[bookingRef{at.Event, at.Booking}] != 0
+}
+
 // followMoves continues the moves whose payments have changed.
 func (o *Office) followMoves(now int64) {
 	for {
@@ -179,10 +196,15 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
 		return
 	case shard.CheckoutBooked, shard.CheckoutCaptured:
-		o.completeMove(now, &r, paid)
+		if r.Nights != nil {
+			o.completeNights(now, &r, paid)
+		} else {
+			o.completeMove(now, &r, paid)
+		}
 	default:
 		if r.EndedAt = now; r.State == MovePaying {
 			r.State = MoveUnpaid
+			o.keepAsideUntil(now, &r, now)
 		}
 	}
 	o.moves.put(o.gen, n, r)
@@ -215,10 +237,20 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 }
 
 func (o *Office) checkMoves() error {
+	for f := range o.inMemory() { // not in checkFile, which runs before the office has the file
+		for payment := range f.journal.byPayment {
+			if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {
+				return fmt.Errorf("event %d: %w", f.event, err)
+			}
+		}
+	}
 	for n, r := range o.moves.all() {
 		e := o.seats.Event(r.Event)
 		if e == nil || !hasBooking(e, r.Booking) || r.Checkout == 0 || r.Checkout > o.seats.Checkouts() || (r.EndedAt == 0) != (r.State == MovePaying) {
 			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, r.Booking, r.Event, r.Checkout, r.State)
+		}
+		if r.Nights != nil && len(r.Holds) != len(r.Nights.all()) {
+			return fmt.Errorf("move %d has %d holds for %d nights", n, len(r.Holds), len(r.Nights.all()))
 		}
 		paid, known := o.seats.Checkout(r.Checkout)
 		if r.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {

@@ -72,6 +72,7 @@ const (
 	ResaleSold      ResaleStatus = 2
 	ResaleTakenBack ResaleStatus = 3
 	// ResaleCancelled means that the booking was cancelled. It is set only when the seat is next sold; until then the status is open.
+	// If only its night is cancelled, it is set at once.
 	ResaleCancelled ResaleStatus = 4
 )
 

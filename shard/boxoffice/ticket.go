@@ -13,7 +13,7 @@ import (
 // This file has the tickets of a booking as individuals: each has a place, a type and a price of its own, also in a
 // standing area.
 //
-// A ticket always keeps its index in the booking's [TicketList], so a list never grows by changes. What changes is its code, which
+// A ticket always keeps its index in the booking's [TicketList], and those from other nights are appended. What changes is its code, which
 // is part of the printed ticket id. A ticket is sold with the code of its place. Every change that outdates the printed
 // ticket gives it a code that no ticket of the booking has had, so an old code never admits again, and still says which ticket
 // has replaced it.
@@ -56,6 +56,9 @@ func (t *Ticket) InArea() bool {
 	_, _, is := inventory.SplitCode(t.Seat)
 	return is
 }
+
+// Arrived reports whether the ticket was exchanged for one of another night, and so was not part of this night's sale.
+func (t *Ticket) Arrived() bool { return issueOf(t.Key) > 0 }
 
 // A later code, one that a change has issued, is the bits 01, the ticket's index and the issue. It lies between seats and area codes.
 const (

@@ -123,6 +123,16 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	return l
 }
 
+// Receive returns the list with new tickets for those of another night. It ignores the indexes of the changes.
+func (l TicketList) Receive(changes []TicketChange, step IssueStep) TicketList {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		code := codeOf(len(l), uint32(step))
+		l = append(l, Ticket{Key: code, Code: code, Seat: c.Seat, Type: c.Type, Amount: c.Amount, Off: c.Off})
+	}
+	return l
+}
+
 // renew gives a ticket its next code.
 func (l TicketList) renew(i int, step IssueStep) {
 	l[i].Code = codeOf(i, min(issueOf(l[i].Code)+uint32(step), maxIssue))

@@ -7,11 +7,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/localtime"
-	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -30,8 +28,9 @@ type Account struct {
 	Disputes []dispute.Record
 
 	entries []ledger.Entry
-	byShop  bool  // the shop has collected the sale's payment
-	trail   trail // these two are zero unless TaxedAccountOf has found tax
+	byShop  bool     // the shop has collected the sale's payment
+	nights  []string // the event ids of a split booking, see account_nights.go
+	trails  []trail  // by night. These two are nil unless TaxedAccountOf has found tax
 	sources taxSources
 }
 
@@ -45,11 +44,16 @@ type Debt struct {
 func AccountOf(v txn.View, booking uint32) *Account { return new(Account).build(v, booking) }
 
 func (a *Account) build(v txn.View, booking uint32) *Account {
-	ev := v.Inventory()
-	sale := paymentOf(v, booking, ledger.Sale)
+	v, booking = v.First(booking)
+	sale, bundle := paymentOf(v, booking, ledger.Sale), v.Bundle(booking)
+	a.setNights(v, &bundle)
 	a.Method, a.Currency, a.Amount, a.State, a.byShop = sale.entry.Method, sale.Currency, sale.entry.Amount, sale.Money, sale.byShop
 	a.addPayment(v, &sale, true)
 	a.addAdjustments(sale.entry)
+	if a.nights != nil && sale.entry.State == ledger.Cancelled {
+		a.nights, a.trails = nil, nil // no night has had money to pass on, and the surcharges are refunded
+	}
+	a.addTransfers(v, &sale)
 	spent := v.Seats().ExtraPayments(v.No, booking) // the payments for moves that were carried out
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
 		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
@@ -71,6 +75,7 @@ func (a *Account) build(v txn.View, booking uint32) *Account {
 		return 1
 	}
 	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return cmp.Or(at(x).Compare(at(y)), rank(x)-rank(y)) })
+	a.divideChargebacks()
 	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
 	if l := a.Ledger; l.Kept > max(l.Net, 0) { // a chargeback exceeds its own payment
 		all := refunds{entries: a.entries}
@@ -81,10 +86,10 @@ func (a *Account) build(v txn.View, booking uint32) *Account {
 	if a.State == inventory.MoneyReturned && slices.ContainsFunc(a.Debts, func(d Debt) bool { return isTender(d.Method) }) {
 		a.State = inventory.MoneyReturning
 	}
-	for _, r := range v.Office.Resales(v.No, booking) {
-		if r.Status == boxoffice.ResaleOpen && ev.Booking(booking).State == inventory.BookingBooked {
-			a.Ledger.ForResale += r.Amount
-		}
+	if sale.State == inventory.BookingBooked && a.nights == nil {
+		a.Ledger.ForResale = forResale(v, v.No, booking)
+	} else if sale.State == inventory.BookingBooked {
+		a.addForResale(v, &bundle)
 	}
 	return a
 }
@@ -127,7 +132,7 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 	switch c, _ := v.Seats().Checkout(p.Checkout); {
 	case p.Money == inventory.MoneyElsewhere:
 		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
-	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0 && covered(v, n) == 0:
+	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && v.Seats().Refunded(p.Booking) == 0 && p.Amount > 0 && covered(v, n) == 0:
 		p.entry.State = ledger.Cancelled // never collected, or voided before the capture
 	case p.Money == inventory.MoneyReserved, c.State == shard.CheckoutUnwinding && !c.Taken:
 		p.entry.State = ledger.Pending
@@ -145,11 +150,11 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 		return
 	}
 	first := p.entry
-	first.Tax, p.entry.Tax = a.taxOfPayment(p.number)
+	first.Tax, p.entry.Tax = a.taxOfPayment(0, p.number)
 	if first.Reason == ledger.Sale {
 		first.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, p.number)).Voucher
 	}
-	if a.entries = append(a.entries, first); first.State == ledger.Cancelled {
+	if a.addShares(v, p, first); first.State == ledger.Cancelled {
 		return
 	}
 	entries := v.Office.Journal(v.No, p.number)
@@ -158,14 +163,20 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 	for e := range entries {
 		next := p.entry
 		next.Reason, next.Amount, next.At = reasons[e.Reason], e.Amount, localtime.FromLog(e.At)
+		if a.nights != nil {
+			next.EventID = a.nights[e.Night]
+		}
 		switch e.Kind {
 		case shard.JournalKept:
-			next.Type, next.State, next.Tax = ledger.Kept, ledger.Succeeded, a.taxOfNext(p.number)
+			next.Type, next.State, next.Tax = ledger.Kept, ledger.Succeeded, a.taxOfNext(e)
 			r.entries = append(r.entries, next)
 		case shard.JournalTender:
 			methodThen = tenders[e.Reason]
 		case shard.JournalRefund:
-			next.Tax = a.taxOfNext(p.number)
+			next.Tax = a.taxOfNext(e)
+			if a.nights != nil && e.Reason == shard.RefundOfKept {
+				r.cancelKept(next.EventID, e.Amount)
+			}
 			r.add(next, p.byShop || p.Money == inventory.MoneyElsewhere)
 		case shard.JournalPayout:
 			r.payOut(e, methodThen)
@@ -187,22 +198,10 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 }
 
 // SplitByEvent gives each event of a multi-event booking (a bundle) its share of the entries. Refunds, chargebacks and kept money
-// use up the events' shares of the payment in order. Whatever exceeds the payment goes to the last event.
-func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
-	a.split(bundle, func(part int) string { return parts[part].Event.ID })
-}
-
-// KeepShare is SplitByEvent, but leaves only the entries of one part of the bundle in the ledger.
-func (a *Account) KeepShare(bundle *shard.BundleInfo, part int, eventID string) {
-	ids := make([]string, len(bundle.Parts))
-	ids[part] = eventID
-	if a.split(bundle, func(part int) string { return ids[part] }); a.Ledger != nil {
-		a.Ledger = a.Ledger.OfEvent(eventID)
-	}
-}
-
-func (a *Account) split(bundle *shard.BundleInfo, eventID func(part int) string) {
-	if a.Ledger == nil {
+// use up the events' shares of the payment in order. Whatever exceeds the payment goes to the last event. The entries of a split
+// booking have their events already.
+func (a *Account) SplitByEvent(bundle *shard.BundleInfo, eventID func(part int) string) {
+	if a.Ledger == nil || bundle.IsSplit() {
 		return
 	}
 	reversals := make(map[int64]int) // by amount
@@ -234,6 +233,15 @@ func (a *Account) split(bundle *shard.BundleInfo, eventID func(part int) string)
 		}
 	}
 	a.Ledger = ledger.New(a.Ledger.Currency, split)
+}
+
+// KeepShare is SplitByEvent, but leaves only the entries of one part of the bundle in the ledger.
+func (a *Account) KeepShare(bundle *shard.BundleInfo, part int, eventID string) {
+	ids := make([]string, len(bundle.Parts))
+	ids[part] = eventID
+	if a.SplitByEvent(bundle, func(part int) string { return ids[part] }); a.Ledger != nil {
+		a.Ledger = a.Ledger.OfEvent(eventID)
+	}
 }
 
 // HideStaff removes the names of sellers and operators, which are not for buyers.

@@ -13,28 +13,32 @@ func Fees(v txn.View, booking uint32, tickets boxoffice.TicketList, terms *boxof
 	if err != nil || len(c.Fees) == 0 {
 		return perTicket, 0, err
 	}
-	ticketsTotal := int64(0)
 	for i, t := range tickets {
-		perTicket[i], ticketsTotal = t.Amount-c.withoutFees(&t), ticketsTotal+t.Amount
+		perTicket[i] = t.Amount - c.withoutFees(&t)
 	}
-	if b.Bundle != 0 { // a multi-event booking: its tickets never change, and FeesPaid would count the money of all events
-		return perTicket, max(b.Amount-ticketsTotal, 0), nil
+	if perBooking = FeesPaid(v, booking, tickets); b.Bundle != 0 && v.Seats().NightOf(v.No, booking).Index == 0 {
+		perBooking += v.Bundle(booking).Split.Fees
 	}
-	return perTicket, FeesPaid(v, booking, tickets), nil
+	return perTicket, perBooking, nil
 }
 
-// FeesPaid returns how much of a booking's refundable money belongs to none of its tickets, valid or for resale.
+// FeesPaid returns how much of a night's refundable money belongs to none of its tickets, valid or for resale.
 func FeesPaid(v txn.View, booking uint32, tickets boxoffice.TicketList) int64 {
-	left := v.Seats().Refundable(v.No, booking)
+	left := v.Seats().RefundableFor(v.No, booking) - forResale(v, v.No, booking)
 	for _, t := range tickets.Valid() {
 		left -= t.Amount
 	}
-	for _, r := range v.Office.Resales(v.No, booking) {
+	return max(left, 0)
+}
+
+// forResale returns what was paid for the unsold tickets that a record has listed for resale.
+func forResale(v txn.View, event, booking uint32) (sum int64) {
+	for _, r := range v.Office.Resales(event, booking) {
 		if r.Status == boxoffice.ResaleOpen {
-			left -= r.Amount
+			sum += r.Amount
 		}
 	}
-	return max(left, 0)
+	return sum
 }
 
 // BarePrice returns what some tickets of a booking cost without the fees per ticket. An imported ticket's fees are unknown, so

@@ -28,13 +28,14 @@ type refunds struct {
 // newRefunds starts the list with the refunds that older releases of Usher made without a journal entry. journaled and kept are
 // the journal's sums of refunds and of kept money.
 func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
-	r := refunds{done: p.Refunded, pending: v.Seats().Refunding(p.Booking)}
+	r := refunds{done: v.Seats().Refunded(p.Booking), pending: v.Seats().Refunding(p.Booking)}
 	imported, cancelled := p.Money == inventory.MoneyElsewhere, p.State == inventory.BookingCancelled
 	switch {
 	case imported && cancelled:
 		r.done = p.entry.Amount - kept
 	case imported:
 		r.done = journaled
+	case v.Bundle(p.number).Split.Sold > 0: // its total is exact
 	case p.Bundle != 0 && p.Money == inventory.MoneyReturned:
 		r.done = max(p.entry.Amount-covered(v, p.number), 0)
 	case p.Bundle != 0 && p.Refunded == p.Amount: // a multi-event booking, whose Refunded is capped at its first event's amount
@@ -110,6 +111,16 @@ func (r *refunds) limitKept(kept, left int64) {
 				r.entries[i].State = ledger.Cancelled
 			}
 			kept = max(kept-e.Amount, 0)
+		}
+	}
+}
+
+// cancelKept cancels the last entries of the money that was kept for one event, because it has been refunded.
+func (r *refunds) cancelKept(eventID string, amount int64) {
+	for i := len(r.entries) - 1; i >= 0 && amount > 0; i-- {
+		if e := r.entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.EventID == eventID {
+			rest := r.split(i, max(e.Amount-amount, 0))
+			r.entries[rest].State, amount = ledger.Cancelled, amount-e.Amount
 		}
 	}
 }

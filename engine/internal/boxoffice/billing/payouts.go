@@ -62,7 +62,7 @@ func RefunderOf(v txn.View, n uint32) Refunder {
 func Owes(v txn.View, n uint32) bool {
 	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
-	if refunds := shard.JournalSum(entries, shard.JournalRefund); undisputed && refunds > 0 && (refunds == b.Refunded || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
+	if refunds := shard.JournalSum(entries, shard.JournalRefund); undisputed && refunds > 0 && (refunds == v.Seats().Refunded(b) || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
 		return refunds > shard.JournalSum(entries, shard.JournalPayout) // the journal has every refund, and no chargeback replaces one
 	}
 	return ledgerOf(v, new(paymentOf(v, n, ledger.Sale))).Owed > 0

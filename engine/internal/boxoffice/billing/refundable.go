@@ -42,11 +42,28 @@ func RemainingOfParts(v txn.View, bundle *shard.BundleInfo, wanted []bool) Remai
 		return r
 	}
 	a := AccountOf(v, booking)
-	a.split(bundle, func(part int) string { return strconv.FormatBool(wanted[part]) }) // the wanted parts get the event id "true"
+	a.SplitByEvent(bundle, func(part int) string { return strconv.FormatBool(wanted[part]) }) // the wanted parts get the event id "true"
 	l := a.Ledger.OfEvent("true")
 	left := max(l.Net-l.Kept, 0)
 	r.ByHand = min(r.ByHand, left)
 	r.ByProvider = min(r.ByProvider, left-r.ByHand)
+	return r
+}
+
+// RemainingOfNight is RemainingOf for the cancellation of one night. The last one takes the whole booking with it.
+func RemainingOfNight(v txn.View, booking uint32) Remaining {
+	first, n := v.First(booking)
+	if b := v.Bundle(booking); b.NightsLeft() == 1 {
+		return RemainingOf(first, n)
+	}
+	var r Remaining
+	payments, parts := v.Seats().SourcesOfRefund(v.Seats().NightOf(v.No, booking), v.Seats().RefundableFor(v.No, booking))
+	for i, payment := range payments {
+		var one Remaining
+		one.add(first, payment, ledger.Sale)
+		part := max(parts[i]-v.Seats().Disputed(first.No, payment), 0)
+		r = Remaining{cmp.Or(r.Currency, one.Currency), r.ByProvider + min(one.ByProvider, part), r.ByHand + min(one.ByHand, part)}
+	}
 	return r
 }
 

@@ -5,6 +5,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard"
 )
 
 // This file gives the entries of a ledger their tax. Building a ledger splits entries by their states, so until it is complete, an
@@ -20,61 +21,95 @@ func (s taxSources) token(p pool) *tax.Breakdown {
 	return token
 }
 
-// TaxedAccountOf is AccountOf with the tax of each entry. For a booking over several events, call AddTaxOfPart for each event, after
-// SplitByEvent.
+// TaxedAccountOf is AccountOf with the tax of each entry. In a split booking, only the nights that v has loaded get theirs. For
+// other bookings over several events, call AddTaxOfPart for each event, after SplitByEvent.
 func TaxedAccountOf(v txn.View, booking uint32) (*Account, error) {
-	if v.Inventory().Booking(booking).Bundle != 0 {
+	nights := []shard.Part{{Event: v.No, Booking: booking}}
+	if b := v.Bundle(booking); b.IsSplit() {
+		nights = b.Parts
+	} else if b.Number != 0 {
 		return AccountOf(v, booking), nil
 	}
-	t, err := trailOf(v, booking)
-	if t.payments == nil || err != nil {
-		return AccountOf(v, booking), err
+	a := new(Account)
+	for i, p := range nights {
+		if p.Event != v.No && !v.Loaded(p.Event) {
+			continue
+		}
+		if t, err := trailOf(v.At(p.Event), p.Booking); err != nil {
+			return AccountOf(v, booking), err
+		} else if t.payments != nil {
+			if a.trails == nil {
+				a.trails, a.sources = make([]trail, len(nights)), make(taxSources)
+			}
+			a.trails[i] = t
+		}
 	}
-	a := &Account{trail: t, sources: make(taxSources)}
-	if a.build(v, booking); a.Ledger != nil {
-		a.shareKept()
-		a.sources.resolve(a.Ledger)
+	trails := a.trails
+	if a.build(v, booking); a.Ledger == nil {
+		return a, nil
+	}
+	for i := range trails {
+		if t, id := &trails[i], v.Seats().Facts(nights[i].Event).ID; t.payments != nil {
+			a.shareKept(t, id)
+			a.sources.resolve(a.Ledger, id)
+		}
 	}
 	return a, nil
 }
 
-// shareKept makes the entries of kept money share the tax that its refunds have left. A ledger cancels the last such entries,
+// noTrail is that of a night without tax. It is only read.
+var noTrail trail
+
+func (a *Account) trailOf(night uint8) *trail {
+	if a.trails == nil {
+		return &noTrail
+	}
+	return &a.trails[night]
+}
+
+// shareKept makes an event's entries of kept money share the tax that its refunds have left. A ledger cancels the last such entries,
 // whichever money was refunded.
-func (a *Account) shareKept() {
-	if !a.trail.waived {
+func (a *Account) shareKept(t *trail, eventID string) {
+	if !t.waived {
 		return
 	}
-	token := a.sources.token(a.trail.kept)
+	token := a.sources.token(t.kept)
 	for i := range a.Ledger.Entries {
-		if e := &a.Ledger.Entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.Tax != nil {
+		if e := &a.Ledger.Entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.Tax != nil && e.EventID == eventID {
 			e.Tax = token
 		}
 	}
 }
 
-// taxOfPayment returns the tokens of a payment, and of its entries that the journal lacks. Both are nil if it has no tax.
-func (a *Account) taxOfPayment(n uint32) (payment, others *tax.Breakdown) {
-	if p, taxed := a.trail.payments[n]; taxed {
+// taxOfPayment returns the tokens of a night's share of a payment, and of its entries that the journal lacks. Both are nil if it has no tax.
+func (a *Account) taxOfPayment(night uint8, n uint32) (payment, others *tax.Breakdown) {
+	if p, taxed := a.trailOf(night).payments[n]; taxed {
 		return a.sources.token(p), a.sources.token(nil)
 	}
 	return nil, nil
 }
 
-// taxOfNext returns the token of a payment's next refund or kept amount in the journal; nil if it has no tax.
-func (a *Account) taxOfNext(n uint32) *tax.Breakdown {
-	left := a.trail.journaled[n]
+// taxOfNext returns the token of a refund, a kept amount or a transfer; nil if it has no tax. Call it in the order of the journal.
+func (a *Account) taxOfNext(e *shard.JournalEntry) *tax.Breakdown {
+	t, k := a.trailOf(e.Night), journalKey{e.Payment, e.Kind}
+	left := t.journaled[k]
 	if len(left) == 0 {
 		return nil
 	}
-	a.trail.journaled[n] = left[1:]
+	t.journaled[k] = left[1:]
 	return a.sources.token(left[0])
 }
 
 // addAdjustments lists the exchanges that have changed only the tax. e is the entry of the sale.
 func (a *Account) addAdjustments(e ledger.Entry) {
-	for _, adj := range a.trail.adjustments {
-		e.Type, e.Reason, e.Amount, e.At, e.Tax = ledger.TaxAdjustment, ledger.Move, 0, localtime.FromLog(adj.at), a.sources.token(adj.change)
-		a.entries = append(a.entries, e)
+	for night := range a.trails {
+		if a.nights != nil {
+			e.EventID = a.nights[night]
+		}
+		for _, adj := range a.trails[night].adjustments {
+			e.Type, e.Reason, e.Amount, e.At, e.Tax = ledger.TaxAdjustment, ledger.Move, 0, localtime.FromLog(adj.at), a.sources.token(adj.change)
+			a.entries = append(a.entries, e)
+		}
 	}
 }
 
@@ -93,7 +128,7 @@ func TaxOfPart(v txn.View, booking uint32) (PartTax, error) {
 
 // AddTaxOfPart gives one event's entries their tax, after SplitByEvent or KeepShare.
 func (a *Account) AddTaxOfPart(part PartTax) {
-	if a.Ledger == nil || !part.taxed {
+	if a.Ledger == nil || !part.taxed || a.sources != nil {
 		return
 	}
 	sources, t := make(taxSources), trail{open: part.sale.times(1)}
@@ -111,14 +146,14 @@ func (a *Account) AddTaxOfPart(part PartTax) {
 			e.Tax = sources.token(nil)
 		}
 	}
-	sources.resolve(a.Ledger)
+	sources.resolve(a.Ledger, part.eventID)
 }
 
-// resolve replaces the tokens in a ledger by taxes, and updates its total.
-func (s taxSources) resolve(l *ledger.Ledger) {
+// resolve replaces the tokens of one event in a ledger by taxes, and updates its total.
+func (s taxSources) resolve(l *ledger.Ledger, eventID string) {
 	var entries []*ledger.Entry
 	for i := range l.Entries {
-		if e := &l.Entries[i]; s[e.Tax] != nil {
+		if e := &l.Entries[i]; s[e.Tax] != nil && e.EventID == eventID {
 			entries = append(entries, e)
 		}
 	}
@@ -179,8 +214,11 @@ func (a *Account) Tax() *tax.Breakdown {
 	}
 	var paid []*tax.Breakdown
 	for _, e := range a.Ledger.Entries {
-		if e.Tax != nil && (e.Type == ledger.Payment || e.Type == ledger.TaxAdjustment) {
+		if e.Tax != nil && (e.Type == ledger.Payment || e.Type == ledger.TaxAdjustment || e.Type == ledger.TransferIn) {
 			paid = append(paid, e.Tax)
+		} else if e.Tax != nil && e.Type == ledger.TransferOut {
+			paid = append(paid, new(tax.Breakdown))
+			paid[len(paid)-1].Add(e.Tax, -1)
 		}
 	}
 	return tax.Sum(a.Amount, paid...)

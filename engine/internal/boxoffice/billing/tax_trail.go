@@ -2,6 +2,7 @@ package billing
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
@@ -17,12 +18,18 @@ type trail struct {
 	charges Charges
 	open    pool // neither refunded nor kept
 	ending  pool // the part of open that the current change refunds or keeps
+	last    pool // the part of open that is refunded only with the whole booking: see shard.Split.Fees
 	kept    pool
 	waived  bool // some kept money has been refunded
 
-	payments    map[uint32]pool   // of those that have tax
-	journaled   map[uint32][]pool // by payment: one for each refund and each kept amount
+	payments    map[uint32]pool       // of those that have tax
+	journaled   map[journalKey][]pool // one for each refund, kept amount and transfer
 	adjustments []adjustment
+}
+
+type journalKey struct {
+	payment uint32
+	kind    shard.JournalKind
 }
 
 // adjustment is an exchange that has changed only the tax.
@@ -37,6 +44,11 @@ func trailOfSale(v txn.View, booking uint32) (t trail, err error) {
 	if t.charges, err = ChargesOf(v, booking, terms); err != nil || !t.charges.Taxed() {
 		return t, err
 	}
+	at, split := v.Seats().NightOf(v.No, booking), v.Bundle(booking).Split
+	if split.Sold > 0 && at.Index >= split.Sold { // an exchange has added the night
+		t.pay(at.Booking, nil)
+		return t, nil
+	}
 	sale, err := Compute(v.Event, seatsOfSale(v, booking, terms), terms)
 	if err != nil {
 		return t, err
@@ -45,7 +57,10 @@ func trailOfSale(v txn.View, booking uint32) (t trail, err error) {
 	for i, amount := range sale.Paid {
 		tickets[i].Type, tickets[i].Amount = sale.Places[i].TicketType, amount
 	}
-	t.pay(booking, t.charges.poolOf(tickets, true))
+	if t.pay(at.Booking, t.charges.poolOf(tickets, true)); split.Fees > 0 && at.Index == 0 {
+		t.last = t.open.times(1)
+		t.last.add(t.charges.poolOf(tickets, false), -1)
+	}
 	return t, nil
 }
 
@@ -56,7 +71,9 @@ func seatsOfSale(v txn.View, booking uint32, terms *boxoffice.PriceTerms) []uint
 	}
 	var sold boxoffice.TicketList
 	for _, t := range v.Office.Tickets(v.No, booking).List {
-		sold = append(sold, boxoffice.SoldTicket(t.Key))
+		if !t.Arrived() {
+			sold = append(sold, boxoffice.SoldTicket(t.Key))
+		}
 	}
 	if sold == nil {
 		return v.Inventory().BookingSeats(booking)
@@ -64,29 +81,41 @@ func seatsOfSale(v txn.View, booking uint32, terms *boxoffice.PriceTerms) []uint
 	return sold.Seats()
 }
 
-// trailOf returns the trail of a booking until now. The journal of a multi-event booking is about all its events, and is left out.
+// trailOf returns the trail of one night of a booking until now. The journal of a bundle that is not split is about all its events,
+// and is left out.
 func trailOf(v txn.View, booking uint32) (trail, error) {
 	t, err := trailOfSale(v, booking)
-	if err != nil || v.Inventory().Booking(booking).Bundle != 0 {
+	bundle := v.Bundle(booking)
+	if err != nil || bundle.Number != 0 && !bundle.IsSplit() {
 		return t, err
 	}
-	for _, r := range v.Office.JournalOfAll(v.No, Payments(v, booking)) {
-		switch _, taxed := t.payments[r.Payment]; {
+	at := v.Seats().NightOf(v.No, booking)
+	spent := v.Seats().ExtraPayments(at.Event, at.Booking)
+	for _, r := range v.Office.JournalOfAll(at.Event, Payments(v.First(booking))) {
+		if r.Night != at.Index {
+			continue
+		}
+		change, err := readNote(r.Tax)
+		if err != nil {
+			return t, fmt.Errorf("%w: the tax of booking %s: %w", disk.ErrDamaged, v.BookingID(booking), err)
+		}
+		_, taxed := t.payments[r.Payment]
+		taxed = taxed || bundle.IsSplit() && t.charges.Taxed() && slices.Contains(spent, r.Payment) // it may have paid for another night
+		switch k := (journalKey{r.Payment, r.Kind}); {
 		case r.Resold != 0:
 			t.ending = t.charges.poolOf(v.Office.Tickets(v.No, booking).List[r.Resold-1:r.Resold], false)
-		case r.Kind == shard.JournalTax:
-			change, err := readNote(r.Tax)
-			if err != nil {
-				return t, fmt.Errorf("%w: the tax of booking %s: %w", disk.ErrDamaged, v.BookingID(booking), err)
-			}
+		case r.Kind == shard.JournalTax, r.Kind == shard.JournalShare && r.Tax != "":
 			t.change(r, change)
 		case !taxed:
 		case r.Kind == shard.JournalKept:
-			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.keep(r.Amount))
+			t.journaled[k] = append(t.journaled[k], t.keep(r.Amount))
 		case r.Kind == shard.JournalRefund && r.Reason == shard.RefundOfKept:
-			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.waive(r.Amount))
-		case r.Kind == shard.JournalRefund:
-			t.journaled[r.Payment] = append(t.journaled[r.Payment], t.end(r.Amount, (*pool).take))
+			t.journaled[k] = append(t.journaled[k], t.waive(r.Amount))
+		case r.Kind == shard.JournalRefund, r.Kind == shard.JournalTransferOut:
+			t.journaled[k] = append(t.journaled[k], t.end(r.Amount, (*pool).take))
+		case r.Kind == shard.JournalTransferIn:
+			t.open.add(change, 1)
+			t.journaled[k] = append(t.journaled[k], change)
 		}
 	}
 	return t, nil
@@ -107,7 +136,7 @@ func (t *trail) change(r *boxoffice.JournalRecord, change pool) {
 
 func (t *trail) pay(payment uint32, p pool) {
 	if t.payments == nil {
-		t.payments, t.journaled = make(map[uint32]pool), make(map[uint32][]pool)
+		t.payments, t.journaled = make(map[uint32]pool), make(map[journalKey][]pool)
 	}
 	t.payments[payment] = p
 	t.open.add(p, 1)
@@ -128,6 +157,10 @@ func (t *trail) waive(amount int64) (taken pool) {
 
 // end removes up to amount from the open money, beginning with that of the current change.
 func (t *trail) end(amount int64, take func(*pool, int64) pool) (taken pool) {
+	if t.last != nil && len(t.ending) == 0 && t.open.gross() > t.last.gross() {
+		t.ending = t.open.times(1)
+		t.ending.add(t.last, -1)
+	}
 	if amount < t.open.gross() {
 		taken = take(&t.ending, amount)
 		t.open.add(taken, -1)
@@ -194,6 +227,9 @@ func TaxOfChange(v txn.View, booking uint32, note string, keep, refund int64) (*
 
 // undisputedMoney returns the payments of a booking, and how much of each can be kept or refunded. A single one has all that is wanted.
 func undisputedMoney(v txn.View, booking uint32, wanted int64) (payments []uint32, left []int64) {
+	if v.Inventory().Booking(booking).Bundle != 0 { // a night's refunds have its tax, whichever payment makes them
+		return []uint32{v.Seats().NightOf(v.No, booking).Booking}, []int64{wanted}
+	}
 	payments = append([]uint32{booking}, v.Seats().ExtraPayments(v.No, booking)...)
 	if len(payments) == 1 {
 		return payments, []int64{wanted}

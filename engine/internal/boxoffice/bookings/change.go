@@ -3,17 +3,22 @@
 //
 // A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them.
 // All take the same steps, in [PlanChange]: select the tickets (change_pick.go), compute the refund or the extra payment
-// (refund.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets.
+// (refund.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets. A booking of
+// several nights takes these steps for each of them (change_nights.go).
 package bookings
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -27,6 +32,12 @@ type Change struct {
 	IfRevision string
 
 	Selection Selection // the tickets, for all actions but an exchange
+	EventIDs  []string  // the nights that are meant; none: those of the tickets
+
+	// Resolve, which may be nil, sets Selection.Places or Best from an event's chart.
+	Resolve func(*catalog.Event) error
+	// Night is set by PlanChange: the event that it has looked at last, and so the one that its error is about.
+	Night *catalog.Event
 
 	// These two are for a cancellation, as in engine.CancelRequest.
 	Keep    *payment.Money
@@ -37,6 +48,7 @@ type Change struct {
 	Areas   []AreaMove
 	Types   map[string]string
 	Payment boxoffice.Payment // its Method, Options, Grace and Seller
+	To      *catalog.Event    // the night of the new seats; nil: that of the old ones
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string
 	// Channel is the name of a channel whose seats the tickets may take. With OwnChannels they may also take those of the channels that
@@ -59,8 +71,21 @@ type AreaMove struct {
 // PlannedChange is a change that is ready for the log, unless it has a payment without a method.
 type PlannedChange struct {
 	boxoffice.ChangeTickets
-	// Command is the ChangeTickets, or what stands for it in a cluster with older nodes.
+	// Nights is set if the change takes that command. ChangeTickets then has only the booking, the action and the payment.
+	Nights *boxoffice.ChangeNights
+
+	// Command is one of the two, or what stands for them.
 	Command command.Command
+}
+
+// Refuse returns the log's rejection of the change, whose Err may be nil.
+func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
+	if res.Event = v.No; c.Nights != nil {
+		res.Err = v.Office.RefuseNights(v.Now, c.Nights, &res)
+	} else {
+		res.Err = v.Office.RefuseChange(v.Now, &c.ChangeTickets, &res)
+	}
+	return res
 }
 
 // planner has what the steps of PlanChange share.
@@ -68,42 +93,73 @@ type planner struct {
 	txn.View
 	*Change
 	tickets    boxoffice.Tickets
-	positional bool // the result must be a positional command
+	positional bool     // the result must be a positional command
+	to         txn.View // of the night that has the new seats
 }
 
-// PlanChange works out a change. The errors are those that the log would give, *engine.InvalidError, and *pricing.Missing.
+// ErrWholeBooking means that a cancellation names all events of a booking whose nights do not change alone.
+var ErrWholeBooking = errors.New("usher: the whole booking is meant")
+
+// PlanChange works out a change. Except for a reissue, v must be from txn.WithNights. The errors are those that the log would give,
+// *engine.InvalidError, *pricing.Missing, and ErrWholeBooking.
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
-	p := &planner{View: v, Change: r}
-	if err := RefuseBooking(v, r); err != nil {
+	r.Night = v.Event
+	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
+		if b := v.Bundle(r.Booking); v.InOneSeries(&b) || b.Number == 0 && r.To != nil && r.To.No != v.No {
+			return planNights(v, r, key)
+		} else if err := r.checkOnlyNight(v, &b); err != nil {
+			return nil, err
+		}
+	}
+	if err := cmp.Or(r.resolve(v), RefuseBooking(v, r)); err != nil {
 		return nil, err
 	}
-	var err error
-	if p.tickets, err = billing.TicketsToChange(v, r.Booking); err != nil {
+	p, cmd, err := newPlanner(v, r)
+	if err != nil {
 		return nil, err
 	}
 	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
-
-	out := &PlannedChange{ChangeTickets: boxoffice.ChangeTickets{
-		Event: v.No, Booking: r.Booking, Action: r.Action, Settings: v.Version, Hold: v.Inventory().Booking(r.Booking).Hold,
-		From: boxoffice.Tickets{Revision: p.tickets.Revision}, Override: r.overrides(), Key: key,
-	}}
-	cmd := &out.ChangeTickets
-	if p.tickets.Revision == 0 {
-		cmd.From = p.tickets
-	}
-	if err := p.pick(cmd); err != nil {
+	out := &PlannedChange{ChangeTickets: cmd}
+	out.Key, out.Command = key, &out.ChangeTickets
+	if err := p.plan(&out.ChangeTickets); err != nil {
 		return nil, err
 	}
-	if err := p.price(cmd); err != nil {
-		return nil, err
-	}
-	if err := p.checkRules(cmd.After(v.Office, v.Now, p.tickets.List)); err != nil {
-		return nil, err
-	}
-	if out.Command = cmd; p.positional && cmd.Tax == "" {
-		out.Command = p.asPositional(cmd)
+	if p.positional && out.Tax == "" {
+		out.Command = p.asPositional(&out.ChangeTickets)
 	}
 	return out, nil
+}
+
+// newPlanner returns the planner for the record r.Booking, and a command that changes nothing yet. The record 0 has no tickets.
+func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets, err error) {
+	p = &planner{View: v, Change: r, to: v}
+	cmd = boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Settings: v.Version, Override: r.overrides()}
+	if r.Booking == 0 {
+		return p, cmd, nil
+	}
+	if p.tickets, err = billing.TicketsToChange(v, r.Booking); p.tickets.Revision == 0 {
+		cmd.From = p.tickets
+	}
+	cmd.Hold, cmd.From.Revision = v.Inventory().Booking(r.Booking).Hold, p.tickets.Revision
+	return p, cmd, err
+}
+
+// plan completes the command for a change within one night.
+func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
+	if err := p.pick(cmd); err != nil {
+		return err
+	}
+	if err := p.price(cmd); err != nil {
+		return err
+	}
+	return p.checkRules(cmd.After(p.Office, p.Now, p.tickets.List))
+}
+
+func (r *Change) resolve(v txn.View) error {
+	if r.Resolve == nil {
+		return nil
+	}
+	return r.Resolve(v.Event)
 }
 
 func (r *Change) overrides() bool { return r.Override && !r.Buyer }
@@ -113,15 +169,22 @@ func RefuseBooking(v txn.View, r *Change) error {
 	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue { // each event has its own tickets
 		return inventory.ErrUnknownBooking
 	}
+	switch b := v.Bundle(r.Booking); {
+	case b.Number == 0 || r.Action == boxoffice.ActionReissue || r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
+		return refuseNight(v, r)
+	case r.Action == boxoffice.ActionCancel:
+		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole, unless they are in one series")
+	case r.Action == boxoffice.ActionExchange:
+		return input.Invalid("seats", "cannot be moved, because it is a multi-event booking whose events are not in one series. Cancel it and book again")
+	}
+	return input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold unless the events are in one series. Cancel it instead")
+}
+
+// refuseNight is RefuseBooking for a record that may change alone.
+func refuseNight(v txn.View, r *Change) error {
 	switch b := v.Inventory().Booking(r.Booking); {
 	case (r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue) && v.Office.IsCancelled(v.No):
 		return boxoffice.ErrEventCancelled
-	case b.Bundle != 0 && r.Action == boxoffice.ActionCancel:
-		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
-	case b.Bundle != 0 && r.Action == boxoffice.ActionExchange:
-		return input.Invalid("seats", "cannot be moved, because it is a multi-event booking. Cancel it and book again")
-	case b.Bundle != 0 && r.Action != boxoffice.ActionReissue:
-		return input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold. Cancel it instead")
 	case b.State != inventory.BookingBooked && r.Action == boxoffice.ActionExchange:
 		return boxoffice.ErrBookingCancelled
 	case b.State != inventory.BookingBooked && r.Action != boxoffice.ActionTakeBack:

@@ -8,7 +8,7 @@ import (
 
 // checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error.
 func (p *planner) checkChannel() error {
-	if p.Channel != "" && (p.Buyer || p.Inventory().KeyOf(p.Channel) == [16]byte{}) {
+	if p.Channel != "" && (p.Buyer || p.to.Inventory().KeyOf(p.Channel) == [16]byte{}) {
 		return input.Invalid("channel", "the event has no channel %q", p.Channel)
 	}
 	return nil
@@ -27,9 +27,8 @@ func (p *planner) channelsFor(vacated []uint32) []string {
 
 // openChannel sets the channel whose seats an exchange needs, if the request may use it. It returns the seats and places that
 // come from that channel.
-func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, after boxoffice.TicketList) []uint32 {
-	ev := p.Inventory()
-	free, take := boxoffice.TicketDifference(p.tickets.List, after)
+func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32) []uint32 {
+	ev := p.to.Inventory()
 	cmd.Channel = ev.ChannelWithKey(ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free)))
 	taken := ev.FromChannel(cmd.Channel, take)
 	cmd.FromChannel = inventory.People(taken)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -40,10 +41,11 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 		return nil, input.Invalid("seats", "must name 1 to %d seats and places, unless ticket_types does", seating.MaxSeatsPerHold)
 	}
 	x := make(exchanged)
-	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest, c.changeTypes} {
-		if err := step(x); err != nil {
-			return nil, err
-		}
+	if err := c.move(x); err != nil {
+		return nil, err
+	}
+	if err := c.changeTypes(x); err != nil {
+		return nil, err
 	}
 	for _, i := range slices.Sorted(maps.Keys(x)) {
 		changes = append(changes, *x[i])
@@ -56,18 +58,32 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	case same, c.positional && len(take) == 0: // the commands of older nodes cannot swap seats within a booking
 		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
 	}
-	seats := after.Seats()
+	return changes, c.checkDistinct(after)
+}
+
+func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
+	seats := tickets.Seats()
 	for i := 1; i < len(seats); i++ {
 		if seats[i] == seats[i-1] {
-			return nil, input.Invalid("seats", "would give the booking seat %s twice", c.PlaceID(seats[i]))
+			return input.Invalid("seats", "would give the booking seat %s twice", p.PlaceID(seats[i]))
 		}
 	}
-	return changes, nil
+	return nil
+}
+
+// move sets the new places that the request names, or asks Usher to find.
+func (c *candidates) move(x exchanged) error {
+	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest} {
+		if err := step(x); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *candidates) moveSeats(x exchanged) error {
 	for _, from := range ticketIDsFirst(c.Change.Seats) {
-		to, err := c.place(c.Change.Seats[from])
+		to, err := placeIn(c.to, c.Change.Seats[from])
 		if err != nil {
 			return err
 		}
@@ -89,7 +105,7 @@ func (c *candidates) one(id string) (*candidate, error) {
 		}
 		return t, err
 	}
-	place, err := c.place(id)
+	place, err := placeIn(c.View, id)
 	if err != nil {
 		return nil, err
 	}
@@ -102,8 +118,8 @@ func (c *candidates) one(id string) (*candidate, error) {
 
 func (c *candidates) moveAreas(x exchanged) error {
 	for i, a := range c.Areas {
-		from, errFrom := c.area(a.AreaID)
-		to, errTo := c.area(a.ToAreaID)
+		from, errFrom := areaIn(c.View, a.AreaID)
+		to, errTo := areaIn(c.to, a.ToAreaID)
 		if err := cmp.Or(errFrom, errTo); err != nil {
 			return err
 		}
@@ -153,7 +169,7 @@ func (c *candidates) moveToBest(x exchanged) error {
 		}
 		moving, from = append(moving, x.of(t)), append(from, t.Seat)
 	}
-	ev := c.Inventory()
+	ev := c.to.Inventory()
 	reach, _ := ev.ReachOf(math.MaxInt64, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), false) // presales do not bind staff
 	seats, err := ev.BestForChange(c.Best, reach, nil, named)
 	for i, seat := range seats {
@@ -163,9 +179,9 @@ func (c *candidates) moveToBest(x exchanged) error {
 }
 
 func (c *candidates) changeTypes(x exchanged) error {
-	offered := c.Prices.Settings
+	offered := c.to.Prices.Settings
 	if c.Buyer {
-		offered = c.Prices.ForBuyers
+		offered = c.to.Prices.ForBuyers
 	}
 	for _, id := range ticketIDsFirst(c.Types) {
 		field, name := "ticket_types."+id, strings.TrimSpace(c.Types[id])
@@ -186,7 +202,7 @@ func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	if isTicketID(id) {
 		return c.byID(id)
 	}
-	place, err := c.place(id)
+	place, err := placeIn(c.View, id)
 	if err != nil {
 		return nil, err
 	}
@@ -200,12 +216,12 @@ func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	}
 }
 
-// place returns the code of a seat, or of one place in an area.
-func (p *planner) place(id string) (uint32, error) {
-	if seat, ok := p.Chart.Find(id); ok {
+// placeIn returns the code of a seat, or of one place in an area.
+func placeIn(v txn.View, id string) (uint32, error) {
+	if seat, ok := v.Chart.Find(id); ok {
 		return seat, nil
 	}
-	if area, ok := p.Chart.FindArea(id); ok {
+	if area, ok := v.Chart.FindArea(id); ok {
 		return inventory.AreaCode(uint32(area), 1), nil
 	}
 	return 0, &invalid.UnknownSeatError{SeatIDs: []string{id}}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -96,7 +97,7 @@ func (c *candidates) pickNamed() error {
 	}
 	for _, typed := range c.Selection.Types {
 		typed.Type, typed.Count = strings.TrimSpace(typed.Type), cmp.Or(typed.Count, 1)
-		area, err := c.area(typed.AreaID)
+		area, err := areaIn(c.View, typed.AreaID)
 		if err != nil {
 			return err
 		}
@@ -134,7 +135,7 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 
 // byID returns the ticket with an id.
 func (c *candidates) byID(id string) (*candidate, error) {
-	raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id))) // people type ids in capitals
+	raw, ok := publicid.ParseTicket(asIssued(id))
 	if !ok || raw.Group != c.Group || raw.Event != c.No || raw.Booking != c.Booking || !raw.MadeWith(&c.Ciphers) {
 		return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 	}
@@ -147,9 +148,9 @@ func (c *candidates) byID(id string) (*candidate, error) {
 	return nil, fmt.Errorf("%w: %s", boxoffice.ErrTicketEnded, id)
 }
 
-// area returns the code of one place in an area.
-func (p *planner) area(id string) (uint32, error) {
-	no, ok := p.Chart.FindArea(id)
+// areaIn returns the code of one place in an area.
+func areaIn(v txn.View, id string) (uint32, error) {
+	no, ok := v.Chart.FindArea(id)
 	if !ok {
 		return 0, fmt.Errorf("%w: %s", inventory.ErrUnknownArea, id)
 	}
@@ -170,6 +171,9 @@ func ticketIDsFirst(m map[string]string) []string {
 }
 
 func isTicketID(id string) bool {
-	_, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
+	_, ok := publicid.ParseTicket(asIssued(id))
 	return ok
 }
+
+// asIssued undoes what people do to a ticket's id when they type it.
+func asIssued(id string) string { return strings.ToLower(strings.TrimSpace(id)) }

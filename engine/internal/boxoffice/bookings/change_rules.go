@@ -73,7 +73,21 @@ func (r *Change) isStaffOnly() bool {
 func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " + x.Row(seat) }
 
 // Warnings lists the rules that a booking breaks after a change by staff, whom those rules did not stop.
-func Warnings(v txn.View, r *Change) (all []chart.Problem, err error) {
+// v must be from txn.WithNights.
+func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
+	for _, n := range NightsOf(v, r.Booking) {
+		one := *r
+		one.Booking = n.Booking
+		more, err := warningsOf(n.View, &one)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(more, func(p chart.Problem) bool { return slices.Contains(all, p) })...)
+	}
+	return all, nil
+}
+
+func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
 	if !r.overrides() && !r.isStaffOnly() || ev.Booking(r.Booking).State != inventory.BookingBooked {
 		return nil, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
@@ -200,7 +201,8 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 			addPlace(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
 		}
 	}
-	if c := v.Office.Cancellation(v.No); c.At != 0 && (b.State == inventory.BookingBooked || c.At <= b.CancelledAt) {
+	end := v.Seats().NightOf(v.No, booking).End
+	if c := v.Office.Cancellation(v.No); c.At != 0 && (end == 0 || end == shard.NightCalledOff) && (b.State == inventory.BookingBooked || c.At <= b.CancelledAt) {
 		t.logged(history.EventCancelled, c.At).Reason = c.Reason
 	}
 	return nil

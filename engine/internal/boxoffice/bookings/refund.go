@@ -69,7 +69,8 @@ func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
 	if err := pricer.CheckTypes(before, after); err != nil {
 		return err
 	}
-	taken := p.openChannel(cmd, after)
+	free, take := boxoffice.TicketDifference(before, after)
+	taken := p.openChannel(cmd, free, take)
 	pricer.SetChannels(p.Inventory(), b.Hold, before, after, cmd.Channel, taken)
 	after, more := pricer.Reprice(before, after, billing.FeesPaid(p.View, p.Booking, before))
 	if paid := billing.Money(b.Amount, b.Currency); more != 0 && paid != nil && paid.Currency != p.Prices.Currency {

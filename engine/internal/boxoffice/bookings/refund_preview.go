@@ -3,6 +3,7 @@ package bookings
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -18,6 +19,9 @@ import (
 // Preview returns what a planned cancellation or exchange would refund, keep or charge.
 func Preview(v txn.View, plan *PlannedChange) (p ledger.Preview, err error) {
 	p = ledger.Preview{Currency: currencyOf(v, plan.Booking), Due: plan.Payment.Amount, Refund: plan.Refund, Kept: plan.Keep}
+	if plan.Nights != nil {
+		return previewNights(v, plan, p)
+	}
 	if plan.Action == boxoffice.ActionCancel {
 		if err := addFees(v, plan, &p); err != nil {
 			return p, err
@@ -26,6 +30,53 @@ func Preview(v txn.View, plan *PlannedChange) (p ledger.Preview, err error) {
 	offsetChargebacks(v, plan.Booking, &p)
 	p.Tax, err = billing.TaxOfChange(v, plan.Booking, plan.Tax, plan.Keep, p.Refund)
 	return p, err
+}
+
+// previewNights adds up the nights of a change. With a refund for some and a payment for others, Tax is that of the payment.
+func previewNights(v txn.View, plan *PlannedChange, p ledger.Preview) (ledger.Preview, error) {
+	cmd := plan.Nights
+	var bare int64
+	var taxes []*tax.Breakdown
+	changes := slices.Clone(cmd.Nights)
+	if cmd.To != nil {
+		changes = append(changes, cmd.To.Night)
+		changes[0].Tax = billing.NoteAfterTransfer(changes[0].Tax, cmd.To.Transfer)
+	}
+	for _, c := range changes {
+		night := v.At(c.Event)
+		if p.Refund, p.Kept = p.Refund+c.Refund, p.Kept+c.Keep; c.Payment.Amount > 0 && c.Tax != "" || p.Due == 0 && c.Refund > 0 {
+			part, err := billing.TaxOfChange(night, c.Booking, c.Tax, c.Keep, c.Refund)
+			if taxes = append(taxes, part); err != nil {
+				return p, err
+			}
+		}
+		if plan.Action == boxoffice.ActionCancel {
+			part, err := bareCancelled(night, &c)
+			if bare += part; err != nil {
+				return p, err
+			}
+		}
+	}
+	if plan.Action == boxoffice.ActionCancel {
+		p.Kept += cmd.Keep
+		p.Refund = released(v, cmd) - p.Kept
+		p.Fees = max(p.Refund+p.Kept-bare, 0)
+	}
+	offsetChargebacks(v, cmd.Booking, &p)
+	p.Currency, p.Tax = cmp.Or(p.Currency, strings.TrimRight(string(cmd.Payment.Currency[:]), "\x00")), tax.Sum(cmp.Or(p.Due, p.Refund), taxes...)
+	return p, nil
+}
+
+// bareCancelled returns billing.BarePrice of the tickets that a cancellation ends in one night.
+func bareCancelled(v txn.View, c *boxoffice.ChangeTickets) (int64, error) {
+	if len(c.Changes) == 0 {
+		return bareUnrefunded(v, c.Booking)
+	}
+	all, err := billing.Tickets(v, c.Booking)
+	if err != nil {
+		return 0, err
+	}
+	return billing.BarePrice(v, c.Booking, changedBy(c, all.List))
 }
 
 // addFees completes the preview of a cancellation.
@@ -74,25 +125,19 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.
 	fees := p.Refund + p.Covered + p.Kept
 	earlier := int64(0) // the amounts of the earlier events of a multi-event booking
 	err = records.EachPart(ctx, records.Ref{Event: ref, Number: r.Booking}, func(v txn.View, booking uint32) error {
-		all, err := billing.Tickets(v, booking)
-		if err != nil {
-			return err
-		}
-		unrefunded := append(boxoffice.TicketList(nil), all.List.Valid()...)
-		for _, listing := range v.Office.Resales(v.No, booking) {
-			if listing.Status == boxoffice.ResaleOpen {
-				unrefunded = append(unrefunded, boxoffice.Ticket{Type: listing.Type, Amount: listing.Amount})
-			}
-		}
-		bare, err := billing.BarePrice(v, booking, unrefunded)
+		bare, err := bareUnrefunded(v, booking)
 		if fees -= bare; err != nil {
 			return err
 		}
 		kept, refund := p.Kept, p.Refund
-		if b := v.Inventory().Booking(booking); b.Bundle != 0 { // the events' shares are used up in order, as in the ledger
-			within := func(amount int64) int64 { return min(max(amount-earlier, 0), b.Amount) }
-			kept, refund = within(p.Covered+p.Kept)-within(p.Covered), b.Amount-within(p.Covered+p.Kept)
-			refund, earlier = min(refund, p.Refund), earlier+b.Amount
+		if b := v.Bundle(booking); b.Number != 0 { // the events' shares are used up in order, as in the ledger
+			share := v.Seats().RefundableFor(v.No, booking)
+			if v.ID == ref.ID {
+				share += b.Split.Fees
+			}
+			within := func(amount int64) int64 { return min(max(amount-earlier, 0), share) }
+			kept, refund = within(p.Covered+p.Kept)-within(p.Covered), share-within(p.Covered+p.Kept)
+			refund, earlier = min(refund, p.Refund), earlier+share
 		}
 		part, err := billing.TaxOfChange(v, booking, "", kept, refund)
 		p.Tax = tax.Sum(p.Refund, p.Tax, part)
@@ -100,6 +145,21 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Change) (p ledger.
 	})
 	p.Fees = max(fees, 0)
 	return p, err
+}
+
+// bareUnrefunded returns billing.BarePrice of a record's tickets that are valid or for resale.
+func bareUnrefunded(v txn.View, booking uint32) (int64, error) {
+	all, err := billing.Tickets(v, booking)
+	if err != nil {
+		return 0, err
+	}
+	unrefunded := append(boxoffice.TicketList(nil), all.List.Valid()...)
+	for _, listing := range v.Office.Resales(v.No, booking) {
+		if listing.Status == boxoffice.ResaleOpen {
+			unrefunded = append(unrefunded, boxoffice.Ticket{Type: listing.Type, Amount: listing.Amount})
+		}
+	}
+	return billing.BarePrice(v, booking, unrefunded)
 }
 
 // currencyOf returns the currency that a booking was paid in or, if it was free, that of its event.

@@ -72,6 +72,9 @@ func (r *Change) KeyFields(bookingID string, numbered bool) []string {
 	for _, t := range s.Types {
 		fields = append(fields, "type", t.AreaID, t.Type, strconv.Itoa(t.Count))
 	}
+	for _, id := range slices.Sorted(slices.Values(r.EventIDs)) {
+		fields = append(fields, "night "+id)
+	}
 	if r.Override {
 		fields = append(fields, "override")
 	}

@@ -63,6 +63,8 @@ func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanConte
 		about.event, about.booking = c.Event, c.Booking
 	case *boxoffice.ChangeTickets:
 		about.event, about.booking = c.Event, c.Booking
+	case *boxoffice.ChangeNights:
+		about.event, about.booking = c.Event, c.Booking
 	default:
 		return
 	}

@@ -3,8 +3,10 @@ package events
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm"
@@ -122,4 +124,33 @@ func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) err
 		m.Bundles.TellOfBooking(ctx, home, first.Event, first.Booking)
 	}
 	return err
+}
+
+// SeriesOf returns boxoffice.CancelEvent.Series for an event. It is empty until all nodes can cancel single nights.
+func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
+	if ref.Settings.Series == "" {
+		return nil, nil
+	}
+	if version, err := ref.Replicas.Version(ctx, shard.SeasonsVersion); err != nil || version < shard.SeasonsVersion {
+		return nil, err
+	}
+	// A night that is missing here would make a whole season ticket end.
+	for _, group := range [...]int{0, ref.Group} {
+		if err := ref.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+			return nil, err
+		}
+	}
+	listings, err := ref.SeriesListings(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
+		for _, l := range listings[max(len(listings)-boxoffice.MaxSeries, 0):] {
+			if no, ok := s.Find(l.ID); ok {
+				events = append(events, no)
+			}
+		}
+	})
+	slices.Sort(events)
+	return events, err
 }

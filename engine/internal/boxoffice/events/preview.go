@@ -33,6 +33,7 @@ type bundleAt struct {
 type cancellation struct {
 	preview.Cancellation
 	bundles map[bundleAt]int // their tickets for the event
+	series  []uint32         // see SeriesOf
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
@@ -40,8 +41,9 @@ type cancellation struct {
 // the caller's scope.
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	ctx = replicas.OneRead(ctx)
-	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int)}
-	err := ref.Replicas.AwaitFreshness(ctx, ref.Group)
+	series, err := SeriesOf(ctx, ref)
+	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int), series}
+	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
 	for next, last := uint32(1), uint32(1); next <= last && err == nil; err = cmp.Or(err, ctx.Err()) {
 		err = txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
@@ -70,6 +72,11 @@ func (c *cancellation) addRecord(v txn.View, n uint32) {
 	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
 	case !ok:
 		c.add(tickets, billing.RemainingOf(v, n))
+	case v.Seats().NightOf(v.No, n).End != 0:
+	case boxoffice.KeepsOtherNights(c.series, &bundle):
+		if c.add(tickets, billing.RemainingOfNight(v, n)); bundle.NightsLeft() > 1 {
+			c.SeriesBookings++
+		}
 	case bundle.Home == 0: // this group is its home
 		c.bundles[bundleAt{v.Group, bundle.Number}] += tickets
 	default:

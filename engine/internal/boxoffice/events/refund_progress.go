@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -70,6 +71,10 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 	if s.PaidFor(v.No, n) != 0 {
 		return bundles // the payment for a move, which is counted with its booking
 	}
+	if bundle := v.Bundle(n); bundle.IsSplit() {
+		c.addNight(v, n, at)
+		return bundles
+	}
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
 	r, settled := refundStatus{}, true
@@ -93,6 +98,33 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 		return append(bundles, bundleRefund{r, v.Group, b.Bundle})
 	}
 	return bundles
+}
+
+// addNight counts a night of a split booking, by its share of the ledger.
+func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
+	first, sale := v.First(n)
+	imported, l := first.Inventory().Booking(sale).Money == inventory.MoneyElsewhere, billing.AccountOf(first, sale).Ledger
+	if l == nil {
+		return
+	}
+	l = l.OfEvent(v.ID)
+	open := v.Inventory().Booking(n).State == inventory.BookingBooked && v.Seats().NightOf(v.No, n).End == 0
+	r, pending := refundStatus{ofEvent: open && l.Net > l.Kept && !imported}, open
+	for _, e := range l.Entries {
+		if e.Type == ledger.Refund && e.Reason == ledger.Cancellation && e.At.UnixMilli() >= at && !imported {
+			r.ofEvent, pending = true, pending || e.State == ledger.Pending
+		}
+	}
+	if l.Owed > 0 && !open {
+		for _, payment := range billing.Payments(first, sale) {
+			r.owedBy = max(r.owedBy, billing.RefunderOf(first, payment))
+		}
+	}
+	if r.ofEvent && pending {
+		c.Total++
+	} else {
+		c.count(r)
+	}
 }
 
 func (c *Refunds) count(r refundStatus) {

@@ -32,7 +32,7 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	})
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return false, nil
-	} else if err != nil || bundle.Number == 0 {
+	} else if err != nil || bundle.Number == 0 || bundle.IsSplit() {
 		return false, err
 	}
 	ctx = replicas.OneRead(ctx)
@@ -55,7 +55,7 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	}
 	cancelled = bundle.State == shard.BundleCancelled
 	for _, p := range bundle.Parts {
-		if err := view(cmp.Or(int(p.Group), home), func(o *boxoffice.Office) { cancelled = cancelled || o.Cancellation(p.Event).Refund }); err != nil {
+		if err := view(cmp.Or(int(p.Group), home), func(o *boxoffice.Office) { cancelled = cancelled || o.CancelsWhole(p.Event, &bundle) }); err != nil {
 			return false, err
 		}
 	}

@@ -39,7 +39,7 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		}
 		err = txn.Read(ctx, ref, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
-			if parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p); len(parts[i].Seats) == 0 {
+			if parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p); len(parts[i].Seats) == 0 && parts[i].Booking == 0 {
 				return inventory.ErrUnknownHold // this replica may be behind
 			}
 			return nil

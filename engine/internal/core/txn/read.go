@@ -23,9 +23,10 @@ import (
 // View is an event and the state of its group at one moment. It is valid only while the function that gets it runs. That
 // function holds the group's read lock, so it must be quick, and must not read again or propose.
 type View struct {
-	*catalog.Event                   // with the settings and the chart that the state has
-	Office         *boxoffice.Office // of the event's group
-	Now            int64             // log time, in unix ms
+	*catalog.Event                           // with the settings and the chart that the state has
+	Office         *boxoffice.Office         // of the event's group
+	Now            int64                     // log time, in unix ms
+	others         map[uint32]*catalog.Event // by number: see WithNights
 }
 
 // Seats returns the seats, holds and checkouts of all events in the group.
@@ -66,7 +67,7 @@ func Local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 		g := ref.Replicas.Reader(ref.Group)
 		viewErr := g.ViewOffice(func(o *boxoffice.Office) {
 			if stale = o.SettingsVersion(ref.No) != ref.Version; !stale {
-				err = fn(View{ref, o, g.Now()})
+				err = fn(View{ref, o, g.Now(), nil})
 			}
 		})
 		if !stale {

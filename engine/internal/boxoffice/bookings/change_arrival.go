@@ -1,0 +1,111 @@
+package bookings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// planArrival makes the command an exchange of one night's tickets for those of r.To.
+func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []Night) error {
+	to := Night{View: s.At(r.To.No)}
+	if i := slices.IndexFunc(nights, func(n Night) bool { return n.No == to.No }); i >= 0 {
+		to = nights[i]
+	} else if len(nights) == shard.MaxItems {
+		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
+	}
+	one, err := r.only(s, to.View)
+	switch {
+	case err != nil:
+		return err
+	case to.Settings.VenueID != s.Settings.VenueID && guests.IsHolder(string(s.Inventory().BookingHolder(s.Booking))):
+		return input.Invalid("event_id", "is at another venue, where this guest could not open the tickets. Cancel the booking and book again")
+	case s.Office.Cancellation(s.No).Refund: // without refunds, another night is what buyers are offered
+		return boxoffice.ErrEventCancelled
+	case s.Inventory().Booking(s.Booking).State != inventory.BookingBooked:
+		return boxoffice.ErrBookingCancelled
+	}
+	if r.Night = to.Event; s.Office.IsCancelled(to.No) {
+		return boxoffice.ErrEventCancelled
+	}
+	there := *one
+	there.Booking = to.Booking
+	source, leave, errSource := newPlanner(s.View, one)
+	target, arrive, errTarget := newPlanner(to.View, &there)
+	if source.to = to.View; errSource != nil || errTarget != nil {
+		return cmp.Or(errSource, errTarget)
+	}
+	if arrive.Changes, err = source.valid().departures(); err != nil {
+		return err
+	}
+	leave.Action = boxoffice.ActionCancel
+	for _, c := range arrive.Changes {
+		leave.Changes = append(leave.Changes, boxoffice.TicketChange{Index: c.Index, Unused: c.Unused})
+	}
+	old, after := changedBy(&leave, source.tickets.List), target.tickets.List.Receive(arrive.Changes, 1)
+	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
+		return err
+	}
+	_, take := boxoffice.TicketDifference(target.tickets.List, after)
+	left := make(map[uint32]uint32) // by place: how many tickets get theirs from the channel
+	for _, code := range source.openChannel(&arrive, old.Seats(), take) {
+		left[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
+	}
+	channels := make([]string, len(old))
+	for i, c := range arrive.Changes {
+		if left[c.Seat] > 0 {
+			channels[i], left[c.Seat] = arrive.Channel, left[c.Seat]-1
+		}
+	}
+	cmd.To = &boxoffice.Arrival{Night: arrive}
+	err = billing.PriceArrival(s.View, to.View, &leave, cmd.To, old, channels)
+	cmd.Nights, cmd.Payment.Amount = append(cmd.Nights, leave), cmd.To.Night.Payment.Amount
+	return err
+}
+
+// departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a
+// place, all of them go. One without a new place gets that with the same id.
+func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
+	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
+		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
+	}
+	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
+		return nil, err
+	}
+	x := make(exchanged)
+	if err := c.move(x); err != nil {
+		return nil, err
+	}
+	placed := maps.Clone(x)
+	for i := 0; len(placed) == 0 && i < len(c.list); i++ {
+		x.of(&c.list[i])
+	}
+	if err := c.changeTypes(x); err != nil {
+		return nil, err
+	}
+	for _, i := range slices.Sorted(maps.Keys(x)) {
+		var err error
+		change := *x[i]
+		if change.Type != "" && c.to.Prices.CheckType("", change.Type) != nil {
+			err = input.Invalid("ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
+		} else if placed[i] == nil {
+			change.Seat, err = placeIn(c.to, c.PlaceID(change.Seat))
+		}
+		if changes = append(changes, change); err != nil {
+			return nil, err
+		}
+	}
+	if len(changes) == 0 {
+		return nil, fmt.Errorf("%w: it has no seats left for %s", inventory.ErrNotOfBooking, c.ID)
+	}
+	return changes, nil
+}

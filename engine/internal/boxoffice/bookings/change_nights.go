@@ -1,0 +1,249 @@
+package bookings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file divides a change of a booking in a series among its nights, and joins their plans into one boxoffice.ChangeNights.
+
+// Night is a booking's record in one event.
+type Night struct {
+	txn.View
+	Booking uint32
+	End     shard.NightEnd
+}
+
+// NightsOf returns the records of a booking, or only the first if others are in other groups. v must be from txn.WithNights.
+func NightsOf(v txn.View, booking uint32) (all []Night) {
+	b := v.Bundle(booking)
+	if !b.InOneGroup() {
+		return []Night{{View: v, Booking: booking}}
+	}
+	for _, p := range b.Parts {
+		all = append(all, Night{v.At(p.Event), p.Booking, p.End})
+	}
+	return all
+}
+
+// checkOnlyNight checks EventIDs for a booking whose nights do not change alone.
+func (r *Change) checkOnlyNight(v txn.View, b *shard.BundleInfo) error {
+	switch {
+	case len(r.EventIDs) == 0:
+		return nil
+	case b.Number != 0:
+		return input.Invalid("event_ids", "cannot be used, because the booking's events are not in one series. It can only be cancelled as a whole")
+	}
+	if err := r.checkEventIDs([]Night{{View: v}}); err != nil || !r.cancelsNights() {
+		return err
+	}
+	return ErrWholeBooking
+}
+
+func (r *Change) checkEventIDs(nights []Night) error {
+	for _, id := range r.EventIDs {
+		if !slices.ContainsFunc(nights, func(n Night) bool { return n.ID == id }) {
+			return input.Invalid("event_ids", "%.200q is not an event of this booking", id)
+		}
+	}
+	return nil
+}
+
+func (r *Change) cancelsNights() bool {
+	return r.Action == boxoffice.ActionCancel && r.Selection.IsAll()
+}
+
+// names returns the ids of tickets, and those of seats and areas, by which the request selects tickets.
+func (r *Change) names() (tickets, places []string) {
+	tickets, places = slices.Clone(r.Selection.TicketIDs), slices.Clone(r.Selection.SeatIDs)
+	for _, id := range slices.Concat(input.SortedKeys(r.Seats), input.SortedKeys(r.Types), r.BestFor) {
+		if isTicketID(id) {
+			tickets = append(tickets, id)
+		} else {
+			places = append(places, id)
+		}
+	}
+	for _, a := range r.Selection.Areas {
+		places = append(places, a.AreaID)
+	}
+	for _, t := range r.Selection.Types {
+		places = append(places, t.AreaID)
+	}
+	for _, a := range r.Areas {
+		places = append(places, a.AreaID)
+	}
+	return tickets, places
+}
+
+// hasTicket reports whether a ticket's id is of the night's event.
+func (n Night) hasTicket(id string) bool {
+	t, ok := publicid.ParseTicket(asIssued(id))
+	return ok && t.Group == n.Group && t.Event == n.No
+}
+
+// offers reports whether the night has tickets for an action in one of some seats and areas or, if none is named, anywhere.
+func (n Night) offers(action boxoffice.Action, places []string) bool {
+	has := n.Inventory().BookingSeats(n.Booking)
+	if action == boxoffice.ActionTakeBack {
+		has = nil
+		for _, r := range n.Office.Resales(n.No, n.Booking) {
+			if r.Status == boxoffice.ResaleOpen {
+				has = append(has, r.Seat)
+			}
+		}
+	}
+	return slices.ContainsFunc(has, func(code uint32) bool { return len(places) == 0 || slices.Contains(places, n.PlaceID(code)) })
+}
+
+// selected is a night that a change is about.
+type selected struct {
+	Night
+	byPlace bool // the request's seats and areas apply to it, and not only its ticket ids
+}
+
+// selectNights returns the nights that a request names, by their events or their tickets, or else the only one with its seats.
+func (r *Change) selectNights(nights []Night) (all []selected, _ error) {
+	if err := r.checkEventIDs(nights); err != nil {
+		return nil, err
+	}
+	tickets, places := r.names()
+	matches := 0
+	for _, n := range nights {
+		s := selected{n, len(places) > 0 || len(tickets) == 0}
+		if len(r.EventIDs) == 0 {
+			over := len(places) == 0 && r.Action == boxoffice.ActionGiveBack && n.Inventory().SaleOver(n.Now)
+			s.byPlace = s.byPlace && n.offers(r.Action, places) && !over
+		} else if !slices.Contains(r.EventIDs, n.ID) {
+			continue
+		}
+		if s.byPlace {
+			matches++
+		}
+		if s.byPlace || slices.ContainsFunc(tickets, n.hasTicket) {
+			all = append(all, s)
+		}
+	}
+	for _, id := range tickets {
+		if !slices.ContainsFunc(all, func(s selected) bool { return s.hasTicket(id) }) {
+			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+		}
+	}
+	switch {
+	case matches > 1 && len(r.EventIDs) == 0 && len(places) > 0:
+		return nil, input.Invalid("event_ids", "is required, because the booking has these seats on %d nights. Or name the tickets by their ids", matches)
+	case len(all) > 1 && (r.To != nil || r.Best != nil):
+		return nil, input.Invalid("event_ids", "must name the one night whose tickets get the best seats, or are exchanged for another night")
+	case len(all) == 0: // the planner of any night has the right error
+		all = append(all, selected{nights[max(slices.IndexFunc(nights, func(n Night) bool { return n.End == 0 }), 0)], true})
+	case matches == 0 && len(places) > 0:
+		all[0].byPlace = true
+	}
+	return all, nil
+}
+
+// only returns the part of the request that is about one night. seatsIn is the event whose chart Resolve needs.
+func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
+	if r.Night = s.Event; s.byPlace || r.Best != nil {
+		if err := r.resolve(seatsIn); err != nil {
+			return nil, err
+		}
+	}
+	isOthers := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
+	one := *r
+	if !s.byPlace {
+		one.Selection, one.Areas = Selection{}, nil
+	}
+	one.Booking, one.Keep, one.KeepAll, one.Payment = s.Booking, nil, false, boxoffice.Payment{}
+	one.Selection.TicketIDs, one.Seats, one.Types = slices.DeleteFunc(slices.Clone(r.Selection.TicketIDs), isOthers), maps.Clone(r.Seats), maps.Clone(r.Types)
+	for _, m := range []map[string]string{one.Seats, one.Types} {
+		maps.DeleteFunc(m, func(id, _ string) bool { return isOthers(id) })
+	}
+	return &one, nil
+}
+
+func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
+	nights := NightsOf(v, r.Booking)
+	all, err := r.selectNights(nights)
+	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
+	for i := 0; err == nil && i < len(all); i++ {
+		if r.To != nil && r.To.No != all[i].No {
+			err = r.planArrival(cmd, all[i], nights)
+		} else {
+			err = r.planNight(cmd, all[i])
+		}
+	}
+	if err == nil && r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
+		err = r.divideKept(v, cmd)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if due := cmd.Payment.Amount; due > 0 {
+		cmd.Payment = r.Payment
+		cmd.Payment.Amount, cmd.Payment.TTL = due, int64(r.Night.Settings.HoldSeconds)*1000
+	}
+	copy(cmd.Payment.Currency[:], cmp.Or(r.Night.Prices.Currency, currencyOf(v, r.Booking)))
+	summary := boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
+	return &PlannedChange{ChangeTickets: summary, Nights: cmd, Command: cmd}, nil
+}
+
+// planNight adds a change within one night to the command.
+func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
+	if r.cancelsNights() && (s.End != 0 || s.Inventory().Booking(s.Booking).State != inventory.BookingBooked) {
+		return nil // cancelling it again changes nothing
+	}
+	one, err := r.only(s, s.View)
+	if err != nil {
+		return err
+	}
+	p, night, err := newPlanner(s.View, one)
+	if err = cmp.Or(err, refuseNight(s.View, one)); err == nil && !r.cancelsNights() {
+		err = p.plan(&night)
+	}
+	if err != nil || r.Action == boxoffice.ActionTakeBack && len(night.Resales) == 0 {
+		return err
+	}
+	if r.cancelsNights() || r.Action == boxoffice.ActionCancel && endsBooking(s.View, s.Booking, p.tickets.List, len(night.Changes)) {
+		night.Changes, night.Refund = nil, billing.WholeBooking
+	}
+	night.Refund = min(night.Refund, s.Seats().RefundableFor(s.No, s.Booking))
+	night.Payment = boxoffice.Payment{Amount: night.Payment.Amount}
+	cmd.Nights, cmd.Payment.Amount = append(cmd.Nights, night), cmd.Payment.Amount+night.Payment.Amount
+	return nil
+}
+
+// released returns how much money a cancellation refunds or keeps.
+func released(v txn.View, cmd *boxoffice.ChangeNights) (amount int64) {
+	b := v.Bundle(cmd.Booking)
+	left := b.NightsLeft()
+	for _, night := range cmd.Nights {
+		if amount += night.Refund + night.Keep; len(night.Changes) == 0 {
+			left--
+		}
+	}
+	if left == 0 && len(cmd.Nights) > 0 {
+		return v.Seats().Refundable(v.No, cmd.Booking)
+	}
+	return amount
+}
+
+// divideKept takes what a cancellation keeps from the refunds of its nights, in their order.
+func (r *Change) divideKept(v txn.View, cmd *boxoffice.ChangeNights) (err error) {
+	cmd.Keep, err = billing.ToKeep(v, r.Booking, released(v, cmd), r.Keep, r.KeepAll)
+	for i := range cmd.Nights {
+		night := &cmd.Nights[i]
+		night.Keep = min(cmd.Keep, night.Refund)
+		night.Refund, cmd.Keep = night.Refund-night.Keep, cmd.Keep-night.Keep
+	}
+	return err
+}

@@ -1,0 +1,245 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// ChangeNights changes the tickets of some nights of a booking, all or none. It splits the booking: see shard/nights.go.
+type ChangeNights struct {
+	Event, Booking uint32 // the first record, whose event remembers Key
+
+	// Nights has a change for each night, without a key, and with only the Amount of its Payment. An ActionCancel without Changes
+	// cancels its night, with what is for resale.
+	Nights []ChangeTickets
+
+	// To is set for an exchange for another night. Nights then has the one ActionCancel that ends the old tickets.
+	To *Arrival
+
+	Keep    int64   // if no night is left: how much to keep of the booking's remaining money
+	Payment Payment // of all nights
+	Key     inventory.Key
+}
+
+var opChangeNights = opcode.Define[ChangeNights](opcode.Op{Number: 228, Since: shard.SeasonsVersion, Office: true})
+
+func (*ChangeNights) Op() *opcode.Op { return opChangeNights }
+
+// RequestKey implements [shard.Keyed].
+func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+// Work implements [opcode.Costly].
+func (c *ChangeNights) Work() int { return 8 * (1 + len(c.Nights)) }
+
+func (c *ChangeNights) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	fields.List(f, &c.Nights, shard.MaxItems, listNight)
+	f.I64(&c.Keep)
+	c.Payment.list(f)
+	key(f, &c.Key)
+	exchange := c.To != nil
+	if f.Bool(&exchange); exchange {
+		if f.Reading() {
+			c.To = new(Arrival)
+		}
+		c.To.list(f)
+	}
+}
+
+// listNight lists a change with its length, so that it can get further fields.
+func listNight(f *fields.Fields, c *ChangeTickets) {
+	f.Limit(c.Action != 0) // the length of an empty one could be cut off with the zeros at the end
+	f.Nested(c, opcode.MaxBytes)
+}
+
+// all returns the changes of all nights, and last that of To.
+func (c *ChangeNights) all() (all []*ChangeTickets) {
+	for i := range c.Nights {
+		all = append(all, &c.Nights[i])
+	}
+	if c.To != nil {
+		all = append(all, &c.To.Night)
+	}
+	return all
+}
+
+// apply has the results of ChangeTickets.apply. With an error, out.Event is the night that has caused it.
+func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		if o.seats.Version() < shard.SeasonsVersion {
+			out.Err = inventory.ErrBadRequest
+			return
+		}
+		for _, night := range c.all() {
+			if o.seats.Live(night.Event) != nil && (night.Action == ActionExchange || night.Action == ActionTakeBack) {
+				o.seats.EndExpired(now, night.Event)
+				if out.Err = o.BeforeClaim(now, night.Event); out.Err != nil {
+					return
+				}
+			}
+		}
+		switch out.Err = o.RefuseNights(now, c, out); {
+		case out.Err != nil:
+		case c.Payment.Amount > 0:
+			c.beginPayment(o, now, out)
+		default:
+			c.carryOut(o, now, 0, 0)
+			o.seats.Event(c.Event).AnswerBooking(c.Booking, &out.Outcome)
+		}
+	})
+}
+
+// RefuseNights is RefuseChange for a ChangeNights. Read-only.
+func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) error {
+	if out.Event = c.Event; !o.seats.BookingIsShown(c.Event, c.Booking) {
+		return inventory.ErrUnknownBooking
+	}
+	return c.refuse(o, now, o.isPaying(c.Event, c.Booking), out)
+}
+
+// refuse is RefuseNights for a booking that exists. paying says whether another change is being paid.
+func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Result) error {
+	if err := c.refuseMalformed(o); err != nil {
+		return err
+	}
+	for i := range c.Nights {
+		night := &c.Nights[i]
+		out.Event = night.Event
+		err := night.refuseBooking(o, now, paying)
+		switch {
+		case night.cancelsNight() && (err != nil || o.seats.NightOf(night.Event, night.Booking).End != 0):
+			err = ErrBookingChanged
+		case night.cancelsNight():
+			err = night.refuseOutdated(o, o.seats.Event(night.Event), night.before(o).List)
+		case err == nil:
+			err = night.refuseTickets(o, now, out)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if c.To != nil {
+		if paying {
+			return shard.ErrPaymentOpen
+		}
+		if err := c.To.refuse(o, now, &c.Nights[0], out); err != nil {
+			return err
+		}
+	}
+	out.Event = c.Event
+	return nil
+}
+
+func (c *ChangeTickets) cancelsNight() bool { return c.Action == ActionCancel && len(c.Changes) == 0 }
+
+// refuseMalformed rejects a command that does not name distinct nights of its booking, or whose payments do not add up.
+func (c *ChangeNights) refuseMalformed(o *Office) error {
+	b := o.seats.BundleOf(c.Event, c.Booking)
+	if b.Number == 0 {
+		b.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
+	}
+	due, all := c.Payment.Amount, c.all()
+	for i, night := range all {
+		at := slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == night.Event })
+		switch isNew := i == len(c.Nights) && night.Booking == 0; {
+		case o.seats.Live(night.Event) == nil:
+			return shard.ErrUnknownEvent
+		case isNew && (at >= 0 || len(b.Parts) == shard.MaxItems):
+			return ErrBookingChanged
+		case !isNew && (at < 0 || b.Parts[at].Booking != night.Booking), night.Payment.Amount < 0, night.Payment.Amount > due,
+			slices.ContainsFunc(all[:i], func(other *ChangeTickets) bool { return other.Event == night.Event }):
+			return inventory.ErrBadRequest
+		}
+		due -= night.Payment.Amount
+	}
+	if !b.InOneGroup() || due != 0 || c.Keep < 0 || c.To != nil && (len(c.Nights) != 1 || c.Nights[0].Action != ActionCancel) {
+		return inventory.ErrBadRequest
+	}
+	return nil
+}
+
+// carryOut makes a change that was accepted. If it had to be paid, extra is the record of its payment, and aside the hold that has
+// kept the seats of To.
+func (c *ChangeNights) carryOut(o *Office, now int64, extra, aside uint32) {
+	if len(c.Nights) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
+		return // there is nothing to cancel or to take back
+	}
+	if o.seats.SplitBooking(c.Event, c.Booking); c.To != nil {
+		c.exchange(o, now, extra, aside)
+		return
+	}
+	for _, night := range c.Nights {
+		o.recordForNight(now, o.seats.NightOf(night.Event, night.Booking), extra, shard.JournalShare, night.Payment.Amount, night.Tax)
+	}
+	for _, night := range c.Nights {
+		if night.Payment.Amount > 0 {
+			night.Tax = "" // its share has it
+		}
+		if night.Action == ActionCancel {
+			night.cancel(o, now)
+		} else {
+			night.carryOut(o, now, night.before(o))
+		}
+	}
+	o.cancelIfEmpty(now, c.Event, c.Booking, c.Keep)
+}
+
+// cancel ends some tickets of a night, and the night with the last of them.
+func (c *ChangeTickets) cancel(o *Office, now int64) {
+	before := c.before(o)
+	after := before.List.End(c.Changes)
+	o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
+	o.seats.Keep(now, c.Event, c.Booking, c.Keep)
+	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
+	if c.cancelsNight() || len(after.Valid()) == 0 && !o.Resells(c.Event, c.Booking) {
+		o.endNight(now, c.Event, c.Booking)
+		return
+	}
+	o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForCancellation)
+	o.seats.Shrink(now, c.Event, c.Booking, after.Seats(), inventory.ChangeTrimmed)
+}
+
+// endNight cancels a night of a split booking, and refunds its balance.
+func (o *Office) endNight(now int64, event, booking uint32) {
+	f, end := o.write(event), shard.NightCancelled
+	if f.cancelled() {
+		end = shard.NightCalledOff
+	}
+	o.seats.Refund(now, event, booking, o.seats.RefundableFor(event, booking), shard.RefundForCancellation)
+	o.seats.Shrink(now, event, booking, nil, inventory.ChangeTrimmed)
+	o.seats.SetNightEnd(event, booking, end)
+	for _, n := range f.resale.openOf(booking) {
+		r := *f.resale.get(n)
+		r.Status, r.EndedAt = ResaleCancelled, now
+		f.resale.put(o.gen, n, r)
+	}
+	if tickets := o.Tickets(event, booking); tickets.Revision != 0 {
+		ended := slices.Clone(tickets.List)
+		for i := range ended {
+			ended[i].Ended = true
+		}
+		f.paid.setTickets(o.gen, booking, tickets.next(ended))
+	}
+	f.recount(booking)
+}
+
+// cancelIfEmpty cancels a split booking that has no night left, which refunds its fees.
+func (o *Office) cancelIfEmpty(now int64, event, booking uint32, keep int64) {
+	if b := o.seats.BundleOf(event, booking); b.NightsLeft() == 0 {
+		o.seats.Trim(now, &shard.CancelSeats{Event: event, Booking: booking, Keep: keep})
+	}
+}
+
+// callOff cancels the night of a booking whose event is cancelled.
+func (o *Office) callOff(now int64, event, booking uint32) {
+	if at := o.seats.NightOf(event, booking); at.End == 0 && o.seats.Event(event).Booking(booking).State == inventory.BookingBooked {
+		o.seats.SplitBooking(at.Event, at.Booking)
+		o.endNight(now, event, booking)
+		o.cancelIfEmpty(now, at.Event, at.Booking, 0)
+	}
+}

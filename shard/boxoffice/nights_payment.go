@@ -1,0 +1,90 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A ChangeNights that costs more is a move, see moves.go. Its payment belongs to the booking's first event, and so has no seats.
+// Holds keep the new ones aside in their own events. The capture releases these, and checks and makes the change in the same command.
+
+// clone returns a copy whose nights can be changed.
+func (c *ChangeNights) clone() *ChangeNights {
+	d := *c
+	if d.Nights = slices.Clone(c.Nights); c.To != nil {
+		d.To = new(*c.To)
+	}
+	return &d
+}
+
+func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
+	r := moveRecord{Event: c.Event, Booking: c.Booking, Nights: c.clone(), Holds: make([]uint32, len(c.all()))}
+	r.Nights.Key, r.Nights.Payment = inventory.Key{}, Payment{Amount: c.Payment.Amount, Currency: c.Payment.Currency}
+	if o.beginMove(now, r, &c.Payment, nil, "", out); out.Err != nil {
+		return
+	}
+	r = *o.moves.get(out.PendingMove())
+	paid, _ := o.seats.Checkout(r.Checkout)
+	r.Holds = nil
+	for i := range c.Nights {
+		night := &c.Nights[i]
+		before := night.before(o).List
+		r.Holds = append(r.Holds, night.holdAside(o, now, before, night.After(o, now, before), paid.Until))
+	}
+	if c.To != nil {
+		before, after := c.To.tickets(o)
+		r.Holds = append(r.Holds, c.To.Night.holdAside(o, now, before.List, after, paid.Until))
+	}
+	o.moves.put(o.gen, out.PendingMove(), r)
+}
+
+// holdAside holds the seats and the ticket types that a night gains, and returns the hold; 0: it can gain none.
+func (c *ChangeTickets) holdAside(o *Office, now int64, before, after TicketList, until int64) uint32 {
+	if c.Action != ActionExchange {
+		return 0
+	}
+	_, take := TicketDifference(before, after)
+	r := termsRecord{Hold: o.seats.HoldAside(now, c.Event, take, c.Channel, until), RecheckAt: now + recheckDelay}
+	for _, t := range after.types() {
+		if has := countOf(before.types(), t.Name); t.Count > has && t.Name != "" {
+			r.Types = withTickets(r.Types, t.Name, t.Count-has)
+		}
+	}
+	o.addTerms(o.write(c.Event), r)
+	return r.Hold
+}
+
+// keepAsideUntil is shard.State.KeepAsideUntil for the holds of a move.
+func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
+	for i, hold := range r.Holds {
+		if hold != 0 {
+			o.seats.KeepAsideUntil(now, r.Nights.all()[i].Event, hold, until)
+		}
+	}
+}
+
+// completeNights is completeMove for a ChangeNights.
+func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
+	wanted := r.State == MovePaying && o.seats.Event(r.Event).Booking(r.Booking).State == inventory.BookingBooked
+	if wanted && paid.State == shard.CheckoutBooked { // the capture may take longer than the buyer had to pay
+		o.keepAsideUntil(now, r, now+inventory.MaxLongTTL)
+		return
+	}
+	o.keepAsideUntil(now, r, now)
+	c := r.Nights.clone()
+	for _, night := range c.all() { // prices, dates and the holder's limit count as they were when the payment began
+		if night.Settings, night.Override = o.SettingsVersion(night.Event), true; o.seats.Live(night.Event) != nil {
+			o.seats.EndExpired(now, night.Event)
+		}
+	}
+	if r.EndedAt = now; !wanted || c.refuse(o, now, false, new(shard.Result)) != nil {
+		r.State = MoveNotNeeded
+		o.seats.CancelRecord(now, r.Event, paid.Booking)
+		return
+	}
+	r.State = MoveDone
+	o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
+	c.carryOut(o, now, paid.Booking, r.Holds[len(r.Holds)-1])
+}
