@@ -221,6 +221,9 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 			}
 		}
 	}
+	if len(items) > 1 && !r.AnyOf {
+		c.countOtherNights()
+	}
 	if p := &c.parts[0]; p.terms == nil && !p.byChannel && r.namesOnlySeats(c.mode) {
 		if c.asAsked = r.SeatIDs; len(r.SeatIDs) <= len(c.fewIDs) {
 			c.asAsked = c.fewIDs[:copy(c.fewIDs[:], r.SeatIDs)]

@@ -108,7 +108,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		if s, err := c.bill(ctx, p, false, g); err != nil {
 			return err
 		} else if s.Bill != nil {
-			h.Amount, h.parts.known = billing.Add(h.Amount, h.parts.known, p.ref.ID, s.Bill)
+			h.Amount, h.parts.known = billing.Add(h.Amount, h.parts.known, p.ref.ID, s)
 		}
 	}
 	return nil

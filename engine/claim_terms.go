@@ -17,7 +17,7 @@ import (
 // not allow. oldBill is the bill of the hold that is being changed, or nil.
 func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
 	p := &c.parts[i]
-	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 {
+	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 && r.Package == "" {
 		return err
 	}
 	if m := c.memory(); i == 0 {
@@ -39,6 +39,20 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		}
 	}
 	return b.build(int(p.people))
+}
+
+// countOtherNights tells each part with a voucher of its series how many tickets the other parts have with it.
+func (c *claim) countOtherNights() {
+	for _, p := range c.parts {
+		if p.terms == nil || p.terms.Limits.Series == 0 {
+			continue
+		}
+		for _, q := range c.parts {
+			if q.terms != nil && q.terms != p.terms && q.terms.Voucher == p.terms.Voucher && q.terms.Limits.Series == p.terms.Limits.Series {
+				p.terms.OtherNights += q.terms.Tickets
+			}
+		}
+	}
 }
 
 // termsIn returns the terms for a group; nil: there are none. They are valid until the next call.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
@@ -205,11 +206,12 @@ type Parts struct {
 	Catalog  *catalog.Catalog
 	Payments *checkout.Service
 	Charts   *catalog.ChartStore
+	Events   *events.Manager
 }
 
 func (eng *Engine) Parts() Parts {
 	e := instanceOf(eng)
-	return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts}
+	return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts, e.events}
 }
 
 // Reservation returns a reservation of the same seats of several events, for which no step was taken yet.

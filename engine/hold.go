@@ -13,11 +13,14 @@ import (
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
 // *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, *TicketTypeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
-// ErrUnknownChannel, ErrNoPlan, idempotency errors, and consensus errors.
+// ErrUnknownChannel, ErrNoPlan, ErrUnknownPackage, ErrNotInPackage, idempotency errors, and consensus errors.
 func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return h, err
+	}
+	if r.Package != "" {
+		return e.holdPackage(ctx, r)
 	}
 	c := singleClaims.Get().(*claim)
 	if err = c.hold(ctx, e, &r, &h); err != nil {

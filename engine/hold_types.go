@@ -51,6 +51,10 @@ type HoldRequest struct {
 	AdmissionToken string          // needed for an event with a waiting room, and in ModeQueue
 	Tier           string          // the holder's tier, for the router
 
+	// Package is the name of a package of EventID's series. The hold then has these seats on each of its nights that is still to
+	// come. It takes no substitutes, and cannot be combined with Items, Expected or IfVersion.
+	Package string
+
 	// Items are the parts of a multi-event hold, 1…MaxItems, each for a different event. They replace EventID, SeatIDs,
 	// Areas, Best, Expected, IfVersion, ChannelKey, Tickets and Voucher.
 	Items []ItemRequest
@@ -173,6 +177,7 @@ type Hold struct {
 	Payment         *HoldPayment   `json:"payment,omitempty"`     // the latest checkout, until 24 h after its end
 	Mode            Mode           `json:"mode,omitempty"`        // lease, or empty
 	Items           []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
+	Package         string         `json:"package,omitempty"`     // as in HoldRequest
 	Substituted     []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 	Routing         *Routing       `json:"routing,omitempty"`     // only in the response to a claim
 	// Warnings names each event that the hold outlasts, if it has more than an hour left.
@@ -266,7 +271,7 @@ type holdParts struct {
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
-// the engine returned them.
+// the engine returned them. The lines of a package are sums over its nights.
 func (h *Hold) Price() *Price {
 	ref, _ := h.parts.usual.(*catalog.Event)
 	if h.parts.known != nil || ref == nil {

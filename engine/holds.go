@@ -60,6 +60,9 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		record, _ := ev.Hold(n)
 		h, seats = Hold{HoldID: v.HoldID(n), offer: record.Offer()}, info.Seats
+		if share := v.Office.PriceTerms(v.No, n).Package; share != nil {
+			h.Package = share.Name
+		}
 		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); hasCheckout {
 			addHoldPayment(&h, v.Event, &paid)
 		}

@@ -76,6 +76,7 @@ type QuoteRequest struct {
 	Voucher    string
 	ChannelKey string
 	Channels   []string
+	Package    string
 
 	HolderID       string // optional; AdmissionToken must then be theirs
 	AdmissionToken string // needed for an event with a waiting room, if NeedsAdmission
@@ -91,11 +92,13 @@ func (r *QuoteRequest) NeedsAdmission() bool {
 
 // Quote is what a hold would cost at the moment. It promises neither the seats nor the price.
 type Quote struct {
-	EventID string        `json:"event_id"`
-	SeatIDs []string      `json:"seat_ids"` // in chart order; never nil
-	Areas   []AreaRequest `json:"areas,omitempty"`
-	Amount  Money         `json:"amount,omitzero"` // as in Hold
-	Price   *Price        `json:"price,omitempty"` // as Hold.Price returns it
+	EventID  string        `json:"event_id"`
+	SeatIDs  []string      `json:"seat_ids"` // in chart order; never nil
+	Areas    []AreaRequest `json:"areas,omitempty"`
+	Amount   Money         `json:"amount,omitzero"`     // as in Hold
+	Price    *Price        `json:"price,omitempty"`     // as Hold.Price returns it
+	Package  string        `json:"package,omitempty"`   // as in HoldRequest; EventID is then its first night
+	EventIDs []string      `json:"event_ids,omitempty"` // the nights that the package has now
 }
 
 // Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best,
@@ -109,6 +112,12 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	c := &claim{e: e}
 	if r.HolderID != "" {
 		c.holder, err = input.Holder(r.HolderID)
+	}
+	if r.Package != "" {
+		if err := cmp.Or(e.check(ctx), err, settings.CheckOrphans(r.Orphans)); err != nil {
+			return q, err
+		}
+		return e.quotePackage(ctx, c.holder, &r)
 	}
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, settings.CheckOrphans(r.Orphans))
 	if err != nil {
@@ -136,23 +145,36 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	return q, nil
 }
 
-// quote validates the request like a claim, and prices it. It checks the ticket types and the voucher locally, in place of the log.
-func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
-	if err := checkGuestCaller(ctx, ref); err != nil {
-		return q, err
-	}
-	wanted := HoldRequest{
-		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
+// claim returns the request for the hold that is quoted.
+func (r *QuoteRequest) claim() HoldRequest {
+	return HoldRequest{
+		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
 		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees,
 	}
-	if ref.Gated && r.NeedsAdmission() && c.e.cfg.Admission != nil && !(r.AtCounter && identityFrom(ctx).May(access.Run)) {
-		return q, fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)
-	} else if r.NeedsAdmission() {
-		if err := c.admit(ctx, ref, &wanted); err != nil {
-			return q, err
-		}
+}
+
+func (r *QuoteRequest) onlyChecksVoucher() bool {
+	return r.Voucher != "" && r.Best == nil && len(r.SeatIDs)+len(r.Areas)+len(r.Tickets) == 0
+}
+
+// admitQuote checks that the caller may have a quote for an event.
+func (c *claim) admitQuote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) error {
+	if err := checkGuestCaller(ctx, ref); err != nil || !r.NeedsAdmission() {
+		return err
 	}
-	if q = (Quote{EventID: ref.ID, SeatIDs: []string{}}); r.Voucher != "" && r.Best == nil && len(r.SeatIDs)+len(r.Areas)+len(r.Tickets) == 0 {
+	if ref.Gated && c.e.cfg.Admission != nil && !(r.AtCounter && identityFrom(ctx).May(access.Run)) {
+		return fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)
+	}
+	return c.admit(ctx, ref, new(r.claim()))
+}
+
+// quote validates the request like a claim, and prices it. It checks the ticket types and the voucher locally, in place of the log.
+func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
+	if err := c.admitQuote(ctx, ref, r); err != nil {
+		return q, err
+	}
+	wanted := r.claim()
+	if q = (Quote{EventID: ref.ID, SeatIDs: []string{}}); r.onlyChecksVoucher() {
 		return q, checkVoucher(ctx, ref, r.Voucher)
 	}
 	p, err := c.resolveOne(ref, &wanted)
@@ -283,7 +305,7 @@ func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPag
 		}
 		page.Items = make([]VoucherUse, len(list))
 		for i, one := range list {
-			used := v.Office.VoucherUsage(v.No, one.Code)
+			used := vouchers.Usage(v, &one)
 			page.Items[i] = VoucherUse{one.Code, one.Voucher, int(used.Uses), int(used.Tickets)}
 		}
 		return page, err

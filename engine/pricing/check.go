@@ -70,6 +70,13 @@ func (s *Settings) money() iter.Seq2[Money, string] {
 				return
 			}
 		}
+		for _, name := range sorted(s.Packages) {
+			for _, category := range sorted(s.Packages[name].Prices) {
+				if !yield(s.Packages[name].Prices[category], "packages."+name+".prices."+category) {
+					return
+				}
+			}
+		}
 		for _, name := range sorted(s.Fees) {
 			if m := s.Fees[name].Amount; m != nil && !yield(*m, "fees."+name+".amount") {
 				return

@@ -16,6 +16,7 @@ type List struct {
 	taxed     bool
 	taxes     *tax.Set
 	typeTaxes map[string]*tax.Set
+	share     *share // nil: single tickets
 }
 
 type namedFee struct {
@@ -83,7 +84,13 @@ func (s *List) TicketLines(lines []Line, price int64, ticketType string) []Line 
 }
 
 // BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
-func (s *List) BookingLines(lines []Line, sum int64) []Line { return s.feeLines(lines, sum, true) }
+// A package has the fees on the total of its sale, whatever sum is.
+func (s *List) BookingLines(lines []Line, sum int64) []Line {
+	if s.share != nil {
+		sum = s.share.total
+	}
+	return s.feeLines(lines, sum, true)
+}
 
 func (s *List) feeLines(lines []Line, price int64, perBooking bool) []Line {
 	for i := range s.fees {

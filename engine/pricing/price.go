@@ -79,13 +79,20 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
-		b.Paid[i] = s.of(p)
+		if s.share == nil {
+			b.Paid[i] = s.of(p)
+		} else {
+			b.Paid[i], _ = s.share.Share(p.Category, p.Type)
+		}
 		sum += b.Paid[i]
 		b.Places[i] = PlacePrice{SeatID: p.SeatID, AreaID: p.AreaID, TicketType: p.Type, Price: money(b.Paid[i])}
 	}
 	if v.Code != "" {
 		step := max(s.step, 1) // step is 0 in a List that Settings.List did not make
 		off := v.off(sum, step)
+		if s.share != nil {
+			off = s.share.off
+		}
 		b.Discounts = []Discount{{Voucher: v.Code, Amount: money(off)}}
 		spread(b.Paid, sum, off, step)
 		sum -= off
@@ -100,7 +107,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	}
 	b.Amount = money(total + s.charge(b, nil, s.BookingLines(lines, sum)))
 	if sum == 0 {
-		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived })
+		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived && f.Amount.Amount == 0 })
 	}
 	return b
 }

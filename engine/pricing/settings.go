@@ -19,6 +19,7 @@ type Settings struct {
 	TicketRules   map[string]TicketRule       // by ticket type
 	Taxes         tax.Rates                   // of all tickets and fees that have none of their own
 	TypeTaxes     map[string]tax.Rates        // by ticket type, in place of Taxes
+	Packages      map[string]Package          // those that the event is a night of, by name
 	// AnyAmount rounds discounts and fees to the minor unit, and not to payment.Step. It is for settings from before cluster
 	// version 17, whose bookings must keep their prices.
 	AnyAmount bool
@@ -83,6 +84,9 @@ type Voucher struct {
 	Tickets int `json:"tickets,omitempty"`
 	// TicketsPerUse is how many tickets a hold with the voucher may have; 0 means unlimited.
 	TicketsPerUse int `json:"tickets_per_use,omitempty"`
+	// Scope is "series" if Uses and Tickets count over all events of the series that have the code with this scope. A hold or booking
+	// of several nights is then one use. Empty, or "event", means that they count for this event alone.
+	Scope string `json:"scope,omitempty"`
 }
 
 // CodedVoucher is a voucher with its code.

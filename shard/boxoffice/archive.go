@@ -22,10 +22,11 @@ type archivedFile struct {
 	digest     uint64
 	version    uint32 // of the settings
 	cancelled  bool
-	pastCharts shard.Sums // of its past settings, with their plans, except for the present ones
-	hasExtras  bool       // some of the event's booking records are extra payments
-	linked     bool       // see frame.Linked
-	issued     []uint32   // see TicketsIssued
+	pastCharts shard.Sums    // of its past settings, with their plans, except for the present ones
+	hasExtras  bool          // some of the event's booking records are extra payments
+	linked     bool          // see frame.Linked
+	issued     []uint32      // see TicketsIssued
+	inSeries   *archivedUses // nil: no voucher of a series was used
 }
 
 // load returns an archived file for reading.
@@ -121,7 +122,7 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	for _, l := range list {
 		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
-			into.issued = f.issued.totals()
+			into.issued, into.inSeries = f.issued.totals(), o.archiveUses(f)
 			o.slots[f.event] = slot{archived: &into}
 			done++
 		}

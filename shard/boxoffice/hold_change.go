@@ -72,13 +72,13 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Raw(c.Channel[:])
 	f.Bool(&c.Shrink)
 	f.Bool(&c.AllowOrphans)
-	listCounter(f, &c.Terms.Counter)
+	c.Terms.listRare(f)
 	f.Bool(&c.ByLine)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeHold) MinVersion() uint32 {
-	if c.Shrink || c.AllowOrphans || c.Terms.Counter != nil || c.ByLine {
+	if c.Shrink || c.AllowOrphans || c.Terms.hasRare() || c.ByLine {
 		return shard.LineageVersion
 	}
 	return 0

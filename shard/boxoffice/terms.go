@@ -12,9 +12,10 @@ import (
 
 // Limits of the terms of a claim.
 const (
-	MaxTypeName = MaxTicketType // bytes of a ticket type's name
-	MaxVoucher  = 64            // bytes of a voucher's code
-	MaxFees     = 20            // of an event
+	MaxTypeName    = MaxTicketType // bytes of a ticket type's name
+	MaxVoucher     = 64            // bytes of a voucher's code
+	MaxFees        = 20            // of an event
+	MaxPackageName = 64            // bytes
 )
 
 // Errors of claims with a voucher.
@@ -41,11 +42,12 @@ type EventTerms struct {
 	Instead     uint32 // the ended hold, already paid, that the new one is to replace at the same price; 0: none
 	Limits      VoucherLimits
 	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
+	OtherNights uint32 // with Limits.Series: how many tickets of the claim's other events have the voucher
 }
 
 // SetTickets notes how many seats and places the claim is for, once Limits is set.
 func (t *EventTerms) SetTickets(n uint32) {
-	if t.Tickets = 0; t.Limits.Tickets > 0 || t.Limits.PerUse > 0 {
+	if t.Tickets = 0; t.Limits.Tickets > 0 || t.Limits.PerUse > 0 || t.Limits.Series != 0 {
 		t.Tickets = n
 	}
 }
@@ -53,25 +55,70 @@ func (t *EventTerms) SetTickets(n uint32) {
 // HoldTerms are the terms that a hold keeps.
 type HoldTerms struct {
 	Types    []TicketType
-	Voucher  string       // empty: none
-	Discount Discount     // of the voucher. The method list leaves it out, like Counter, because they are encoded last
-	Counter  *CounterSale // nil: the fees are those of an online sale
+	Voucher  string        // empty: none
+	Discount Discount      // of the voucher. The method list leaves it out, like the next two, because they are encoded last
+	Counter  *CounterSale  // nil: the fees are those of an online sale
+	Package  *PackageShare // nil: the hold has the prices of single tickets
 }
+
+// PackageShare says that a hold is one night of a package. It needs shard.SeasonsVersion, and never changes. The prices are in the
+// event's settings.
+type PackageShare struct {
+	Name   string
+	Nights uint64 // a bit for each of the package's nights that is sold with it
+	First  bool   // this night has the fees per booking
+}
+
+// isLater reports whether a hold is of a package, and not its first night. p may be nil.
+func (p *PackageShare) isLater() bool { return p != nil && !p.First }
 
 // CounterSale says that a hold has the fees of a sale at the counter. It needs shard.TaxVersion, and never changes.
 type CounterSale struct {
 	Waived []string // names of fees, ascending
 }
 
-func listCounter(f *fields.Fields, sale **CounterSale) {
-	atCounter := *sale != nil
-	if f.Bool(&atCounter); !atCounter {
-		return
+// listRare lists the terms that few holds have. A set of flags comes first, so that all other holds pay one byte for them.
+func listRare(f *fields.Fields, sale **CounterSale, share **PackageShare, series *uint64, otherNights *uint32) {
+	const hasSale, hasShare, hasSeries = 1, 2, 4
+	var flags uint8
+	if *sale != nil {
+		flags |= hasSale
 	}
-	if f.Reading() {
-		*sale = new(CounterSale)
+	if *share != nil {
+		flags |= hasShare
 	}
-	fields.List(f, &(*sale).Waived, MaxFees, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
+	if *series != 0 {
+		flags |= hasSeries
+	}
+	fields.Enum(f, &flags, hasSale|hasShare|hasSeries)
+	if flags&hasSale != 0 {
+		if f.Reading() {
+			*sale = new(CounterSale)
+		}
+		fields.List(f, &(*sale).Waived, MaxFees, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
+	}
+	if flags&hasShare != 0 {
+		if f.Reading() {
+			*share = new(PackageShare)
+		}
+		f.Text(&(*share).Name, MaxPackageName)
+		f.U64(&(*share).Nights)
+		f.Bool(&(*share).First)
+	}
+	if flags&hasSeries != 0 {
+		f.U64(series)
+		f.U32(otherNights)
+		f.Require(*series != 0, "the voucher's series is zero")
+	}
+}
+
+func (t *EventTerms) listRare(f *fields.Fields) {
+	listRare(f, &t.Counter, &t.Package, &t.Limits.Series, &t.OtherNights)
+}
+
+// hasRare reports whether the terms need cluster version 17.
+func (t *EventTerms) hasRare() bool {
+	return t.Counter != nil || t.Package != nil || t.Limits.Series != 0
 }
 
 // TicketType says how many places are of a type of ticket.
@@ -104,14 +151,14 @@ func (t *Terms) Fields(f *fields.Fields) {
 		f.U32(&t.Events[i].Tickets)
 	}
 	for i := range t.Events {
-		listCounter(f, &t.Events[i].Counter)
+		t.Events[i].listRare(f)
 	}
 }
 
 // MinVersion returns the cluster version that the terms need; 0: that of their command.
 func (t *Terms) MinVersion() uint32 {
 	for i := range t.Events {
-		if t.Events[i].Counter != nil {
+		if t.Events[i].hasRare() {
 			return shard.TaxVersion
 		}
 	}
@@ -186,19 +233,20 @@ func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (cover
 	case o.VoucherIsGone(t.Event, t.Instead):
 		return 0, ErrVoucherUsedUp
 	}
-	return o.read(t.Event).refuseUse(o.seats.Event(t.Event), t, replaced)
+	return o.refuseUse(t, replaced)
 }
 
 // VoucherIsGone implements shard.Office. The voucher's end does not count: the hold was made before it.
 func (o *Office) VoucherIsGone(event, hold uint32) bool {
-	f := o.read(event)
-	r := f.terms.of(hold)
+	r := o.read(event).terms.of(hold)
 	if r == nil {
 		return false
 	}
 	m := r.more()
-	t := EventTerms{HoldTerms: r.holdTerms(), VoucherUses: m.VoucherUses, Limits: VoucherLimits{Tickets: m.VoucherTickets}, Tickets: m.Tickets}
-	_, err := f.refuseUse(o.seats.Event(event), &t, 0)
+	_, err := o.refuseUse(&EventTerms{
+		Event: event, HoldTerms: r.holdTerms(), VoucherUses: m.VoucherUses, Limits: VoucherLimits{Tickets: m.VoucherTickets, Series: m.Series},
+		Tickets: m.Tickets, OtherNights: m.OtherNights,
+	}, 0)
 	return err != nil
 }
 
@@ -220,15 +268,23 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
 	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
-	if t.Voucher != "" || t.Discount != (Discount{}) || t.Counter != nil || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
+	if t.Voucher != "" || t.Discount != (Discount{}) || t.hasRare() || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
 		r.rest = &moreTerms{
 			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
-			Counter: t.Counter,
+			Counter: t.Counter, Package: t.Package, Series: t.Limits.Series, OtherNights: t.OtherNights,
+		}
+	}
+	if t.Package != nil { // a renewal lasts for weeks, and would be checked every hour
+		if h, ok := o.seats.Event(t.Event).Hold(hold); ok && h.State() == inventory.HoldHeld {
+			r.RecheckAt = min(h.Expires(), now+inventory.MaxLongTTL) + recheckDelay
 		}
 	}
 	if ended := f.terms.of(t.Instead); ended != nil {
 		m := r.change()
 		m.Channel, m.Instead = ended.more().Channel, cmp.Or(ended.more().Instead, t.Instead)
+		if m.Series = ended.more().Series; m.Series != 0 {
+			m.Tickets = ended.more().Tickets
+		}
 	} else if channel := channelOf(o.seats.Event(t.Event), hold); channel.Seats != nil {
 		r.change().Channel = channel
 	}

@@ -28,9 +28,10 @@ type termsRecord struct {
 
 // moreTerms is the part of a termsRecord that few new holds have. Without it, a record takes a third of the memory.
 type moreTerms struct {
-	Voucher     string // as in HoldTerms, like the next two
+	Voucher     string // as in HoldTerms, like the next three
 	Discount    Discount
 	Counter     *CounterSale
+	Package     *PackageShare
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
 	VoucherUses uint32   // as in EventTerms
@@ -39,6 +40,8 @@ type moreTerms struct {
 	VoucherTickets uint32 // EventTerms.Limits.Tickets
 	Tickets        uint32 // as in EventTerms
 	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0: none
+	OtherNights    uint32 // as in EventTerms
+	Series         uint64 // EventTerms.Limits.Series
 }
 
 var noMoreTerms moreTerms
@@ -58,7 +61,7 @@ func (r *termsRecord) change() *moreTerms {
 }
 
 func (r *termsRecord) holdTerms() HoldTerms {
-	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter}
+	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter, r.more().Package}
 }
 
 // Fields lists the fields of the record.
@@ -85,7 +88,7 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	f.U32(&m.VoucherTickets)
 	f.U32(&m.Tickets)
 	f.U32(&m.ReplacedBy)
-	listCounter(f, &m.Counter)
+	listRare(f, &m.Counter, &m.Package, &m.Series, &m.OtherNights)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -99,9 +102,10 @@ func (r *termsRecord) keptUntil() int64 {
 // terms has the terms of an event's holds and bookings.
 type terms struct {
 	ledger[termsRecord]
-	byHold    table.DenseMap      // record numbers
-	byVoucher map[string][]uint32 // record numbers, ascending
-	claimed   map[string]claimed  // by voucher
+	byHold    table.DenseMap                // record numbers
+	byVoucher map[string][]uint32           // record numbers, ascending
+	claimed   map[string]claimed            // by voucher
+	inSeries  map[seriesVoucher]seriesBound // nil in most events
 	rechecks  rechecks
 }
 
@@ -163,27 +167,41 @@ type Usage struct {
 // usage counts what uses a voucher, except for one hold; 0: none.
 func (f *file) usage(e *inventory.Event, code string, except uint32) (u Usage) {
 	for _, n := range f.terms.byVoucher[code] {
-		r := f.terms.get(n)
-		if r.Booking != 0 {
-			if e.Booking(r.Booking).State == inventory.BookingBooked {
-				u.Uses++
-				u.Tickets += inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
-			}
-		} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld && r.Hold != except {
-			u.Uses++
-			u.Tickets += inventory.People(h.Seats())
+		if r := f.terms.get(n); r.Hold != except {
+			one, _ := f.usageOf(e, r)
+			u.add(one)
 		}
 	}
 	return u
 }
 
+func (u *Usage) add(more Usage) { u.Uses, u.Tickets = u.Uses+more.Uses, u.Tickets+more.Tickets }
+
+// usageOf returns how much of its voucher a hold or its booking uses, and its bundle.
+func (f *file) usageOf(e *inventory.Event, r *termsRecord) (_ Usage, bundle uint32) {
+	if r.Booking != 0 {
+		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
+			return Usage{1, inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))}, b.Bundle
+		}
+	} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld {
+		return Usage{1, inventory.People(h.Seats())}, h.Bundle()
+	}
+	return Usage{}, 0
+}
+
 // refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
 // Office.refuseVoucher. It scans the voucher's records only if a limit may have been reached.
-func (f *file) refuseUse(e *inventory.Event, t *EventTerms, replaced uint32) (covered uint32, _ error) {
+func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
+	f := o.read(t.Event)
 	records, most := uint32(len(f.terms.byVoucher[t.Voucher])), t.Limits.Tickets
 	if t.VoucherUses > 0 && records >= t.VoucherUses || most > 0 && f.terms.mayExceed(t.Voucher, t.Tickets, most) {
-		used = f.usage(e, t.Voucher, replaced)
+		used = f.usage(o.seats.Event(t.Event), t.Voucher, replaced)
+	}
+	if t.Limits.Series != 0 && !t.Package.isLater() { // the first night checks for all
+		if covered, err := o.refuseSeriesUse(t, replaced); err != nil {
+			return covered, err
+		}
 	}
 	if t.VoucherUses > 0 && used.Uses >= t.VoucherUses || most > 0 && used.Tickets >= most {
 		return 0, ErrVoucherUsedUp
@@ -208,6 +226,9 @@ func (t *terms) mayExceed(code string, more, limit uint32) bool {
 func (t *terms) count(r *moreTerms, sign int) {
 	if r.Tickets == 0 {
 		return
+	}
+	if r.Series != 0 {
+		t.countInSeries(r, sign)
 	}
 	c := t.claimed[r.Voucher]
 	t.claimed[r.Voucher] = claimed{c.records + sign, c.tickets + sign*int(r.Tickets)}

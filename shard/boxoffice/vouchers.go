@@ -45,6 +45,7 @@ func (v *Voucher) Fields(f *fields.Fields) {
 	f.I64(&v.Amount)
 	f.Raw(v.Currency[:])
 	v.Limits.list(f)
+	f.U64(&v.Limits.Series)
 }
 
 // VoucherLimits are the limits of a voucher besides its uses. They need shard.TicketsVersion. A zero means no limit.
@@ -52,6 +53,9 @@ type VoucherLimits struct {
 	Until   int64  // from then on no hold gets the voucher, unix ms
 	Tickets uint32 // how many tickets may have it at a time, see Usage
 	PerUse  uint32 // how many tickets a hold with it may have
+	// Series identifies the events over which the uses and the tickets count; 0: only this one. It needs shard.SeasonsVersion, and
+	// the method list leaves it out.
+	Series uint64
 }
 
 func (l *VoucherLimits) list(f *fields.Fields) {
@@ -62,6 +66,9 @@ func (l *VoucherLimits) list(f *fields.Fields) {
 
 // versionOf returns the cluster version that changes of vouchers need; 0: that of their command.
 func versionOf(list []Voucher) uint32 {
+	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits.Series != 0 }) {
+		return shard.SeasonsVersion
+	}
 	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits != VoucherLimits{} }) {
 		return shard.TicketsVersion
 	}

@@ -25,6 +25,7 @@ import (
 type Sale struct {
 	codes []uint32 // one for each place, as eachPlace returns them
 	*pricing.Bill
+	share *boxoffice.PackageShare
 }
 
 // Compute works out the price of a hold's seats. The Bill is nil if nothing costs anything.
@@ -33,7 +34,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	if err != nil {
 		return Sale{}, err
 	}
-	s := Sale{codes: eachPlace(seats)}
+	s := Sale{codes: eachPlace(seats), share: terms.Package}
 	if list.Currency == "" && len(terms.Types) == 0 {
 		return s, nil
 	}
@@ -44,7 +45,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 		}
 	}
 	assignTypes(places, s.codes, terms.Types)
-	s.Bill = priceOn(list.For(&terms.HoldTerms), places, &terms.HoldTerms)
+	s.Bill = PriceOn(list, places, &terms.HoldTerms)
 	if list.Chart != ref.Chart { // seats may have got other ids since
 		for i, code := range s.codes {
 			if no, _, ok := inventory.SplitCode(code); ok {
@@ -57,12 +58,27 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	return s, nil
 }
 
-// priceOn returns the price of places, with the voucher that the hold's terms name.
-func priceOn(list *pricing.List, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
-	if t.Discount.Listed {
-		return list.PriceWith(places, listedVoucher(t))
+// PriceOn returns the price of places with a hold's terms.
+func PriceOn(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
+	return listFor(list, places, t).PriceWith(places, VoucherOf(list.Settings, t))
+}
+
+// listFor returns the list with the fees of a hold of these places, and with its share of a package.
+func listFor(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.List {
+	if p := t.Package; p != nil {
+		return list.For(t).InPackage(pricing.PackageSale{Name: p.Name, Nights: p.Nights, First: p.First, Places: slices.Clone(places), Voucher: VoucherOf(list.Settings, t).Voucher})
 	}
-	return list.Price(places, t.Voucher)
+	return list.For(t)
+}
+
+// VoucherOf returns the voucher that a hold's terms name; zero: none.
+func VoucherOf(s *pricing.Settings, t *boxoffice.HoldTerms) pricing.CodedVoucher {
+	if t.Discount.Listed {
+		return listedVoucher(t)
+	} else if v, known := s.Vouchers[t.Voucher]; known {
+		return pricing.CodedVoucher{Code: t.Voucher, Voucher: v}
+	}
+	return pricing.CodedVoucher{}
 }
 
 // listedVoucher rebuilds a voucher that is not in the event's settings from the discount that the hold's terms store.
@@ -84,8 +100,8 @@ func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32
 	return s, err
 }
 
-// OfParts returns the price of a multi-event hold, and the amount of each part. The error is ErrUnknownHold if a part
-// ended so long ago that its seats are unknown.
+// OfParts returns the price of a multi-event hold, and the amount of each part. A package's fees per booking follow as one more
+// amount. The error is ErrUnknownHold if a part ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
 	amounts = make([]int64, len(parts))
 	for i, p := range parts {
@@ -98,7 +114,11 @@ func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, pr
 		}
 		if s.Bill != nil {
 			amounts[i] = s.Amount.Amount
-			total, price = Add(total, price, p.Event.ID, s.Bill)
+			total, price = Add(total, price, p.Event.ID, s)
+			if fees := s.packageFees(); fees > 0 {
+				amounts[i] -= fees
+				amounts = append(amounts, fees)
+			}
 		}
 	}
 	return total, price, amounts, nil
@@ -175,7 +195,7 @@ func SeatsOf(codes []uint32) []uint32 {
 }
 
 // Add adds the price of an event's places to that of others. price may be nil.
-func Add(total payment.Money, price *pricing.Price, eventID string, b *pricing.Bill) (payment.Money, *pricing.Price) {
+func Add(total payment.Money, price *pricing.Price, eventID string, b Sale) (payment.Money, *pricing.Price) {
 	if price == nil {
 		price = new(pricing.Price)
 	}
@@ -183,6 +203,10 @@ func Add(total payment.Money, price *pricing.Price, eventID string, b *pricing.B
 	price.Tax = tax.Sum(total.Amount, price.Tax, b.Tax)
 	if b.Amount.Currency != "" {
 		total.Currency = b.Amount.Currency
+	}
+	if b.share != nil {
+		addNight(price, &b.Price)
+		return total, price
 	}
 	for _, p := range b.Places {
 		p.EventID = eventID
@@ -203,7 +227,7 @@ func Add(total payment.Money, price *pricing.Price, eventID string, b *pricing.B
 // late. The result is nil if the new hold needs none.
 func TermsForLatePayment(ctx context.Context, ref *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
 	err = txn.Local(ctx, ref, func(v txn.View) error {
-		if was := v.Office.PriceTerms(v.No, expired); len(was.Types) > 0 || was.Voucher != "" || v.Prices.NeedsTerms || v.Version > 1 {
+		if was := v.Office.PriceTerms(v.No, expired); len(was.Types) > 0 || was.Voucher != "" || was.Package != nil || v.Prices.NeedsTerms || v.Version > 1 {
 			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}
 		}
 		return nil

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
@@ -21,7 +22,17 @@ func ChargesOf(v txn.View, booking uint32, terms *boxoffice.PriceTerms) (Charges
 	if err != nil || v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere {
 		return noCharges, err
 	}
-	return Charges{list.For(&terms.HoldTerms)}, nil
+	return chargesOfSale(list, terms), nil
+}
+
+func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) Charges {
+	var places []pricing.Place
+	if terms.Package != nil { // its fees per booking follow from all that was sold
+		codes := eachPlace(terms.Seats)
+		places = AppendPlaces(nil, list.Chart, codes)
+		assignTypes(places, codes, terms.Types)
+	}
+	return Charges{listFor(list, places, &terms.HoldTerms)}
 }
 
 // TermsOfSale returns the terms that a booking was sold on.

@@ -38,7 +38,7 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 	oldTerms := v.Office.PriceTerms(v.No, hold.Number)
 	newTerms := oldTerms
 	if newTerms.Hold, newTerms.Discount = nextHold, next.Discount; oldTerms.Voucher != next.Voucher {
-		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types, Counter: oldTerms.Counter}
+		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types, Counter: oldTerms.Counter, Package: oldTerms.Package}
 		newTerms.HoldTerms = oldTerms.HoldTerms
 	}
 	if newTerms.Counter = next.Counter; atCounter { // staff choose the fees themselves

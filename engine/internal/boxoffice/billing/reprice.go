@@ -34,7 +34,7 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	p := &Pricer{today: v.Prices.List, list: Charges{v.Prices.List}, chart: v.Chart, terms: terms}
 	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || pricesAtSale.Currency != v.Prices.Currency
 	if !p.foreign {
-		p.list = Charges{pricesAtSale.For(&terms.HoldTerms)}
+		p.list = chargesOfSale(pricesAtSale, &terms)
 	}
 	return p, nil
 }

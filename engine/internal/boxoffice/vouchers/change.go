@@ -49,7 +49,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
 	var validationErr error // reported only if this is no retry, since the event's currency may have changed
 	for i, v := range list {
-		if err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, ""); err != nil {
+		if err := ref.Settings.NormalizeVoucher(&v.Voucher, ""); err != nil {
 			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		if v.Code == "" {
@@ -60,7 +60,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && validationErr == nil {
 			validationErr = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
+		known[v.Code], entries[i] = true, entryOf(ref, v.Code, v.Voucher)
 	}
 	// Wait before the first batch is added, even if only a later one needs the cluster version.
 	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since > raftfsm.FloorsVersion {

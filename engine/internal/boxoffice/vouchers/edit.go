@@ -88,7 +88,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 // rewrites reports whether settings with these vouchers change or drop one that a party of the waiting list may have asked for.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
-		if changed, exists := stored[code]; !exists || entryOf(code, changed) != entryOf(code, old) {
+		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {
 			return e.ref.Replicas.Supports(raftfsm.Version16)
 		}
 	}
@@ -123,7 +123,7 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 			if inSettings {
 				stored[code] = own
 			}
-			if entry := entryOf(code, changed); existed != exists || entry != entryOf(code, old) {
+			if entry := entryOf(e.ref, code, changed); existed != exists || entry != entryOf(e.ref, code, old) {
 				entry.InSettings, entry.Withdrawn = inSettings, !exists
 				changes = append(changes, entry)
 			}

@@ -9,9 +9,11 @@ package vouchers
 
 import (
 	"encoding/base64"
+	"encoding/binary"
 	"strconv"
 	"strings"
 
+	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
@@ -26,7 +28,7 @@ const Max = 200_000
 // SetTerms fills in a claim's terms from the voucher whose code is t.Voucher. It returns false if the event has no such voucher.
 func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
 	own, found := ref.Settings.Vouchers[t.Voucher]
-	t.VoucherUses, t.Limits = uint32(own.Uses), settings.VoucherLimits(&own)
+	t.VoucherUses, t.Limits = uint32(own.Uses), limitsOf(ref, &own)
 	if found && !ref.OverridesVouchers {
 		return true, nil
 	}
@@ -70,15 +72,38 @@ func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
 		ValidUntil: view.Settings.VoucherEnd(entry.Limits.Until), Tickets: int(entry.Limits.Tickets), TicketsPerUse: int(entry.Limits.PerUse),
 	}
+	if entry.Limits.Series != 0 {
+		v.Scope = eventspec.ScopeSeries
+	}
 	if v.Percent == 0 {
 		v.Amount = &pricing.Money{Amount: entry.Amount, Currency: string(entry.Currency[:])}
 	}
 	return v
 }
 
+// limitsOf returns the limits of one of an event's vouchers in the form of the log.
+func limitsOf(ref *catalog.Event, v *pricing.Voucher) boxoffice.VoucherLimits {
+	limits := settings.VoucherLimits(v)
+	if v.Scope == eventspec.ScopeSeries {
+		id := input.HalfFingerprint(ref.Settings.Series, strconv.Itoa(int(ref.SeriesNo)))
+		limits.Series = binary.LittleEndian.Uint64(id[:]) | 1 // never 0
+	}
+	return limits
+}
+
+// Usage returns how much of a voucher is in use within its scope.
+func Usage(v txn.View, one *pricing.CodedVoucher) boxoffice.Usage {
+	used := v.Office.VoucherUsage(v.No, one.Code)
+	if series := limitsOf(v.Event, &one.Voucher).Series; series != 0 {
+		all := v.Office.SeriesUsage(series, one.Code) // lacks the uses from before the voucher had this scope
+		return boxoffice.Usage{Uses: max(used.Uses, all.Uses), Tickets: max(used.Tickets, all.Tickets)}
+	}
+	return used
+}
+
 // entryOf returns a checked voucher in the form of the log.
-func entryOf(code string, v pricing.Voucher) boxoffice.Voucher {
-	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses), Limits: settings.VoucherLimits(&v)}
+func entryOf(ref *catalog.Event, code string, v pricing.Voucher) boxoffice.Voucher {
+	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses), Limits: limitsOf(ref, &v)}
 	if v.Amount != nil {
 		entry.Amount = v.Amount.Amount
 		copy(entry.Currency[:], v.Amount.Currency)

@@ -21,7 +21,7 @@ import (
 )
 
 // Event has one version of an event's settings, and what follows from them. They are read once, so that claims work with
-// numbers in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals and Room are
+// numbers in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals, Room and caches are
 // mutable.
 type Event struct {
 	Replicas *replicas.Set
@@ -55,6 +55,7 @@ type Event struct {
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
 	pastCharts []*chart.Index           // by index in past
+	packages   sync.Map                 // name → *Package, of those whose first night to come this is
 }
 
 // Signals caches the router's inputs for an event. claims.Router maintains it.

@@ -10,6 +10,7 @@ import (
 	"unique"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/spelling"
@@ -58,6 +59,7 @@ type Summary struct {
 	FoldedName  string // also without accents: see spelling.Fold
 	Unpublished bool
 	Corrupt     bool // the settings cannot be decoded
+	Packages    map[string]settings.Package
 
 	chart unique.Handle[chartVersion] // many events share one
 }
@@ -102,18 +104,19 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 // summarize decodes only those fields of settings.Settings that a summary has.
 func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	var set struct {
-		EventDate   string    `json:"event_date"`
-		ShowTime    string    `json:"show_time"`
-		StartsAt    time.Time `json:"starts_at"`
-		ChartID     string    `json:"chart_id"`
-		Name        string    `json:"name"`
-		Unpublished bool      `json:"unpublished"`
+		EventDate   string                      `json:"event_date"`
+		ShowTime    string                      `json:"show_time"`
+		StartsAt    time.Time                   `json:"starts_at"`
+		ChartID     string                      `json:"chart_id"`
+		Name        string                      `json:"name"`
+		Unpublished bool                        `json:"unpublished"`
+		Packages    map[string]settings.Package `json:"packages"`
 	}
 	err := json.Unmarshal(meta, &set)
 	return &Summary{
 		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
 		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
-		chart: unique.Make(chartVersion{set.ChartID, chart}),
+		Packages: set.Packages, chart: unique.Make(chartVersion{set.ChartID, chart}),
 	}
 }
 

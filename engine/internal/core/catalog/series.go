@@ -13,21 +13,25 @@ func (ref *Event) SameSeries(other *Event) bool {
 }
 
 // SeriesListings returns the events of ref's series in the order of their dates, without loading them; none if it has no series.
-func (ref *Event) SeriesListings(ctx context.Context) (all []*Listing, _ error) {
-	if ref.Settings.Series == "" {
+func (ref *Event) SeriesListings(ctx context.Context) ([]*Listing, error) {
+	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo)
+}
+
+func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32) (all []*Listing, _ error) {
+	if series == "" {
 		return nil, nil
 	}
-	for _, group := range [...]int{0, ref.Group} {
-		if err := ref.Replicas.AwaitFreshness(ctx, group); err != nil {
+	for _, group := range [...]int{0, group} {
+		if err := c.Replicas.AwaitFreshness(ctx, group); err != nil {
 			return nil, err
 		}
 	}
-	list, err := ref.Catalog.List(Filter{Series: ref.Settings.Series})
+	list, err := c.List(Filter{Series: series})
 	if err != nil {
 		return nil, err
 	}
 	for l := range list {
-		if l.Active && l.SeriesNo == ref.SeriesNo {
+		if l.Active && l.SeriesNo == no {
 			all = append(all, l)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // onlyByCategory reports whether only Prices decide what places cost.
 func (s *Settings) onlyByCategory() bool {
 	p := &s.PriceSettings
-	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules)+len(p.Taxes)+len(s.typeTaxes()) == 0
+	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules)+len(p.Taxes)+len(s.typeTaxes())+len(s.Packages) == 0
 }
 
 // clonePrices returns a copy whose maps the caller may change, but not what is in them.
@@ -34,6 +34,7 @@ func (s *Settings) Pricing() *pricing.Settings {
 	return &pricing.Settings{
 		Prices: s.Prices, TicketTypes: s.TicketTypes, ChannelPrices: s.ChannelPrices, SeatPrices: s.SeatPrices, Fees: s.Fees,
 		Vouchers: s.Vouchers, TicketRules: s.TicketRules, Taxes: s.Taxes, TypeTaxes: s.typeTaxes(), AnyAmount: !s.Rounded,
+		Packages: s.packagePrices(),
 	}
 }
 
@@ -162,6 +163,11 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories m
 	next.TicketTypes = fitTypes(s.TicketTypes)
 	for channel, c := range next.ChannelPrices {
 		next.ChannelPrices[channel] = pricing.ChannelPrices{Prices: fit(c.Prices), TicketTypes: fitTypes(c.TicketTypes)}
+	}
+	next.Packages = maps.Clone(s.Packages)
+	for name, p := range next.Packages {
+		p.Prices, p.TicketTypes = fit(p.Prices), fitTypes(p.TicketTypes)
+		next.Packages[name] = p
 	}
 	next.renameSeatPrices(renamed, x)
 	if next.Prices = fit(s.Prices); next.Prices == nil && len(newPrices) > 0 {

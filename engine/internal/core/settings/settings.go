@@ -30,6 +30,8 @@ type Settings struct {
 	Rounded bool `json:"rounded,omitempty"`
 	// Presales are those of Spec.Channels, by channel.
 	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
+	// Packages are those that the event is a night of, by name. They are not in Spec, so a change keeps them, and a copy has none.
+	Packages map[string]Package `json:"packages,omitempty"`
 }
 
 const (
@@ -48,7 +50,9 @@ func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fro
 
 func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
-	s.Channels = nil
+	if s.Channels = nil; old != nil {
+		s.Packages = old.Packages
+	}
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
 	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), input.CheckID("chart_id", s.ChartID), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
@@ -214,12 +218,19 @@ func (s *Settings) NeedsVersion17() string {
 			return "names for the base ticket type"
 		}
 	}
+	for _, v := range s.Vouchers {
+		if v.Scope == eventspec.ScopeSeries {
+			return "vouchers of a series"
+		}
+	}
 	for _, fee := range s.Fees {
 		if fee.Only != "" || fee.SkipFree || fee.Taxes != nil {
 			return "fees with only, skip_free or taxes"
 		}
 	}
 	switch {
+	case len(s.Packages) > 0:
+		return "packages"
 	case s.IDSuffix != 0:
 		return "events with id_suffix"
 	case len(s.Presales) > 0:

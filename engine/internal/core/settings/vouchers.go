@@ -4,14 +4,24 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// NormalizeVoucherEnd replaces a voucher's ValidUntil, as it was typed, by its stored form. path prefixes field names in errors.
-func (s *Settings) NormalizeVoucherEnd(v *pricing.Voucher, path string) error {
+// NormalizeVoucher replaces a voucher's ValidUntil and Scope, as they were typed, by their stored forms. path prefixes field names in
+// errors.
+func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
+	switch err := input.OneOf(path+"scope", v.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries); {
+	case err != nil:
+		return err
+	case v.Scope != eventspec.ScopeSeries:
+		v.Scope = ""
+	case s.Series == "":
+		return input.Invalid(path+"scope", "is series, but the event has no series")
+	}
 	return s.normalizeTime(&v.ValidUntil, path+"valid_until", true)
 }
 
@@ -53,7 +63,7 @@ func (s *Settings) VoucherEnd(end int64) string {
 	return s.Local(time.UnixMilli(end)).Format(time.RFC3339Nano)
 }
 
-// VoucherLimits returns the limits of a stored voucher in the form of the log.
+// VoucherLimits returns the limits of a stored voucher in the form of the log, without their Series.
 func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
 	return boxoffice.VoucherLimits{Until: storedTime(v.ValidUntil), Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
 }
@@ -69,7 +79,7 @@ func (s *Settings) normalizeVouchers() error {
 			return input.Invalid("vouchers."+code, "is listed twice: codes are case-insensitive")
 		}
 		v := s.Vouchers[code]
-		if err := s.NormalizeVoucherEnd(&v, "vouchers."+code+"."); err != nil {
+		if err := s.NormalizeVoucher(&v, "vouchers."+code+"."); err != nil {
 			return err
 		}
 		vouchers[pricing.Code(code)] = v

@@ -1,0 +1,53 @@
+package billing
+
+import "github.com/usherhq/usher/engine/pricing"
+
+// packageFees returns the fees per booking in the bill of a package's night, with their taxes.
+func (s Sale) packageFees() int64 {
+	if s.share == nil {
+		return 0
+	}
+	fees := s.Amount.Amount
+	for _, paid := range s.Paid {
+		fees -= paid
+	}
+	return fees
+}
+
+// addNight adds the price of one night to that of a package, which has one line for each place, fee and voucher.
+func addNight(sum, night *pricing.Price) {
+	sum.Places = mergeLines(sum.Places, night.Places, func(to *pricing.PlacePrice, p pricing.PlacePrice) bool {
+		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
+			return false
+		}
+		to.Price.Amount, to.TaxAmount = to.Price.Amount+p.Price.Amount, to.TaxAmount+p.TaxAmount
+		return true
+	})
+	sum.Fees = mergeLines(sum.Fees, night.Fees, func(to *pricing.FeePrice, f pricing.FeePrice) bool {
+		if to.Name != f.Name {
+			return false
+		}
+		to.Amount.Amount, to.TaxAmount = to.Amount.Amount+f.Amount.Amount, to.TaxAmount+f.TaxAmount
+		return true
+	})
+	sum.Discounts = mergeLines(sum.Discounts, night.Discounts, func(to *pricing.Discount, d pricing.Discount) bool {
+		to.Amount.Amount += d.Amount.Amount
+		return true
+	})
+}
+
+// mergeLines adds each of some lines to a different one of sum, and appends those for which add finds none.
+func mergeLines[T any](sum, lines []T, add func(to *T, line T) bool) []T {
+	used := make([]bool, len(sum))
+next:
+	for _, line := range lines {
+		for i := range used {
+			if !used[i] && add(&sum[i], line) {
+				used[i] = true
+				continue next
+			}
+		}
+		sum = append(sum, line)
+	}
+	return sum
+}

@@ -1,0 +1,192 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A package is stored in the settings of each of its nights, which do not fit into one command. So all nights are checked first, and
+// then written one by one. A night never goes back to an older revision, which makes concurrent changes converge.
+
+// PutPackage creates or replaces a package of a series.
+func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string, spec eventspec.Package) (err error) {
+	if spec.EventIDs, err = nightsByDate(s, spec.EventIDs, s.Packages[name].EventIDs); err != nil {
+		return err
+	}
+	if err := m.checkPackage(ctx, s, &spec); err != nil {
+		return err
+	}
+	if err := m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "packages"); err != nil {
+		return err
+	}
+	text, err := json.Marshal(spec)
+	if err != nil {
+		return err
+	}
+	// A revision is a counter, followed by a hash that tells concurrent definitions apart. A retry gets the same revision.
+	sum, revision := sha256.Sum256(text), s.Packages[name].Revision
+	if hash := binary.LittleEndian.Uint32(sum[:]); revision == 0 || uint32(revision) != hash {
+		revision = (revision>>32+1)<<32 | uint64(hash)
+	}
+	return m.writePackage(ctx, s, name, settings.Package{Package: spec, Revision: revision})
+}
+
+// DeletePackage removes a package from all its nights.
+func (m *Manager) DeletePackage(ctx context.Context, s *catalog.Season, name string) error {
+	return m.writePackage(ctx, s, name, settings.Package{Revision: s.Packages[name].Revision})
+}
+
+// nightsByDate checks the ids of a package's nights, and sorts them. Those of before may have been deleted since, and then come last.
+func nightsByDate(s *catalog.Season, ids, before []string) ([]string, error) {
+	if len(s.Listings) == 0 {
+		return nil, input.Invalid("event_ids", "must be of one series, and this event has none")
+	} else if len(ids) < 2 || len(ids) > settings.MaxPackageNights {
+		return nil, input.Invalid("event_ids", "must have 2 to %d events, not %d", settings.MaxPackageNights, len(ids))
+	}
+	rank := make(map[string]uint, len(ids))
+	for i, id := range ids {
+		at := slices.IndexFunc(s.Listings, func(l *catalog.Listing) bool { return l.ID == id })
+		if _, twice := rank[id]; twice {
+			return nil, input.Invalid(fmt.Sprintf("event_ids[%d]", i), "%s is listed twice", id)
+		} else if at < 0 && !slices.Contains(before, id) {
+			return nil, input.Invalid(fmt.Sprintf("event_ids[%d]", i), "%.100q is not an event of this series", id)
+		}
+		rank[id] = uint(at)
+	}
+	return slices.SortedStableFunc(slices.Values(ids), func(a, b string) int { return cmp.Compare(rank[a], rank[b]) }), nil
+}
+
+// checkPackage rejects a package whose prices do not fit its nights to come.
+func (m *Manager) checkPackage(ctx context.Context, s *catalog.Season, spec *eventspec.Package) error {
+	nights, err := s.ToCome(ctx, spec.EventIDs)
+	if len(nights) == 0 {
+		return cmp.Or[error](err, input.Invalid("event_ids", "has no event that is still to come"))
+	}
+	var categories []string
+	for _, ref := range nights {
+		if err := s.CheckScope(ctx, ref.ID); err != nil {
+			return err
+		}
+		for _, c := range ref.Chart.Shown().Chart().Categories {
+			categories = append(categories, c.Name)
+		}
+		for _, name := range input.SortedKeys(spec.TicketTypes) {
+			if bad, ok := errors.AsType[*pricing.Problem](ref.Prices.CheckType("", name)); ok {
+				return input.Invalid("ticket_types."+name, "%s: %s", ref.ID, bad.What)
+			}
+		}
+		if room := ref.Settings.WaitingRoom; (room == nil) != (nights[0].Settings.WaitingRoom == nil) || room != nil && room.Scope == eventspec.ScopeEvent {
+			return input.Invalid("event_ids", "%s: a claim has one admission, so the nights need one waiting room for the series, or none", ref.ID)
+		}
+	}
+	slices.Sort(categories)
+	if err := settings.CheckPackage(spec, slices.Compact(categories)); err != nil {
+		return err
+	}
+	return m.checkCharges(&pricing.Settings{Prices: spec.Prices, TicketTypes: spec.TicketTypes})
+}
+
+// writePackage gives a package to its nights, and takes it from all other events of the series.
+func (m *Manager) writePackage(ctx context.Context, s *catalog.Season, name string, p settings.Package) error {
+	events, err := m.eventsToWrite(ctx, s, name, p.EventIDs)
+	if err != nil {
+		return err
+	}
+	for _, ref := range events {
+		if _, err := m.planPackage(ctx, ref, name, p); err != nil && err != errUnchanged {
+			return err
+		}
+	}
+	for done, ref := range events {
+		_, err := txn.Commit(ctx, txn.Op[struct{}]{
+			Event: ref, Optimistic: true, Idempotent: true,
+			Command: func(ref *catalog.Event, _ inventory.Key) (command.Command, error) {
+				return m.planPackage(ctx, ref, name, p)
+			},
+		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
+		if err != nil && err != errUnchanged && err != boxoffice.ErrEventCancelled && !errors.Is(err, shard.ErrUnknownEvent) {
+			return replicas.AfterSteps(done, fmt.Errorf("%w (%s)", err, ref.ID))
+		}
+	}
+	return replicas.Applied(m.Replicas.AwaitWrites(ctx, s.Group))
+}
+
+// eventsToWrite returns the events that are to have a package, or that have it, the latest first. Those that have ended may be
+// evicted, and keep their outdated copies until the package is deleted.
+func (m *Manager) eventsToWrite(ctx context.Context, s *catalog.Season, name string, ids []string) (events []*catalog.Event, _ error) {
+	for _, l := range slices.Backward(s.Listings) {
+		summary, err := m.Catalog.Summary(l)
+		if err != nil {
+			return nil, err
+		}
+		if _, has := summary.Packages[name]; !has && !slices.Contains(ids, l.ID) {
+			continue
+		}
+		if err := s.CheckScope(ctx, l.ID); err != nil {
+			return nil, err
+		}
+		if l.Cancelled || len(ids) > 0 && settings.HasEnded(summary.StartsAt, l.Offsale, m.Wall()) {
+			continue
+		}
+		ref, err := m.Catalog.Event(ctx, l.ID)
+		if err != nil {
+			return nil, err
+		}
+		events = append(events, ref)
+	}
+	return events, nil
+}
+
+var errUnchanged = errors.New("usher: the event already has this package, or a newer one")
+
+// planPackage returns the command that gives an event its copy of a package, or removes that if the event is not one of the nights.
+func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name string, p settings.Package) (_ *boxoffice.ChangeEvent, err error) {
+	next := ref.Settings
+	next.FirstChannels, next.Packages = nil, make(map[string]settings.Package)
+	maps.Copy(next.Packages, ref.Settings.Packages)
+	delete(next.Packages, name)
+	if p.Night = slices.Index(p.EventIDs, ref.ID); p.Night >= 0 {
+		currency := (&pricing.Settings{Prices: p.Prices}).Currency()
+		if own := next.Pricing().Currency(); own != "" && own != currency {
+			return nil, input.Invalid("prices", "are in %s, but those of %s are in %s", currency, ref.ID, own)
+		}
+		if next.Packages[name] = p; len(next.Packages) > settings.MaxPackages {
+			return nil, input.Invalid("event_ids", "%s is already in %d packages, which is the maximum", ref.ID, settings.MaxPackages)
+		}
+	}
+	if ref.Settings.Packages[name].Revision > p.Revision || next.SamePrices(&ref.Settings) && next.Packages[name].Revision == ref.Settings.Packages[name].Revision {
+		return nil, errUnchanged
+	}
+	if err := cmp.Or(checkCurrency(ctx, ref, next.Pricing().Currency()), m.setRounding(ctx, &next)); err != nil {
+		return nil, err
+	}
+	cmd := &boxoffice.ChangeEvent{
+		Event: ref.No, IfVersion: ref.Version, OnsaleAt: next.Onsale(), OffsaleAt: ref.Offsale, Rules: next.Rules(),
+		Priced: !ref.Settings.SamePrices(&next), Limits: m.holdLimits(&next),
+	}
+	cmd.Limits.Offers = m.offerRules(&next, ref.Chart)
+	if cmd.Meta, err = next.Encode(); err != nil {
+		return nil, err
+	}
+	return cmd, m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{})
+}

@@ -1,0 +1,192 @@
+package catalog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Errors of packages.
+var (
+	// ErrUnknownPackage means that the series has no such package, or that the caller may not see it.
+	ErrUnknownPackage = errors.New("usher: unknown package")
+	// ErrPackageIncomplete means that the nights of a package have different definitions of it.
+	ErrPackageIncomplete = fmt.Errorf("%w: the package is being saved, or must be saved again", inventory.ErrNotOnSale)
+)
+
+// Season is a series with its packages. Reading it loads none of its events, since those that have passed may be evicted.
+type Season struct {
+	Group    int
+	Listings []*Listing                  // by date; none if the event has no series
+	Packages map[string]settings.Package // the newest copy of each
+	catalog  *Catalog
+}
+
+// Season returns the series of an event that the caller may see.
+func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
+	var named *directory.Listed
+	if err := c.Ready(); err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { named = d.Listed(eventID) }); err != nil {
+		return nil, err
+	}
+	if named == nil || !named.Active || named.Series == "" {
+		ref, err := c.Visible(ctx, eventID)
+		if err != nil {
+			return nil, err
+		}
+		named = &directory.Listed{Group: uint16(ref.Group), Series: ref.Settings.Series, SeriesNo: ref.SeriesNo}
+	}
+	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo)
+	s := &Season{int(named.Group), listings, make(map[string]settings.Package), c}
+	for _, l := range listings {
+		summary, err := c.Summary(l)
+		if err == nil && l.ID == eventID && summary.Unpublished {
+			_, err = c.Visible(ctx, eventID)
+		}
+		if err != nil {
+			return nil, err
+		}
+		for name, p := range summary.Packages {
+			if !l.Cancelled && p.Revision > s.Packages[name].Revision { // the settings of a cancelled event cannot be changed
+				s.Packages[name] = p
+			}
+		}
+	}
+	return s, err
+}
+
+// ToCome loads those of some events that can still be sold as part of a package, by date.
+func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ error) {
+	now := s.catalog.Replicas.Reader(s.Group).Now()
+	for _, l := range s.Listings {
+		if l.Cancelled || l.Offsale != 0 && l.Offsale <= now || !slices.Contains(ids, l.ID) {
+			continue
+		}
+		ref, err := s.catalog.Event(ctx, l.ID)
+		if err == nil && ref.Version != l.version {
+			ref, err = s.catalog.Local(ctx, ref)
+		}
+		switch {
+		case errors.Is(err, shard.ErrUnknownEvent): // it has just been deleted
+		case err != nil:
+			return nil, err
+		case !ref.Settings.HasBegun(now):
+			nights = append(nights, ref)
+		}
+	}
+	return nights, nil
+}
+
+// Package is a package as it is sold at one moment. It is shared, and immutable.
+type Package struct {
+	Name     string
+	Nights   []*Event // those to come, by date
+	Complete bool     // they all have the newest definition
+
+	revision uint64
+	sold     uint64 // boxoffice.PackageShare.Nights
+	seats    func() *packageSeats
+}
+
+// Package returns one of the packages, even if it is not on sale. Error: ErrUnknownPackage.
+func (s *Season) Package(ctx context.Context, name string) (*Package, error) {
+	newest, known := s.Packages[name]
+	nights, err := s.ToCome(ctx, newest.EventIDs)
+	hidden := func(ref *Event) bool { return ref.Settings.Unpublished && !s.catalog.Identity(ctx).IsStaffOf(ref.ID) }
+	switch {
+	case err != nil:
+		return nil, err
+	case !known || slices.ContainsFunc(nights, hidden):
+		return nil, fmt.Errorf("%w: %.64q", ErrUnknownPackage, name)
+	case len(nights) == 0:
+		return newPackage(name, newest.Revision, nil), nil
+	}
+	cached, _ := nights[0].packages.Load(name)
+	p, _ := cached.(*Package)
+	if p == nil || p.revision != newest.Revision || !slices.Equal(p.Nights, nights) {
+		p = newPackage(name, newest.Revision, nights)
+		nights[0].packages.Store(name, p)
+	}
+	return p, nil
+}
+
+func newPackage(name string, revision uint64, nights []*Event) *Package {
+	p := &Package{Name: name, Nights: nights, Complete: true, revision: revision}
+	for _, ref := range nights {
+		own := ref.Settings.Packages[name]
+		p.Complete, p.sold = p.Complete && own.Revision == revision, p.sold|1<<own.Night
+	}
+	p.seats = sync.OnceValue(p.matchSeats)
+	return p
+}
+
+// Package returns a package that is on sale, and whose nights are in the caller's scope. eventID is any event of its series. Errors:
+// shard.ErrUnknownEvent, ErrUnknownPackage, inventory.ErrNotOnSale, access.ErrForbidden.
+func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, error) {
+	s, err := c.Season(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	return s.ToSell(ctx, name)
+}
+
+// ToSell is Catalog.Package for a series that has been read.
+func (s *Season) ToSell(ctx context.Context, name string) (*Package, error) {
+	p, err := s.Package(ctx, name)
+	for i := 0; err == nil && i < len(p.Nights); i++ {
+		err = s.CheckScope(ctx, p.Nights[i].ID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p, p.CheckOnSale()
+}
+
+// CheckScope rejects a caller who does not reach one of a package's nights.
+func (s *Season) CheckScope(ctx context.Context, eventID string) error {
+	if !s.catalog.Identity(ctx).Reaches(eventID) {
+		return fmt.Errorf("%w: the package has a night outside of the caller's scope", access.ErrForbidden)
+	}
+	return nil
+}
+
+// CheckOnSale returns an inventory.ErrNotOnSale unless the package is complete, and has a night left.
+func (p *Package) CheckOnSale() error {
+	switch {
+	case len(p.Nights) == 0:
+		return fmt.Errorf("%w: package %s has no nights left", inventory.ErrNotOnSale, p.Name)
+	case !p.Complete:
+		return ErrPackageIncomplete
+	}
+	return nil
+}
+
+// Only returns the package with those of its nights that have these numbers, in this order.
+func (p *Package) Only(events []uint32) *Package {
+	var nights []*Event
+	for _, no := range events {
+		if i := slices.IndexFunc(p.Nights, func(ref *Event) bool { return ref.No == no }); i >= 0 {
+			nights = append(nights, p.Nights[i])
+		}
+	}
+	if slices.Equal(nights, p.Nights) {
+		return p
+	}
+	return newPackage(p.Name, p.revision, nights)
+}
+
+// Share returns the package's part of the terms of Nights[i].
+func (p *Package) Share(i int) *boxoffice.PackageShare {
+	return &boxoffice.PackageShare{Name: p.Name, Nights: p.sold, First: i == 0}
+}

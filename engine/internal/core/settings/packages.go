@@ -1,0 +1,66 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+// Limits of packages.
+const (
+	MaxPackages      = 16 // that one event is a night of
+	MaxPackageNights = 60 // below shard.MaxItems, since the fees per booking and exchanged nights take parts of a booking too
+)
+
+// Package is one night's copy of a package. Each night has the whole definition, so its past settings price its bookings.
+type Package struct {
+	eventspec.Package
+	Night int `json:"night"` // this event's index in EventIDs
+	// Revision tells definitions apart, and a later one is higher. The copies are written one by one, and a package is sold only
+	// while they agree.
+	Revision uint64 `json:"revision,string"`
+}
+
+// Pricing returns the package's prices for this night.
+func (p Package) Pricing() pricing.Package {
+	return pricing.Package{Prices: p.Prices, TicketTypes: p.TicketTypes, Night: p.Night, Nights: len(p.EventIDs)}
+}
+
+func (s *Settings) packagePrices() map[string]pricing.Package {
+	if len(s.Packages) == 0 {
+		return nil
+	}
+	all := make(map[string]pricing.Package, len(s.Packages))
+	for name, p := range s.Packages {
+		all[name] = p.Pricing()
+	}
+	return all
+}
+
+// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package.
+func (s *Settings) HasBegun(now int64) bool { return now >= s.missedAt().UnixMilli() }
+
+// CheckPackage rejects what is wrong with a package whatever its nights' settings are. categories are those of their charts.
+func CheckPackage(p *eventspec.Package, categories []string) error {
+	prices := pricing.Settings{Prices: p.Prices, TicketTypes: p.TicketTypes}
+	if bad, ok := errors.AsType[*pricing.Problem](prices.Check(&pricing.Venue{Categories: categories})); ok {
+		return input.Invalid(bad.Field, "%s", bad.What)
+	}
+	for m, field := range prices.ForPlaces() {
+		if step := payment.Step(m.Currency); m.Amount%step != 0 {
+			return input.Invalid(field+".amount", "%d is not a multiple of %d, so its shares could not be refunded to a card", m.Amount, step)
+		}
+	}
+	for _, name := range input.SortedKeys(p.TicketTypes) {
+		for _, category := range input.SortedKeys(p.TicketTypes[name]) {
+			if _, sold := p.Prices[category]; !sold {
+				return input.Invalid("ticket_types."+name+"."+category, "needs a price of this category in prices")
+			}
+		}
+	}
+	return cmp.Or(input.Required("prices", len(p.Prices) > 0), input.CheckPrintable("display_name", p.DisplayName, MaxName))
+}

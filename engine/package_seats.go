@@ -1,0 +1,166 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// PackageSeatsQuery asks which seats can be had as a package.
+type PackageSeatsQuery struct {
+	EventID    string // any event of the package's series
+	Name       string
+	ChannelKey string // as in HoldRequest, like Channels
+	Channels   []string
+}
+
+// PackageSeats returns a map on the chart of a package's first night to come. A seat is available if it is free on all these
+// nights, blocked if the package does not sell it, and otherwise booked. An area has the fewest free places of any night. The Epoch or
+// the Version changes whenever the map does, but Changes and Watch do not know them. Errors: ErrUnknownEvent, ErrUnknownPackage,
+// ErrNotOnSale unless the package is open, ErrUnknownChannel, read errors.
+func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (m *SeatMap, _ error) {
+	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	err := e.withSeason(ctx, q.EventID, func(s *catalog.Season) error {
+		p, err := s.Package(ctx, q.Name)
+		if err == nil {
+			err = p.CheckOnSale()
+		}
+		if err == nil {
+			m, err = packageSeatMap(ctx, p, &q)
+		}
+		return err
+	})
+	return m, err
+}
+
+func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuery) (*SeatMap, error) {
+	first, sold, free, epoch := p.Nights[0], p.Seats(), p.Seats(), sha256.New()
+	shown := first.Chart.Shown()
+	m := &SeatMap{EventID: first.ID, Chart: shown, Seats: shown.Len(), Packed: make([]byte, (shown.Len()+3)/4), Stale: first.Replicas.StaleFor(first.Group)}
+	for _, a := range shown.Areas() {
+		count := AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity}
+		if p.Sells("", a.AreaID) {
+			count.Free, count.Blocked = a.Capacity, 0
+		}
+		m.Areas = append(m.Areas, count)
+	}
+	var ofNight seating.SeatSet
+	if err := eachPackageNight(ctx, p, func(i int, v txn.View) error {
+		reach, err := q.reach(identityFrom(ctx), v)
+		ofNight = v.Inventory().FreeIn(ofNight, reach)
+		p.Intersect(free, i, ofNight)
+		places := v.Inventory().PlacesByArea(reach)
+		for k := range m.Areas {
+			a := &m.Areas[k]
+			if no, found := v.Chart.FindArea(a.AreaID); found && no < len(places) {
+				a.Free = min(a.Free, int(places[no]))
+			}
+			a.Booked = a.Capacity - a.Blocked - a.Free
+		}
+		m.Version += v.Inventory().Version()
+		fmt.Fprintln(epoch, v.Epoch, v.Version, reach)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	for place := range uint32(m.Seats) {
+		if seat := first.Chart.Number(place); !sold.Has(seat) {
+			m.Packed[place>>2] |= byte(SeatBlocked) << (2 * (place & 3))
+		} else if !free.Has(seat) {
+			m.Packed[place>>2] |= byte(SeatBooked) << (2 * (place & 3))
+		}
+	}
+	m.Epoch = hex.EncodeToString(epoch.Sum(nil)[:16])
+	return m, nil
+}
+
+// reach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
+func (q *PackageSeatsQuery) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
+	var it inventory.Item
+	if q.ChannelKey != "" {
+		if it.Channel = settings.ChannelHash(v.ID, q.ChannelKey); v.Inventory().ChannelWithKey(it.Channel) == "" {
+			return inventory.Reach{}, ErrUnknownChannel
+		}
+	} else if len(q.Channels) > 0 && caller.Reaches(v.ID) { // other organizers may have channels of the same names
+		for _, name := range append([]string{v.Settings.NextPresale(q.Channels, v.Now)}, q.Channels...) {
+			it.Channel = cmp.Or(it.Channel, v.Inventory().KeyOf(name))
+		}
+	}
+	return new(claim).reach(v, &it), nil
+}
+
+// eachPackageNight calls fn with a view of each night. The error is ErrSettingsChanged if p is out of date.
+func eachPackageNight(ctx context.Context, p *catalog.Package, fn func(i int, v txn.View) error) error {
+	for i, ref := range p.Nights {
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			if v.Version != ref.Version {
+				return ErrSettingsChanged
+			}
+			return fn(i, v)
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addPackageBest replaces a request's Best by the best seats that are free on all nights. held has the nights of the hold that
+// is being changed; nil: there is none.
+func (c *claim) addPackageBest(ctx context.Context, p *catalog.Package, r *HoldRequest, held []heldNight) error {
+	first, policy := p.Nights[0], settings.OrphanPolicies[r.Orphans]
+	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
+	if err != nil {
+		return err
+	}
+	for i, ref := range p.Nights { // only for openChannels
+		c.parts[i] = claimPart{ref: ref, item: inventory.Item{Best: best}, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
+		if !ref.NumbersSeatsLike(first) {
+			c.parts[i].item.Best = &seating.Best{Quantity: best.Quantity}
+		}
+		if r.ChannelKey != "" {
+			c.parts[i].item.Channel = settings.ChannelHash(ref.ID, r.ChannelKey)
+		}
+	}
+	named, err := resolvePlaces(first, r.SeatIDs, nil)
+	if err := cmp.Or(err, c.checkChannelKeys(ctx), c.openChannels(ctx, r.Channels)); err != nil {
+		return err
+	}
+	var plan *seating.Plan
+	free := p.Seats()
+	if err := eachPackageNight(ctx, p, func(i int, v txn.View) error {
+		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
+		if held != nil {
+			for _, seat := range billing.SeatsOf(held[i].Seats) {
+				ofNight.Add(seat)
+			}
+		}
+		p.Intersect(free, i, ofNight)
+		if policy = max(policy, v.Inventory().Rules().Orphans); i == 0 {
+			plan = v.Inventory().Plan()
+		}
+		return nil
+	}); err != nil || plan == nil {
+		return cmp.Or(err, ErrNoPlan)
+	}
+	for _, seat := range named {
+		free.Remove(seat)
+	}
+	seats, found := plan.FindBest(best, free, policy, nil)
+	if r.Best = nil; !found {
+		return &SeatsUnavailableError{EventID: first.ID}
+	}
+	return r.addSeats(first.SeatIDs(seats))
+}

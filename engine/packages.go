@@ -1,0 +1,217 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
+type PackageSpec = eventspec.Package
+
+// Errors of packages.
+var (
+	// ErrUnknownPackage means that the series has no package of this name, or that one of its nights is unpublished.
+	ErrUnknownPackage = catalog.ErrUnknownPackage
+	// ErrNotInPackage means that a seat or area has no price in the package, or not the same one on all its nights.
+	ErrNotInPackage = errors.New("usher: not sold as this package")
+)
+
+// PackageStatus says whether a package can be sold.
+type PackageStatus string
+
+// The states of a package.
+const (
+	PackageOpen       PackageStatus = "open"
+	PackageEnded      PackageStatus = "ended"      // none of its nights is still to come
+	PackageIncomplete PackageStatus = "incomplete" // not all its nights have the newest definition: call PutPackage again
+)
+
+// Package is a package with what a buyer gets now.
+type Package struct {
+	Name        string         `json:"name"`
+	PackageSpec                // with the ticket types that the caller may see
+	Status      PackageStatus  `json:"status"`
+	OnsaleAt    *time.Time     `json:"onsale_at,omitempty"` // the latest of its nights; nil: none has one
+	Nights      []PackageNight `json:"nights"`              // those that are still to come, by date; never nil
+	Offers      []PackageOffer `json:"offers"`              // empty unless it is open; never nil
+}
+
+// PackageNight is a night of a package. Its fields are those of Event.
+type PackageNight struct {
+	EventID   string    `json:"event_id"`
+	Name      string    `json:"name,omitempty"`
+	EventDate string    `json:"event_date"`
+	ShowTime  string    `json:"show_time,omitempty"`
+	StartsAt  time.Time `json:"starts_at"`
+}
+
+// PackageOffer is what one place costs on all of Package.Nights.
+type PackageOffer struct {
+	Category   string `json:"category"`
+	TicketType string `json:"ticket_type,omitempty"`
+	Price      Money  `json:"price"`              // the sum of these nights' shares
+	FirstPrice Money  `json:"first_price"`        // with all fees of an online order of only this place
+	PerOrder   Money  `json:"per_order"`          // the fees per booking in FirstPrice
+	PlusTax    bool   `json:"plus_tax,omitempty"` // a tax is added to FirstPrice
+}
+
+// PackageList has the packages of a series.
+type PackageList struct {
+	Items []Package `json:"items"` // by name; never nil
+}
+
+// PackageID names a package.
+type PackageID struct {
+	EventID string // any event of its series
+	Name    string
+}
+
+// PackageChange creates or replaces a package.
+type PackageChange struct {
+	EventID string // any event of its series
+	Name    string // 1–64 of A-Z a-z 0-9 . _ -
+	PackageSpec
+}
+
+// PutPackage creates or replaces a package. Holds and bookings keep their nights and prices. It is idempotent. It changes the
+// nights one by one, so after an error with OutcomeUnknown the package may be incomplete, and off sale: retry. Errors:
+// *InvalidError, ErrUnknownEvent, ErrForbidden, ErrTooManyChanges, *quota.Error, and consensus errors.
+func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, error) {
+	e := instanceOf(eng)
+	s, err := e.seasonToChange(ctx, PackageID{r.EventID, r.Name})
+	if err == nil {
+		err = e.events.PutPackage(ctx, s, r.Name, r.PackageSpec)
+	}
+	if err != nil {
+		return Package{}, err
+	}
+	var p Package
+	if s, err = e.catalog.Season(ctx, r.EventID); err == nil {
+		p, err = describePackage(ctx, s, r.Name)
+	}
+	return p, replicas.Applied(err)
+}
+
+// DeletePackage ends the sale of a package. Its holds and bookings stay. An unknown name is not an error. Errors: as for PutPackage.
+func (eng *Engine) DeletePackage(ctx context.Context, id PackageID) error {
+	e := instanceOf(eng)
+	s, err := e.seasonToChange(ctx, id)
+	if err != nil {
+		return err
+	}
+	return e.events.DeletePackage(ctx, s, id.Name)
+}
+
+func (e *instance) seasonToChange(ctx context.Context, id PackageID) (*catalog.Season, error) {
+	if err := e.checkReady(ctx, input.CheckID("name", id.Name)); err != nil {
+		return nil, err
+	}
+	return e.catalog.Season(WithConsistency(ctx, Linearizable), id.EventID)
+}
+
+// Packages returns the packages of an event's series. Only staff see one with an unpublished night. Errors: ErrUnknownEvent, read errors.
+func (eng *Engine) Packages(ctx context.Context, eventID string) (PackageList, error) {
+	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return PackageList{}, err
+	}
+	s, err := e.catalog.Season(ctx, eventID)
+	if err != nil {
+		return PackageList{}, err
+	}
+	list := PackageList{Items: []Package{}}
+	for _, name := range input.SortedKeys(s.Packages) {
+		if p, err := describePackage(ctx, s, name); err == nil {
+			list.Items = append(list.Items, p)
+		} else if !errors.Is(err, ErrUnknownPackage) {
+			return PackageList{}, err
+		}
+	}
+	return list, nil
+}
+
+func describePackage(ctx context.Context, s *catalog.Season, name string) (Package, error) {
+	p, err := s.Package(ctx, name)
+	if err != nil {
+		return Package{}, err
+	}
+	out := Package{Name: name, Status: PackageOpen, Nights: []PackageNight{}, Offers: []PackageOffer{}}
+	for _, ref := range p.Nights {
+		set := &ref.Settings
+		out.Nights = append(out.Nights, PackageNight{ref.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt})
+		if set.OnsaleAt != nil && (out.OnsaleAt == nil || set.OnsaleAt.After(*out.OnsaleAt)) {
+			out.OnsaleAt = new(*set.OnsaleAt)
+		}
+	}
+	spec, types := s.Packages[name], commonTypes(identityFrom(ctx), p.Nights)
+	switch {
+	case len(p.Nights) == 0:
+		out.Status = PackageEnded
+	case !p.Complete:
+		out.Status = PackageIncomplete
+	default:
+		spec, out.Offers = p.Nights[0].Settings.Packages[name], packageOffers(p, types) // its categories may have been renamed
+	}
+	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
+	for name, prices := range out.TicketTypes {
+		if out.TicketTypes[name] = maps.Clone(prices); !slices.Contains(types, name) && !identityFrom(ctx).IsStaffOf(spec.EventIDs[spec.Night]) {
+			delete(out.TicketTypes, name)
+		}
+	}
+	return out, nil
+}
+
+// commonTypes returns the ticket types that a caller may have on all nights, in order.
+func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []string) {
+	for i, ref := range nights {
+		visible, _ := pricesFor(caller, ref)
+		if i == 0 {
+			types = input.SortedKeys(visible.TicketTypes)
+		}
+		types = slices.DeleteFunc(types, func(name string) bool {
+			_, has := visible.TicketTypes[name]
+			return !has
+		})
+	}
+	return types
+}
+
+func packageOffers(p *catalog.Package, types []string) []PackageOffer {
+	offers := []PackageOffer{}
+	for _, c := range p.Nights[0].Chart.Shown().Chart().Categories {
+		if categories := p.Categories(c.Name); categories != nil {
+			for _, ticketType := range append([]string{""}, types...) {
+				offers = append(offers, packageOffer(p, categories, ticketType))
+			}
+		}
+	}
+	return offers
+}
+
+// packageOffer prices one place. categories has its category on each night.
+func packageOffer(p *catalog.Package, categories []string, ticketType string) PackageOffer {
+	var price, fees, perOrder, gross int64
+	for i, ref := range p.Nights {
+		bill := billing.PriceOn(ref.Prices, []pricing.Place{{Category: categories[i], Type: ticketType}}, &boxoffice.HoldTerms{Package: p.Share(i)})
+		price, gross = price+bill.Places[0].Price.Amount, gross+bill.Amount.Amount
+		for _, fee := range bill.Fees {
+			if fees += fee.Amount.Amount; ref.Prices.Fees[fee.Name].Per == PerBooking {
+				perOrder += fee.Amount.Amount
+			}
+		}
+	}
+	money := func(amount int64) Money { return Money{Amount: amount, Currency: p.Nights[0].Prices.Currency} }
+	return PackageOffer{categories[0], ticketType, money(price), money(price + fees), money(perOrder), gross > price+fees}
+}

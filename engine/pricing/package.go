@@ -1,0 +1,86 @@
+package pricing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// Package has the prices of a package, such as a season ticket, as one of its nights sees them. They are multiples of [payment.Step].
+type Package struct {
+	Prices      map[string]Money            // of all nights together, by category; other categories are not sold
+	TicketTypes map[string]map[string]Money // by ticket type, then by category; anything they omit falls back to Prices
+	Night       int                         // which of the nights this is, from 0
+	Nights      int                         // how many there are, 1…64
+}
+
+// Price returns the price of all nights; false: the category is not sold.
+func (p Package) Price(category, ticketType string) (Money, bool) {
+	price, sold := p.Prices[category]
+	if own, ok := p.TicketTypes[ticketType][category]; ok && sold {
+		price = own
+	}
+	return price, sold
+}
+
+// Share returns the night's share of Price. The shares add up exactly, and the larger ones come first.
+func (p Package) Share(category, ticketType string) (int64, bool) {
+	price, sold := p.Price(category, ticketType)
+	return shareOf(price.Amount, payment.Step(price.Currency), p.Night, p.Nights), sold
+}
+
+func shareOf(amount, step int64, night, nights int) int64 {
+	steps, n := amount/step, int64(max(nights, 1))
+	if int64(night) < steps%n {
+		return (steps/n + 1) * step
+	}
+	return steps / n * step
+}
+
+// PackageSale is the sale of some places as a package.
+type PackageSale struct {
+	Name    string
+	Nights  uint64 // a bit for each Package.Night that is sold
+	First   bool   // this night has the fees per booking
+	Places  []Place
+	Voucher Voucher // zero: none
+}
+
+// share is one night's part in a PackageSale.
+type share struct {
+	Package
+	total int64 // the discounted prices of all nights
+	off   int64 // this night's part of the discount
+}
+
+// InPackage returns the list that prices this night's part of a sale. A place costs the same on all nights of a package, so each
+// night can compute the whole sale from its own settings.
+func (s *List) InPackage(sale PackageSale) *List {
+	l, p := *s, s.Packages[sale.Name]
+	byNight, total := make([]int64, max(p.Nights, 1)), int64(0)
+	for _, place := range sale.Places {
+		price, _ := p.Price(place.Category, place.Type)
+		step := payment.Step(price.Currency)
+		for night := range p.Nights {
+			if sale.Nights>>night&1 != 0 {
+				amount := shareOf(price.Amount, step, night, p.Nights)
+				byNight[night], total = byNight[night]+amount, total+amount
+			}
+		}
+	}
+	step := payment.Step(s.currency)
+	own, off := byNight[p.Night], sale.Voucher.off(total, step)
+	spread(byNight, total, off, step)
+	if l.share = (&share{p, total - off, own - byNight[p.Night]}); !sale.First {
+		l.fees = slices.DeleteFunc(slices.Clone(l.fees), func(fee namedFee) bool { return fee.Per == PerBooking })
+	}
+	return &l
+}
+
+// PackageDiscount returns this night's part of the discount, if the list is from InPackage, and otherwise 0.
+func (s *List) PackageDiscount() int64 {
+	if s.share == nil {
+		return 0
+	}
+	return s.share.off
+}
