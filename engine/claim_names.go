@@ -245,12 +245,13 @@ func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
 
 // termsBuilder makes the terms of one item: the ticket types and the voucher, which determine its price.
 type termsBuilder struct {
-	ref     *catalog.Event
-	in      ItemRequest
-	path    string // of the item in the request, with a final dot
-	terms   *boxoffice.EventTerms
-	offered *pricing.Settings // has the ticket types that the caller may have, and their rules
-	oldBill *pricing.Bill     // of the hold that is being changed, or nil
+	ref      *catalog.Event
+	in       ItemRequest
+	path     string // of the item in the request, with a final dot
+	terms    *boxoffice.EventTerms
+	offered  *pricing.Settings // has the ticket types that the caller may have, and their rules
+	oldBill  *pricing.Bill     // of the hold that is being changed, or nil
+	anyPlace bool              // its tickets may take their types to other places, as a subscriber's do
 }
 
 // hideReserved limits b.offered to the ticket types that the caller may buy, given its channels and the hash of a channel key.
@@ -361,12 +362,12 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, area int, resolved *boxoffi
 	}
 	spare := 0
 	for _, p := range b.oldBill.Places {
-		if p.TicketType == t.Type && p.SeatID == t.SeatID && (area < 0 && p.AreaID == "" || area >= 0 && p.AreaID == b.in.Areas[area].AreaID) {
+		if samePlace := p.SeatID == t.SeatID && (area < 0 && p.AreaID == "" || area >= 0 && p.AreaID == b.in.Areas[area].AreaID); p.TicketType == t.Type && (samePlace || b.anyPlace) {
 			spare++
 		}
 	}
 	for _, other := range b.terms.Types {
-		if other.Seat == resolved.Seat && other.Name == resolved.Name {
+		if (other.Seat == resolved.Seat || b.anyPlace) && other.Name == resolved.Name {
 			spare -= int(other.Count)
 		}
 	}

@@ -154,7 +154,9 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // A change that only gives seats or places back is not a sale: the others keep their prices, fees, ticket types and discount, and the
 // event need not be on sale.
 //
-// Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a multi-event hold, for the seats of a waiting list's offer, and
+// The hold of a package changes on all its nights. It loses those that are no longer to come, so its EventID may change.
+//
+// Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a hold with Items, for the seats of a waiting list's offer, and
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
 // paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
 // without its token; ErrIdempotencyShare once a buyer has used three quarters of its share of the idempotency keys;
@@ -183,43 +185,79 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), string(asked)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.ChangeHold{Hold: n, Token: r.FencingToken, Buyer: c.buyer, Long: identityFrom(ctx).May(access.Run), Key: key}
-			return cmd, c.prepareChange(ctx, ref, &r, cmd)
+			return c.changeCommand(ctx, ref, &r, cmd)
 		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Hold, error) {
-			h, _, err := readHoldAfter(ctx, ref, res.Number, res)
-			return h, err
+		Rejected: func(ref *catalog.Event, res *shard.Result) error {
+			return rejection(c.nightOr(ref, res.Event), res, nil)
 		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Hold, error) { return readChangedHold(ctx, ref, n, res) },
 	}
 	return retrySearch(r.Best, func() (Hold, error) { return commit(ctx, op) })
 }
 
-// prepareChange completes the command. Unless the hold only shrinks, it takes the steps of a claim for all that the hold is to have.
-func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) error {
-	var old inventory.HoldInfo
-	var oldBill *pricing.Bill
-	var wanted HoldRequest
-	var voucher string
-	var waived []string
-	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
+// changeCommand completes the command, or returns that for a package in its place.
+func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) (command.Command, error) {
+	var old heldNight
+	if err := txn.Local(ctx, ref, func(v txn.View) (err error) {
+		if v.Version != ref.Version {
+			return ErrSettingsChanged // the command is built again
+		}
+		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token, v.Office.PriceTerms(v.No, cmd.Hold).Package != nil); err != nil {
 			return err
 		}
 		if v.Inventory().NearsShare(&cmd.Key) { // leave the buyer enough idempotency keys to pay
 			return ErrIdempotencyShare
 		}
-		old, _ = v.Inventory().HoldInfo(cmd.Hold)
-		terms := v.Office.PriceTerms(v.No, cmd.Hold)
-		sale, err := billing.Compute(v.Event, old.Seats, &terms)
-		oldBill, voucher, wanted = sale.Bill, terms.Voucher, applyHoldChange(r, v.Event, old.Seats, sale.Bill, terms.Voucher)
-		if r.AtCounter {
-			wanted.Channels = slices.Concat(r.Channels, v.Inventory().ChannelsOf(cmd.Hold, old.Seats))
-			waived = waivedFees(v.Event, &terms.HoldTerms)
-		}
-		wanted.WaiveFees = slices.Sorted(slices.Values(*cmp.Or(r.WaiveFees, &waived)))
+		old, err = readHeldNight(v, cmd.Hold, r)
 		return err
 	}); err != nil {
-		return err
+		return nil, err
 	}
+	if old.terms.Package != nil {
+		return c.preparePackageChange(ctx, r, &old, cmd)
+	}
+	return cmd, c.prepareChange(ctx, ref, r, &old, cmd)
+}
+
+// heldNight is what a hold that is being changed has in one event.
+type heldNight struct {
+	inventory.HoldInfo
+	ref      *catalog.Event
+	terms    boxoffice.HoldTerms
+	bill     *pricing.Bill
+	waived   []string // the fees that stay waived unless the change names others
+	channels []string // those that the hold itself opens
+}
+
+func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
+	info, _ := v.Inventory().HoldInfo(hold)
+	terms := v.Office.PriceTerms(v.No, hold)
+	sale, err := billing.Compute(v.Event, info.Seats, &terms)
+	old := heldNight{HoldInfo: info, ref: v.Event, terms: terms.HoldTerms, bill: sale.Bill}
+	if r.AtCounter {
+		old.channels, old.waived = v.Inventory().ChannelsOf(hold, info.Seats), waivedFees(v.Event, &terms.HoldTerms)
+	}
+	if stock := v.Office.RenewalChannel(v.No, hold); stock != "" {
+		old.channels = append(old.channels, stock)
+	}
+	return old, err
+}
+
+// shrinkFor returns the change to the wanted seats if it only gives some back.
+func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint32) (shrink, bool) {
+	dropped, added := inventory.Difference(old.Seats, seats)
+	sameTerms := pricing.Code(wanted.Voucher) == old.terms.Voucher && slices.Equal(wanted.WaiveFees, old.waived)
+	if len(added) > 0 || len(dropped) == 0 || r.Reprice || !sameTerms || !old.ref.Replicas.Supports(shard.LineageVersion) {
+		return shrink{}, false
+	}
+	return shrinkTo(old.ref, wanted, old.Seats, old.bill)
+}
+
+var errNoSeatsLeft = input.Invalid("seat_ids", "would leave the hold without seats: release it instead")
+
+// prepareChange completes the command. Unless the hold only shrinks, it takes the steps of a claim for all that the hold is to have.
+func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, old *heldNight, cmd *boxoffice.ChangeHold) error {
+	wanted := old.after(r)
 	if c.holder = old.Holder; r.Best != nil {
 		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
 			return err
@@ -229,7 +267,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		}
 	}
 	if len(wanted.SeatIDs)+len(wanted.Areas) == 0 {
-		return input.Invalid("seat_ids", "would leave the hold without seats: release it instead")
+		return errNoSeatsLeft
 	}
 	p, err := c.resolveOne(ref, &wanted)
 	if err == nil {
@@ -239,19 +277,16 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		return err
 	}
 	cmd.Seats = slices.Clone(p.item.Seats)
-	dropped, added := inventory.Difference(old.Seats, cmd.Seats)
-	sameTerms := pricing.Code(wanted.Voucher) == voucher && slices.Equal(wanted.WaiveFees, waived)
-	if len(added) == 0 && len(dropped) > 0 && !r.Reprice && sameTerms && c.e.replicas.Supports(shard.LineageVersion) {
-		if s, ok := shrinkTo(ref, &wanted, old.Seats, oldBill); ok {
-			return s.prepare(ctx, cmd, r.AtCounter)
-		}
+	if s, ok := old.shrinkFor(r, &wanted, cmd.Seats); ok {
+		return s.prepare(ctx, cmd, r.AtCounter)
 	}
+	_, added := inventory.Difference(old.Seats, cmd.Seats)
 	if len(added) > 0 && r.Best == nil {
 		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
 			return err
 		}
 	}
-	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, oldBill); err != nil {
+	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, old.bill); err != nil {
 		return err
 	}
 	p.item.Seats = added // only these need a channel's key
@@ -261,7 +296,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	if cmd.Channel, cmd.Terms = p.item.Channel, p.termsOrUsual(); r.Reprice {
 		return nil
 	}
-	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old, cmd, r.AtCounter) })
+	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old.HoldInfo, cmd, r.AtCounter) })
 }
 
 // admitChange checks that the caller may get more seats of the event, and adds its admission to the command.
@@ -291,13 +326,13 @@ func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold, 
 	return cmp.Or[error](err, &PricesChangedError{EventID: v.ID, Amount: sale.Total()})
 }
 
-// applyHoldChange returns the claim for what a hold has after the change. bill is nil if the hold has neither prices nor ticket types.
-func applyHoldChange(r *HoldChange, ref *catalog.Event, seats []uint32, bill *pricing.Bill, voucher string) HoldRequest {
+// after returns the claim for what the hold has after a change.
+func (old *heldNight) after(r *HoldChange) HoldRequest {
 	out := HoldRequest{
-		EventID: ref.ID, Voucher: *cmp.Or(r.Voucher, &voucher), ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
-		AtCounter: r.AtCounter,
+		EventID: old.ref.ID, Voucher: *cmp.Or(r.Voucher, &old.terms.Voucher), ChannelKey: r.ChannelKey, Channels: slices.Concat(r.Channels, old.channels),
+		AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: slices.Sorted(slices.Values(*cmp.Or(r.WaiveFees, &old.waived))),
 	}
-	ids, areas := placesOf(ref, seats)
+	ids, areas := placesOf(old.ref, old.Seats)
 	out.SeatIDs, out.Areas = *cmp.Or(r.SeatIDs, &ids), *cmp.Or(r.Areas, &areas)
 	keepsType := make(map[string]bool, len(out.SeatIDs))
 	for _, id := range out.SeatIDs {
@@ -308,10 +343,10 @@ func applyHoldChange(r *HoldChange, ref *catalog.Event, seats []uint32, bill *pr
 			out.Tickets = append(out.Tickets, t)
 		}
 	}
-	if bill == nil {
+	if old.bill == nil { // it has neither prices nor ticket types
 		return out
 	}
-	for _, p := range bill.Places {
+	for _, p := range old.bill.Places {
 		if p.TicketType != "" && (keepsType[p.SeatID] || p.AreaID != "" && r.Areas == nil) {
 			out.Tickets = append(out.Tickets, TicketRequest{Type: p.TicketType, SeatID: p.SeatID, AreaID: p.AreaID})
 		}

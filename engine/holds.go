@@ -43,6 +43,7 @@ func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32
 // readHoldAfter is readHold for the response to a command, unless res is nil. The response leaves out later changes.
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
 	var bundle shard.BundleInfo
+	var next shard.Part // the hold that has replaced it
 	buyer := limitsCaller(ctx, ref.Replicas)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		s, ev := v.Seats(), v.Inventory()
@@ -50,6 +51,9 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		bundle, _ = s.Bundle(info.Bundle)
 		if !found || info.Bundle != 0 && (bundle.Home != 0 || bundle.State == shard.BundleOpen || len(bundle.Parts) == 0) {
 			return ErrUnknownHold // also if another group decides the bundle, or it is not committed
+		}
+		if records.HidesHold(identityFrom(ctx), v, n) {
+			return ErrUnknownHold
 		}
 		paid, hasCheckout := s.CheckoutOf(v.No, n)
 		if !hasCheckout && info.State == inventory.HoldBooked {
@@ -59,7 +63,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 			info.Booking, paid.Booking = moved, moved
 		}
 		record, _ := ev.Hold(n)
-		h, seats = Hold{HoldID: v.HoldID(n), offer: record.Offer()}, info.Seats
+		h, seats = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}, info.Seats
 		if share := v.Office.PriceTerms(v.No, n).Package; share != nil {
 			h.Package = share.Name
 		}
@@ -67,9 +71,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 			addHoldPayment(&h, v.Event, &paid)
 		}
 		if res == nil && info.State == inventory.HoldReleased {
-			if next := v.Office.ReplacedBy(v.No, n); next != 0 {
-				h.ReplacedBy = v.HoldID(next)
-			}
+			next.Event, next.Hold = v.Office.ReplacementOf(v.No, n)
 		}
 		if res != nil {
 			h.Status, h.BookingID, h.Payment = HoldHeld, "", nil
@@ -81,6 +83,12 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		return nil
 	})
+	if err == nil && next.Hold != 0 {
+		var home *catalog.Event
+		if home, err = ref.Catalog.ByNumber(ctx, ref.Group, next.Event); err == nil {
+			h.ReplacedBy = home.HoldID(next.Hold)
+		}
+	}
 	if err == nil {
 		err = addHoldPrice(ctx, &h, ref, n, seats, &bundle)
 	}

@@ -106,7 +106,13 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 		if err != nil {
 			return nil, err
 		}
-		c.parts = append(c.parts, claimPart{ref: p.Event, item: inventory.Item{Event: p.Event.No, Seats: p.Seats}, terms: terms})
+		key, err := txn.Get(ctx, p.Event, func(v txn.View) ([16]byte, error) { // the seats have gone back to their channel
+			return v.Inventory().KeyOf(v.Office.PriceTerms(v.No, p.Hold).Channel.Name), nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		c.parts = append(c.parts, claimPart{ref: p.Event, item: inventory.Item{Event: p.Event.No, Seats: p.Seats, Channel: key}, terms: terms})
 	}
 	return c, nil
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -161,12 +160,6 @@ func (c *claim) runPackage(ctx context.Context, p *catalog.Package, r HoldReques
 	}
 	h.Package = p.Name
 	return h, err
-}
-
-// heldNight is one night of a hold that is being changed.
-type heldNight struct {
-	inventory.HoldInfo
-	bill *pricing.Bill
 }
 
 // planPackage gives each part of a packageClaim the request's seats, and its terms. old has the nights of the hold that is being

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -168,9 +169,7 @@ func TestPackageInMidSeason(t *testing.T) {
 	noError(t, r.put("all", r.spec))
 	r.Parts().Catalog.Forget()
 	r.same("the first night to come", r.take(r.request("A-2"), 250_00).EventID, r.ids[2])
-	if !r.IsArchived(r.ids[0]) || r.Parts().Catalog.Cached(r.ids[0]) != nil {
-		t.Error("the night that has passed was loaded")
-	}
+	r.same("evicted, and loaded", []bool{r.IsArchived(r.ids[0]), r.Parts().Catalog.Cached(r.ids[0]) != nil}, "[true false]")
 	r.clock.Advance(300 * 24 * time.Hour)
 	book(t, r.Engine, r.take(r.request("A-3"), 83_33))
 	r.clock.Advance(300 * 24 * time.Hour)
@@ -233,15 +232,49 @@ func TestPackageFollowsTheRulesOfItsNights(t *testing.T) {
 	req.ChannelKey, req.Tickets = "season-stock", []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}
 	refused(t, r.Engine, req, engine.ErrTicketsMissing)
 	req.Tickets = nil
-	r.take(req, 500_00)
+	change := engine.HoldChange{HoldID: r.take(req, 500_00).HoldID, SeatIDs: &[]string{"A-2"}, ChannelKey: req.ChannelKey}
+	wantRefusal(t, "a change without the admission", errOf(r.ChangeHold(t.Context(), change)), engine.ErrAdmissionRequired)
+	change.AdmissionToken = req.AdmissionToken
+	must(r.ChangeHold(t.Context(), change))(t)
 	req.SeatIDs, req.Best, req.ChannelKey, req.Channels = nil, &engine.BestRequest{Quantity: 1, Near: "A-1"}, "", []string{"season"}
-	r.same("the best seat of a member", r.take(req, 500_00).SeatIDs, "[A-2]")
+	r.same("the best seat of a member", r.take(req, 500_00).SeatIDs, "[A-1]")
 	refused(t, r.Engine, req, engine.ErrLimitExceeded)
 
 	oneNight := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Buyer, Holder: "ada", Events: r.ids[:1]}})
 	wantRefusal(t, "a token for one night", errOf(r.Hold(oneNight, req)), engine.ErrForbidden)
 	noError(t, r.patch(1, func(s *engine.EventSpec) { s.Unpublished = true }))
 	r.same("packages for a buyer and for staff", []int{len(must(r.Packages(oneNight, r.ids[0]))(t).Items), len(r.listed())}, "[0 1]")
+}
+
+func TestChangePackageHold(t *testing.T) {
+	t.Parallel()
+	r := openPackageRun(t, engine.Config{}, 3, withPackageFees)
+	req := r.request("A-1", "A-2")
+	req.TTL = 10 * 24 * time.Hour
+	h := r.take(req, 1012_60)
+	change := func(c engine.HoldChange, seats string, amount int64) {
+		t.Helper()
+		c.HoldID, c.FencingToken, c.IdempotencyKey = h.HoldID, h.FencingToken, h.HoldID
+		next := must(r.ChangeHold(t.Context(), c))(t)
+		r.same("the new hold", []any{next.Items[1].SeatIDs, next.Amount.Amount, next.ExpiresAt}, []any{seats, amount, h.ExpiresAt})
+		r.same("the old hold, and a retry", []string{readHold(t, r.Engine, h.HoldID).ReplacedBy, must(r.ChangeHold(t.Context(), c))(t).HoldID}, []string{next.HoldID, next.HoldID})
+		h = next
+	}
+	hold(t, r.Engine, r.ids[2], "A-3")
+	_, err := r.ChangeHold(t.Context(), engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"A-3"}})
+	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); !ok || taken.EventID != r.ids[2] || readCounts(t, r.Engine, r.ids[0]).Seats.Held != 2 {
+		t.Fatalf("a seat that is taken on the last night: %v", err)
+	}
+	change(engine.HoldChange{SeatIDs: &[]string{"A-2", "A-4"}, Tickets: []engine.TicketRequest{{SeatID: "A-4", Type: "child"}}, Voucher: new("hundred")}, "[A-2 A-4]", 507_60)
+
+	r.spec.Prices["stalls"] = euros(600_00)
+	noError(t, r.put("all", r.spec))
+	change(engine.HoldChange{SeatIDs: &[]string{"A-2"}}, "[A-2]", 406_30)
+	wantRefusal(t, "after a rise", errOf(r.ChangeHold(t.Context(), engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"A-1"}})), engine.ErrPricesChanged)
+
+	r.clock.Advance(48 * time.Hour)
+	change(engine.HoldChange{SeatIDs: &[]string{}, Best: &engine.BestRequest{Quantity: 1, Near: "A-9"}, Reprice: true}, "[A-9]", 305_20)
+	r.same("the first night, and what the one before holds", []any{h.EventID, readCounts(t, r.Engine, r.ids[0]).Seats.Held}, []any{r.ids[1], 0})
 }
 
 func TestInvalidPackages(t *testing.T) {
@@ -277,7 +310,8 @@ func TestVoucherOfASeries(t *testing.T) {
 		return engine.HoldRequest{EventID: r.ids[night], Package: pkg, Voucher: code, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: places}}}
 	}
 	refused(t, r.Engine, with("FOUR", "all", 0, 2), engine.ErrVoucherTooSmall)
-	r.take(with("FOUR", "all", 0, 1), 450_00)
+	h := r.take(with("FOUR", "all", 0, 1), 450_00)
+	must(r.ChangeHold(t.Context(), engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"A-1"}, Areas: &[]engine.AreaRequest{}}))(t)
 	refused(t, r.Engine, with("FOUR", "", 2, 2), engine.ErrVoucherTooSmall)
 
 	book(t, r.Engine, r.take(with("TWICE", "all", 0, 1), 450_00))

@@ -252,6 +252,34 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	}
 }
 
+// HoldParts returns the holds of a hold's bundle, or else the hold itself. Callers must not change them. Read-only.
+func (s *State) HoldParts(event, hold uint32) []Part {
+	_, n, _ := s.at(event).HoldState(hold)
+	if r := s.bundles.Get(n); r != nil {
+		return r.parts
+	}
+	return []Part{{Event: event, Hold: hold}}
+}
+
+// ReplaceParts ends a hold that is held, with its bundle, which must be all in this group. First it calls replace n times, to put a hold
+// of a new bundle (0 if n is 1) in place of one of the old ones. The others are released.
+func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(i int, bundle uint32) Part) {
+	_, old, _ := s.at(event).HoldState(hold)
+	next, parts := uint32(0), make([]Part, n)
+	if n > 1 {
+		next = s.newBundle(bundle{state: BundleHeld})
+	}
+	for i := range parts {
+		parts[i] = replace(i, next)
+	}
+	if next != 0 {
+		s.addParts(next, parts)
+	}
+	if old != 0 {
+		s.giveUp(now, old, false)
+	}
+}
+
 // slab allocates the short slices of many results at once. It never reuses memory, so the caller of a command owns its result.
 type slab[T any] []T
 

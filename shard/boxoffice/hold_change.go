@@ -89,30 +89,43 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	event := c.Terms.Event
 	o.seats.Once(now, event, &c.Key, out, func(*inventory.Event) {
 		o.seats.EndExpired(now, event)
-		t := c.Terms
-		t.Instead = 0
-		t.SetTickets(inventory.People(c.Seats))
-		if out.Err = c.refuse(o, now, &t, out); out.Err != nil {
+		if out.Err = o.RefuseHoldChange(now, event, c.Hold, c.Token, false); out.Err != nil {
 			return
 		}
-		party := o.read(event).waitlist.byHold[c.Hold]
-		o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, &out.Outcome)
-		f := o.write(event)
-		if c.Shrink {
-			o.addTerms(f, c.keptTerms(o, now, out.Number))
+		if out.Err = c.refuse(o, now, out); out.Err == nil {
+			c.replace(o, now, 0, &out.Outcome)
 		}
-		if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
-			return
-		}
-		if party == 0 { // not an offer to a party of the waiting list
-			o.storeTerms(now, out.Number, &t)
-			return
-		}
-		p := *f.waitlist.get(party)
-		delete(f.waitlist.byHold, p.Hold)
-		p.Hold, p.Terms, p.VoucherLost, p.TypesLost = out.Number, Terms{Events: []EventTerms{t}}, false, false
-		o.noteOffer(now, f, party, p)
 	})
+}
+
+// newTerms returns the terms of the new hold, unless the change is a Shrink.
+func (c *ChangeHold) newTerms() *EventTerms {
+	t := c.Terms
+	t.Instead = 0
+	t.SetTickets(inventory.People(c.Seats))
+	return &t
+}
+
+// replace makes a change that refuse has accepted. bundle is that of the new hold; 0: none.
+func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
+	event := c.Terms.Event
+	party := o.read(event).waitlist.byHold[c.Hold]
+	o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
+	f := o.write(event)
+	if c.Shrink {
+		o.addTerms(f, c.keptTerms(o, now, out.Number))
+	}
+	if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
+		return
+	}
+	if party == 0 { // not an offer to a party of the waiting list
+		o.storeTerms(now, out.Number, c.newTerms())
+		return
+	}
+	p := *f.waitlist.get(party)
+	delete(f.waitlist.byHold, p.Hold)
+	p.Hold, p.Terms, p.VoucherLost, p.TypesLost = out.Number, Terms{Events: []EventTerms{*c.newTerms()}}, false, false
+	o.noteOffer(now, f, party, p)
 }
 
 // keptTerms returns the terms of the hold that is left by a Shrink.
@@ -140,9 +153,10 @@ func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	}
 }
 
-// refuse returns why the change cannot be made, or nil.
-func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Result) (err error) {
-	if err := cmp.Or(o.RefuseHoldChange(now, t.Event, c.Hold, c.Token), o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold)); err != nil {
+// refuse returns why the change cannot be made, or nil. RefuseHoldChange has accepted the hold.
+func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error) {
+	t := c.newTerms()
+	if err := o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
 	h, _ := o.seats.Event(t.Event).HoldInfo(c.Hold)
@@ -153,7 +167,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Resu
 	case c.Shrink:
 		return c.refuseShrink(o, out)
 	case len(added) == 0:
-	case inventory.IsLong(h.Expires-now) && !c.Long:
+	case inventory.IsLong(h.Expires-now) && !c.Long && !h.Renewal:
 		return ErrChangeOfLongHold
 	default:
 		if err := o.BeforeClaim(now, t.Event); err != nil {
@@ -171,8 +185,9 @@ func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Resu
 	return err
 }
 
-// RefuseHoldChange returns why a hold allows no change at all at now, or nil. Read-only.
-func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) error {
+// RefuseHoldChange returns why a hold allows no change at all at now, or nil. asPackage says whether it would be a
+// ChangePackageHold. Read-only.
+func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64, asPackage bool) error {
 	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
 		return err
 	}
@@ -181,7 +196,7 @@ func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) e
 	switch {
 	case token == 0 && h.Lease():
 		return inventory.ErrTokenRequired
-	case h.Bundle() != 0:
+	case h.Bundle() != 0 && !asPackage, asPackage != (o.PriceTerms(event, hold).Package != nil):
 		return ErrChangeOfBundle
 	case o.moves.byCheckout[paid.Number] != 0:
 		return ErrChangeOfExchange

@@ -57,6 +57,8 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 		g.applyToRooms(now, c, out)
 	case *boxoffice.ChangeHold:
 		g.changeHold(now, c, &out.Result)
+	case *boxoffice.ChangePackageHold:
+		g.changePackageHold(now, c, &out.Result)
 	case boxoffice.Command:
 		g.applyToOffice(now, c, &out.Result)
 	case *apikey.Revoke:

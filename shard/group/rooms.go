@@ -129,27 +129,6 @@ func (g *Group) followEvent(now int64, event uint32) {
 	}
 }
 
-// changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
-func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result) {
-	event, pass := c.Terms.Event, waitroom.Pass{Room: c.Room, Ticket: c.Ticket}
-	presented := pass != waitroom.Pass{}
-	if presented && !g.State.Replay(now, event, &c.Key, out) {
-		if _, out.Err = g.Rooms.Enter(now, pass, event); out.Err != nil {
-			out.Event = event
-			return
-		}
-		if t, _ := g.Rooms.Room(pass.Room).Ticket(pass.Ticket, now); t.Offer.Hold != 0 && t.Offer.Hold == c.Hold && t.Offer.Event == event {
-			c = new(*c)
-			c.Long = true // the organizer has chosen how long a ballot's hold lasts
-		}
-	}
-	if g.Office.Apply(now, c, out); isNew(out) {
-		if g.Rooms.NoteReplacement(event, c.Hold, out.Number); presented {
-			g.Rooms.NoteHold(pass, event, out.Number)
-		}
-	}
-}
-
 // firstSale returns when the first sale of some events begins, in unix ms; 0: it has begun when the event was created.
 func (g *Group) firstSale(events []uint32) int64 {
 	first := int64(math.MaxInt64)

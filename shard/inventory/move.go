@@ -276,8 +276,8 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 
 // Replace releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
 // old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
-// RefuseReplacement or RefuseShrink has accepted the change.
-func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome) {
+// RefuseReplacement or RefuseShrink has accepted the change. bundle is as for Grant.
+func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, bundle uint32, out *Outcome) {
 	seats := it.Seats
 	old, _ := e.HoldInfo(n)
 	p, i := e.hold(n)
@@ -295,7 +295,7 @@ func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome)
 	}
 	e.finishHold(now, n, HoldReleased, now)
 	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0}
-	e.Grant(old.HeldAt, seats, &t, 0, out)
+	e.Grant(old.HeldAt, seats, &t, bundle, out)
 	if e.lots.Any() {
 		e.lots.Move(n, out.Number)
 		e.returnToChannel(out.Number, old.Seats, seats)

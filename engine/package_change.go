@@ -1,0 +1,164 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// packageChange is a change of a package's hold that is being planned. Its slices are by index in pkg.Nights.
+type packageChange struct {
+	*claim
+	r      *HoldChange
+	pkg    *catalog.Package // with those of the hold's nights that are still to come
+	old    []heldNight
+	wanted HoldRequest
+	nights []boxoffice.ChangeHold
+}
+
+// preparePackageChange is prepareChange for the hold of a package. first is its first night.
+func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *heldNight, base *boxoffice.ChangeHold) (*boxoffice.ChangePackageHold, error) {
+	cmd := &boxoffice.ChangePackageHold{Event: first.ref.No, Hold: base.Hold, Token: base.Token, Key: base.Key}
+	held, err := txn.Get(ctx, first.ref, func(v txn.View) ([]shard.Part, error) { return v.Seats().HoldParts(v.No, base.Hold), nil })
+	if err != nil {
+		return nil, err
+	}
+	return cmd, c.e.withSeason(ctx, first.ref.ID, func(s *catalog.Season) error {
+		p, err := s.ToSell(ctx, first.terms.Package.Name)
+		if err != nil {
+			return err
+		}
+		change := packageChange{claim: c, r: r, pkg: p.Only(convert(held, func(p shard.Part) uint32 { return p.Event }))}
+		if err := change.read(ctx, first, held, base); err != nil {
+			return err
+		}
+		if cmd.Nights = change.nights; r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
+			return errNoSeatsLeft
+		}
+		if len(change.nights) == len(held) && r.Best == nil {
+			if done, err := change.shrink(ctx); done {
+				return err
+			}
+		}
+		return change.plan(ctx)
+	})
+}
+
+// read reads what the hold has on each night, and works out what it is to have.
+func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard.Part, base *boxoffice.ChangeHold) error {
+	var waived []string // the nights may have different fees
+	if err := cmp.Or(c.pkg.CheckOnSale(), eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
+		hold := held[slices.IndexFunc(held, func(p shard.Part) bool { return p.Event == v.No })].Hold
+		old, err := readHeldNight(v, hold, c.r)
+		c.old, waived = append(c.old, old), append(waived, old.waived...)
+		c.nights = append(c.nights, boxoffice.ChangeHold{Hold: hold, Buyer: base.Buyer, Long: base.Long})
+		return err
+	})); err != nil {
+		return err
+	}
+	waived = slices.Compact(slices.Sorted(slices.Values(waived)))
+	for i := range c.old {
+		c.old[i].waived, c.old[i].channels = waived, first.channels
+	}
+	c.holder, c.parts, c.wanted = first.Holder, c.e.packageClaim(c.pkg).parts, c.old[0].after(c.r)
+	return nil
+}
+
+// shrink completes the commands if the change only gives seats back.
+func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
+	nights := slices.Clone(c.nights)
+	for i, old := range c.old {
+		seats, err := resolvePlaces(old.ref, c.wanted.SeatIDs, c.wanted.Areas)
+		if err != nil {
+			return false, nil // plan reports it
+		}
+		s, ok := old.shrinkFor(c.r, &c.wanted, seats)
+		if nights[i].Seats = seats; !ok {
+			return false, nil
+		}
+		if err := cmp.Or(c.pairCompanions(ctx, old.ref, &inventory.Item{Seats: seats}, old.Seats, c.r.AtCounter), s.prepare(ctx, &nights[i], c.r.AtCounter)); err != nil {
+			return true, err
+		}
+	}
+	copy(c.nights, nights)
+	return true, nil
+}
+
+// plan completes the commands with the steps of a claim.
+func (c *packageChange) plan(ctx context.Context) error {
+	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)
+	if _, added := inventory.Difference(c.old[0].Seats, seats); (len(added) > 0 || c.r.Best != nil) && !c.old[0].Renewal {
+		for i, approved := 0, c.approved; err == nil && i < len(c.nights); i++ {
+			c.approved = approved // Config.Admission decides for each night
+			err = c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i])
+		}
+	}
+	if c.wanted.Best = c.r.Best; err == nil && c.r.Best != nil {
+		err = c.addPackageBest(ctx, c.pkg, &c.wanted, c.old)
+	}
+	if err == nil {
+		err = cmp.Or(c.planPackage(ctx, c.pkg, &c.wanted, c.old), c.checkChannelKeys(ctx))
+	}
+	if err == nil && !c.r.Reprice {
+		err = c.refuseRise(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	for i := range c.parts {
+		p := &c.parts[i]
+		c.nights[i].Seats, c.nights[i].Terms = p.item.Seats, p.termsOrUsual()
+		_, p.item.Seats = inventory.Difference(c.old[i].Seats, p.item.Seats) // only these need a channel's key
+	}
+	err = c.openChannels(ctx, c.wanted.Channels)
+	for i := range c.parts {
+		c.nights[i].Channel = c.parts[i].item.Channel
+	}
+	return err
+}
+
+// refuseRise returns a *PricesChangedError if what the hold has already costs more on some night.
+func (c *packageChange) refuseRise(ctx context.Context) error {
+	risen := false
+	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
+		here, err := billing.HasRisen(v, &c.old[i].HoldInfo, &c.parts[i].terms.HoldTerms, c.r.AtCounter)
+		risen = risen || here
+		return err
+	}); err != nil || !risen {
+		return err
+	}
+	amount, _, err := c.packagePrice(ctx, c.pkg)
+	return cmp.Or[error](err, &PricesChangedError{EventID: c.pkg.Nights[0].ID, Amount: amount})
+}
+
+// nightOr returns the event of the claim that has a number, or else ref.
+func (c *claim) nightOr(ref *catalog.Event, no uint32) *catalog.Event {
+	if i := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.No == no }); i >= 0 {
+		return c.parts[i].ref
+	}
+	return ref
+}
+
+// readChangedHold returns the hold that a change has put in place of another.
+func readChangedHold(ctx context.Context, ref *catalog.Event, old uint32, res *shard.Result) (h Hold, _ error) {
+	n := res.Number
+	home, err := txn.Get(ctx, ref, func(v txn.View) (uint32, error) {
+		event, _ := v.Office.ReplacementOf(v.No, old)
+		return event, nil
+	})
+	if err == nil && home != ref.No {
+		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, home)
+		res = nil // its version is that of the night that was dropped
+	}
+	if err == nil {
+		h, _, err = readHoldAfter(ctx, ref, n, res)
+	}
+	return h, err
+}

@@ -1,0 +1,95 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// ChangePackageHold is ChangeHold for all nights of a package at once. A rejected change leaves each of them as it is.
+type ChangePackageHold struct {
+	Event, Hold uint32 // of the first night, which remembers the key
+	Token       uint64
+	Key         inventory.Key
+	// Nights has a change for each night that stays, in the order of the bundle. The others are released. Token and Key of these
+	// changes do not count.
+	Nights []ChangeHold
+}
+
+var opChangePackageHold = opcode.Define[ChangePackageHold](opcode.Op{Number: 230, Since: shard.SeasonsVersion, Office: true})
+
+func (*ChangePackageHold) Op() *opcode.Op { return opChangePackageHold }
+
+func (c *ChangePackageHold) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Hold)
+	f.U64(&c.Token)
+	key(f, &c.Key)
+	fields.List(f, &c.Nights, shard.MaxItems, func(f *fields.Fields, night *ChangeHold) {
+		f.Limit(night.Hold != 0) // the length of an empty one could be cut off with the zeros at the end
+		f.Nested(night, MaxCommand)
+	})
+}
+
+// Work implements [opcode.Costly].
+func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
+
+// apply sets out as the ChangeHold of Nights[0] does. With an error, out.Event is the night that it concerns.
+func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		if out.Err = c.refuse(o, now, out); out.Err != nil {
+			return
+		}
+		o.seats.ReplaceParts(now, c.Event, c.Hold, len(c.Nights), func(i int, bundle uint32) shard.Part {
+			result := &out.Outcome
+			if i > 0 {
+				result = new(inventory.Outcome)
+			}
+			c.Nights[i].replace(o, now, bundle, result)
+			return shard.Part{Event: c.Nights[i].Terms.Event, Hold: result.Number}
+		})
+		out.Event = c.Event
+	})
+}
+
+func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) error {
+	if err := o.RefuseHoldChange(now, c.Event, c.Hold, c.Token, true); err != nil {
+		return err
+	}
+	parts := o.seats.HoldParts(c.Event, c.Hold)
+	if len(c.Nights) == 0 || slices.ContainsFunc(parts, func(p shard.Part) bool { return p.Group != 0 }) {
+		return inventory.ErrBadRequest
+	}
+	if h, _ := o.seats.Event(c.Event).Hold(c.Hold); h.Renewal() && !c.Nights[0].Long {
+		if err := o.RefuseRenewalGrowth(c.Event, c.Hold, c.Nights[0].Seats); err != nil {
+			return err
+		}
+	}
+	for i := range c.Nights {
+		night := &c.Nights[i]
+		at := slices.IndexFunc(parts, func(p shard.Part) bool { return p.Event == night.Terms.Event && p.Hold == night.Hold })
+		if at < 0 || o.seats.Deleted(night.Terms.Event) {
+			return inventory.ErrBadRequest
+		}
+		parts, out.Event = parts[at+1:], night.Terms.Event
+		o.seats.EndExpired(now, night.Terms.Event)
+		if err := night.refuse(o, now, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ReplacementOf is ReplacedBy for a hold that may be of a package, whose new hold begins with a later night if the first has passed.
+// Read-only.
+func (o *Office) ReplacementOf(event, hold uint32) (newEvent, newHold uint32) {
+	for _, p := range o.seats.HoldParts(event, hold) {
+		if p.Group == 0 && o.ReplacedBy(p.Event, p.Hold) != 0 {
+			return p.Event, o.ReplacedBy(p.Event, p.Hold)
+		}
+	}
+	return event, 0
+}
