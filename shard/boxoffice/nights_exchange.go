@@ -24,7 +24,7 @@ func (a *Arrival) list(f *fields.Fields) {
 	listNight(f, &a.Night)
 	f.I64(&a.Transfer)
 	f.Text(&a.Tax, maxTaxNote)
-	listCounter(f, &a.Counter)
+	listRare(f, &a.Counter, new(*PackageShare), new(uint64), new(uint32))
 }
 
 // tickets returns those of the new night before and after the exchange.

@@ -33,21 +33,21 @@ func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVou
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
 	for i, v := range list {
 		v.Code = pricing.Code(v.Code)
-		err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, "")
+		err := ref.Settings.NormalizeVoucher(&v.Voucher, "")
 		if err == nil {
 			err = check(&v, ref.Prices.Currency, known[v.Code])
 		}
 		if err != nil {
 			return 0, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
+		known[v.Code], entries[i] = true, entryOf(ref, v.Code, v.Voucher)
 	}
 	if err := makeRoom(ctx, ref, entries, func(context.Context, *catalog.Event, int) error { return nil }); err != nil {
 		return 0, err
 	}
 	return countWhere(ctx, ref, entries, func(v txn.View, entry boxoffice.Voucher) bool {
 		old, has := Find(v, entry.Code)
-		return !has || entryOf(entry.Code, old) != entry
+		return !has || entryOf(ref, entry.Code, old) != entry
 	})
 }
 
