@@ -35,6 +35,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		if !found || s.PaidFor(v.No, n) != 0 || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
 			return ErrUnknownBooking // also for the record of an extra payment, and for a part outside the first event's group
 		}
+		if records.HidesBooking(caller, v, n) {
+			return ErrUnknownBooking
+		}
 		if bundle.InOneGroup() && !withNights {
 			return nil
 		}
@@ -63,6 +66,11 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		}
 		if info.Bundle == 0 || v.InOneSeries(&bundle) {
 			b.Series = v.Settings.Series
+		}
+		if b.Series != "" {
+			if share := v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, n).SoldAs, info.Hold)).Package; share != nil {
+				b.Package = share.Name
+			}
 		}
 		return err
 	}

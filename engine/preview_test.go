@@ -83,16 +83,19 @@ func TestPreviewOfCancellationAgreesWithLedgers(t *testing.T) {
 	})
 }
 
-func TestPreviewOfCancellationIncludesOtherNights(t *testing.T) {
+func TestPreviewOfCancellationWithOtherNights(t *testing.T) {
 	t.Parallel()
 	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-1", "A-2")}))
 		book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids[1:], "A-3")}))
 		cancelSeats(t, e, book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-4")})))
 		bookFor(t, e, "bob", ids[0], "B-1")
-		wantPreviewComesTrue(t, e, ids[1], preview.Cancellation{
-			Bookings: 2, Tickets: 3, MultiEventBookings: 2, Refunds: []preview.Refunds{{Currency: "EUR", Bookings: 2, Amount: 8000, ByProvider: 8000}},
-		})
+		want, amount := preview.Cancellation{Bookings: 2, Tickets: 3, MultiEventBookings: 2}, int64(8000)
+		if must(e.Event(t.Context(), ids[1]))(t).Series != "" {
+			want.MultiEventBookings, want.SeriesBookings, amount = 0, 2, 3000
+		}
+		want.Refunds = []preview.Refunds{{Currency: "EUR", Bookings: 2, Amount: amount, ByProvider: amount}}
+		wantPreviewComesTrue(t, e, ids[1], want)
 	})
 }
 

@@ -78,7 +78,7 @@ func (p *Pricer) priceElsewhere(t *boxoffice.Ticket, today int64, soldBy *Pricer
 	price, usual = p.list.priceIn(t.Amount, t.Type), p.usualPrice(t)
 	here := p.priceOf(t, "")
 	switch voucher := soldBy.voucherLeft(nil); {
-	case p.foreign || isOfPackage(soldBy): // what it saves on the single price is its discount
+	case p.foreign || soldBy.terms.Package != nil: // what it saves on the single price is its discount
 		return max(price+today-here, 0), today
 	case today == here:
 		return price, usual
@@ -89,8 +89,6 @@ func (p *Pricer) priceElsewhere(t *boxoffice.Ticket, today int64, soldBy *Pricer
 	}
 	return max(today-(usual-price), 0), today
 }
-
-func isOfPackage(*Pricer) bool { return false }
 
 // NoteAfterTransfer returns the part of the old tickets' tax note that is about their refund.
 func NoteAfterTransfer(note string, transfer int64) string {
