@@ -18,10 +18,11 @@ import (
 
 // PackageSeatsQuery asks which seats can be had as a package.
 type PackageSeatsQuery struct {
-	EventID    string // any event of the package's series
-	Name       string
-	ChannelKey string // as in HoldRequest, like Channels
-	Channels   []string
+	EventID     string // any event of the package's series
+	Name        string
+	ChannelKey  string // as in HoldRequest, like Channels
+	Channels    []string
+	VersionOnly bool // leaves out Packed and Areas, which is much cheaper
 }
 
 // PackageSeats returns a map on the chart of a package's first night to come. A seat is available if it is free on all these
@@ -47,10 +48,26 @@ func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (m *Se
 }
 
 func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuery) (*SeatMap, error) {
-	first, sold, free, epoch := p.Nights[0], p.Seats(), p.Seats(), sha256.New()
-	shown := first.Chart.Shown()
-	m := &SeatMap{EventID: first.ID, Chart: shown, Seats: shown.Len(), Packed: make([]byte, (shown.Len()+3)/4), Stale: first.Replicas.StaleFor(first.Group)}
-	for _, a := range shown.Areas() {
+	first, epoch, reaches := p.Nights[0], sha256.New(), make([]inventory.Reach, len(p.Nights))
+	m := &SeatMap{EventID: first.ID, Chart: first.Chart.Shown(), Seats: first.Chart.Shown().Len(), Stale: first.Replicas.StaleFor(first.Group)}
+	err := eachPackageNight(ctx, p, func(i int, v txn.View) (err error) {
+		reaches[i], err = q.reach(identityFrom(ctx), v)
+		m.Version += v.Inventory().Version()
+		fmt.Fprintln(epoch, v.Epoch, v.Version, reaches[i].Channel, reaches[i].Only)
+		return err
+	})
+	if m.Epoch = hex.EncodeToString(epoch.Sum(nil)[:16]); err == nil && !q.VersionOnly {
+		err = fillPackageSeats(ctx, p, reaches, m) // afterwards, so that the seats are never older than the version
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
+func fillPackageSeats(ctx context.Context, p *catalog.Package, reaches []inventory.Reach, m *SeatMap) error {
+	first, sold, free := p.Nights[0], p.Seats(), p.Seats()
+	for _, a := range m.Chart.Areas() {
 		count := AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity}
 		if p.Sells("", a.AreaID) {
 			count.Free, count.Blocked = a.Capacity, 0
@@ -59,10 +76,9 @@ func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuer
 	}
 	var ofNight seating.SeatSet
 	if err := eachPackageNight(ctx, p, func(i int, v txn.View) error {
-		reach, err := q.reach(identityFrom(ctx), v)
-		ofNight = v.Inventory().FreeIn(ofNight, reach)
+		ofNight = v.Inventory().FreeIn(ofNight, reaches[i])
 		p.Intersect(free, i, ofNight)
-		places := v.Inventory().PlacesByArea(reach)
+		places := v.Inventory().PlacesByArea(reaches[i])
 		for k := range m.Areas {
 			a := &m.Areas[k]
 			if no, found := v.Chart.FindArea(a.AreaID); found && no < len(places) {
@@ -70,12 +86,11 @@ func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuer
 			}
 			a.Booked = a.Capacity - a.Blocked - a.Free
 		}
-		m.Version += v.Inventory().Version()
-		fmt.Fprintln(epoch, v.Epoch, v.Version, reach)
-		return err
+		return nil
 	}); err != nil {
-		return nil, err
+		return err
 	}
+	m.Packed = make([]byte, (m.Seats+3)/4)
 	for place := range uint32(m.Seats) {
 		if seat := first.Chart.Number(place); !sold.Has(seat) {
 			m.Packed[place>>2] |= byte(SeatBlocked) << (2 * (place & 3))
@@ -83,8 +98,7 @@ func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuer
 			m.Packed[place>>2] |= byte(SeatBooked) << (2 * (place & 3))
 		}
 	}
-	m.Epoch = hex.EncodeToString(epoch.Sum(nil)[:16])
-	return m, nil
+	return nil
 }
 
 // reach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.

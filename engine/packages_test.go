@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -14,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard"
 )
 
 // packageRun is a series on houseChart, with a night every 60 days from 2030-01-02, and the package "all". Its stalls and pit cost
@@ -275,6 +277,51 @@ func TestChangePackageHold(t *testing.T) {
 	r.clock.Advance(48 * time.Hour)
 	change(engine.HoldChange{SeatIDs: &[]string{}, Best: &engine.BestRequest{Quantity: 1, Near: "A-9"}, Reprice: true}, "[A-9]", 305_20)
 	r.same("the first night, and what the one before holds", []any{h.EventID, readCounts(t, r.Engine, r.ids[0]).Seats.Held}, []any{r.ids[1], 0})
+}
+
+func TestMoveOfAPackageTicket(t *testing.T) {
+	t.Parallel()
+	r := openPackageRun(t, engine.Config{}, 3, withPackageFees)
+	req := r.request("A-1")
+	req.Voucher = "hundred"
+	b := book(t, r.Engine, r.take(req, 406_30)) // the first night has 166.67 less 33.33, the levy, and 6.00 of fees per booking
+	move := func(m engine.MoveRequest, night int, more int64) {
+		t.Helper()
+		net := must(r.BookingByID(t.Context(), b.BookingID))(t).Ledger.Net
+		m.BookingID, m.EventIDs, m.PaymentMethod = b.BookingID, r.ids[night:night+1], "sandbox"
+		must(r.MoveBooking(t.Context(), m))(t)
+		enginetest.Drain(t, r.Engine)
+		r.same(fmt.Sprint("the difference for ", m.Seats, m.TicketTypes), must(r.BookingByID(t.Context(), b.BookingID))(t).Ledger.Net-net, more)
+	}
+	enginetest.Drain(t, r.Engine)
+	move(engine.MoveRequest{Seats: map[string]string{"A-1": "A-2"}}, 0, 0)
+	move(engine.MoveRequest{Seats: map[string]string{"A-2": "B-1"}}, 0, 30_00)
+	move(engine.MoveRequest{Seats: map[string]string{"B-1": "A-1"}}, 0, -30_00)
+	move(engine.MoveRequest{TicketTypes: map[string]string{"A-1": "child"}}, 0, 33_34-166_67)
+	r.same("what the first night refunds", must(r.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, EventIDs: r.ids[:1]}))(t).Ledger.Net, 406_30-133_44)
+
+	// A ticket from another night keeps its discount, and the fees per booking stay.
+	b = book(t, r.Engine, r.take(engine.HoldRequest{EventID: r.ids[0], SeatIDs: []string{"A-5"}, Voucher: "hundred"}, 103_10))
+	enginetest.Drain(t, r.Engine)
+	move(engine.MoveRequest{EventID: r.ids[1]}, 0, 0)
+	move(engine.MoveRequest{Seats: map[string]string{"A-5": "B-5"}}, 1, 30_00)
+}
+
+func TestLatePaymentOfAPackage(t *testing.T) {
+	t.Parallel()
+	r := openPackageRun(t, engine.Config{}, 3, func(s *engine.EventSpec) {
+		withPackageFees(s)
+		s.Channels = map[string]engine.Channel{"season": {Key: "season-stock", SeatIDs: []string{"A-1"}}}
+	})
+	req := r.request("A-1")
+	req.ChannelKey, req.Voucher = "season-stock", "hundred"
+	ref, number, err := catalog.HoldID(r.take(req, 406_30).HoldID)(t.Context(), r.Parts().Catalog)
+	noError(t, cmp.Or(err, r.DeletePackage(t.Context(), engine.PackageID{EventID: r.ids[0], Name: "all"})))
+	r.clock.Advance(time.Hour)
+	s := &shard.Settle{Word: shard.ReportCaptured}
+	noError(t, r.ReserveAgain(t.Context(), ref, &shard.CheckoutInfo{Number: 1, State: shard.CheckoutLapsed, Hold: number}, s))
+	again := readHold(t, r.Engine, ref.HoldID(s.Anew))
+	r.same("the new hold", []any{again.Package, again.Amount.Amount}, "[all 40630]")
 }
 
 func TestInvalidPackages(t *testing.T) {

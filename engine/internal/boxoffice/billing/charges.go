@@ -1,6 +1,8 @@
 package billing
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
@@ -70,10 +72,18 @@ func (c Charges) withoutFees(t *boxoffice.Ticket) int64 { return c.Gross(c.lines
 // bookingLines returns the fees per booking on some tickets. Those that have ended count, because their fees were not refunded.
 func (c Charges) bookingLines(tickets boxoffice.TicketList) []pricing.Line {
 	sum := int64(0)
-	for _, t := range tickets {
+	for _, t := range ofSale(tickets) {
 		sum += c.priceIn(t.Amount, t.Type)
 	}
 	return c.BookingLines(nil, sum)
+}
+
+// ofSale leaves out the tickets that came from another night, where they still count for the voucher and the fees per booking.
+func ofSale(tickets boxoffice.TicketList) boxoffice.TicketList {
+	if i := slices.IndexFunc(tickets, func(t boxoffice.Ticket) bool { return t.Arrived() }); i >= 0 {
+		return tickets[:i] // they are appended
+	}
+	return tickets
 }
 
 // TaxOf returns the tax in a ticket's amount; nil if its sale had no taxes.

@@ -70,6 +70,7 @@ func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ 
 		p.keepDiscounts(before, after, prices)
 	default:
 		p.applyVoucher(after, prices, p.voucherLeft(before))
+		p.priceArrived(before, after, prices)
 		more = max(p.bookingFees(after)-p.bookingFees(before), -feesPaid)
 	}
 	for i := range after {
@@ -82,11 +83,42 @@ func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ 
 // old ticket. If not, the ticket keeps the price that it was bought at. It also keeps that price if it leaves the channel of its
 // sale for a place with the same general price.
 func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannels) (price int64, differs bool) {
+	if p.terms.Package != nil && !old.Arrived() {
+		return p.newShare(old, changed)
+	}
 	price, general := p.priceOf(changed, channels.after), p.priceOf(changed, "")
 	if old.Type == changed.Type && (old.Seat == changed.Seat || !channels.joined && p.priceOf(old, "") == general && (!channels.takes || price == general)) {
 		return 0, false
 	}
 	return price, price != p.priceOf(old, channels.before)
+}
+
+// newShare is newPrice for a ticket of a package. In a category that the package does not sell, the price changes by as much as that
+// of a single ticket would.
+func (p *Pricer) newShare(old, changed *boxoffice.Ticket) (price int64, differs bool) {
+	pkg, stillSold := p.today.Packages[p.terms.Package.Name]
+	if !stillSold {
+		pkg = p.list.Packages[p.terms.Package.Name]
+	}
+	places := AppendPlaces(nil, p.chart, []uint32{old.Seat, changed.Seat})
+	if price, sold := pkg.Share(places[1].Category, changed.Type); sold {
+		was, wasSold := pkg.Share(places[0].Category, old.Type)
+		return price, !wasSold || price != was
+	}
+	more := p.priceOf(changed, "") - p.priceOf(old, "")
+	return max(p.usualPrice(old)+more, 0), more != 0
+}
+
+// priceArrived gives new prices to tickets that came from another night. They keep their discounts, whose voucher this night's
+// terms may lack.
+func (p *Pricer) priceArrived(before, after boxoffice.TicketList, prices map[int]int64) {
+	for i, price := range prices {
+		if old, t := &before[i], &after[i]; t.Arrived() {
+			discount := p.usualPrice(old) - p.list.priceIn(old.Amount, old.Type)
+			t.Amount = p.list.amountOf(max(price-discount, 0), t.Type)
+			t.Off = p.list.amountOf(price, t.Type) - t.Amount
+		}
+	}
 }
 
 func (p *Pricer) priceOf(t *boxoffice.Ticket, channel string) int64 {
@@ -106,11 +138,11 @@ func (p *Pricer) keepDiscounts(before, after boxoffice.TicketList, prices map[in
 }
 
 // applyVoucher gives some tickets new prices, less their share of the sale's voucher. A voucher for a fixed amount is spread
-// over all valid tickets again.
+// over all valid tickets of the sale again.
 func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64, voucher pricing.Voucher) {
 	var valid []int // in the order of a sale, which decides how a discount is rounded
 	for i := range tickets {
-		if !tickets[i].Ended {
+		if !tickets[i].Ended && !tickets[i].Arrived() {
 			valid = append(valid, i)
 		}
 	}
@@ -134,13 +166,14 @@ func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64
 
 // voucherLeft returns the sale's voucher. One for a fixed amount lacks the shares of ended tickets, so that they are not granted again.
 func (p *Pricer) voucherLeft(tickets boxoffice.TicketList) pricing.Voucher {
-	v := p.list.Vouchers[p.terms.Voucher]
-	if p.terms.Discount.Listed {
-		v = listedVoucher(&p.terms.HoldTerms).Voucher
-	}
+	v := VoucherOf(p.list.Settings, &p.terms.HoldTerms).Voucher
 	if v.Amount == nil {
 		return v
 	}
+	if p.terms.Package != nil { // the other nights have the rest
+		v.Amount = &pricing.Money{Amount: p.list.PackageDiscount()}
+	}
+	tickets = ofSale(tickets)
 	var ofValid, ofEnded int64
 	for _, t := range tickets {
 		if share := p.usualPrice(&t) - p.list.priceIn(t.Amount, t.Type); t.Ended {
