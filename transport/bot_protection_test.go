@@ -78,6 +78,8 @@ func TestVerifier(t *testing.T) {
 		c.People = PeopleCheck{Hold: true, Join: true, Verifier: Verifier{URL: service.URL, Name: "turnstile", SiteKey: "site", Action: "buy", Hostnames: []string{"shop.example"}, Secret: func() string { return "s3cret" }}}
 	}))
 	_, queued := h.roomEvent("2030-05-02", "", `{"max_active":10,"new_per_minute":60}`)
+	nights, season := h.season(2040, "hall", "hall")
+	h.patch("/v1/events/"+nights[0]+"/series", `{"channels":{"club":{"key":"club-key","seat_ids":["s0"]}}}`).is(200)
 	id, shop, signing := h.key(`{"name":"web","role":"shop"}`)
 	ann := bearer(id, signing, "ann", nil)
 	hold := func(seat string, headers ...string) reply {
@@ -118,6 +120,9 @@ func TestVerifier(t *testing.T) {
 	h.patch(testEvent, `{"guest_checkout":true}`, shop).is(200)
 	code := fmt.Sprintf(`{"event_id":%q,"email":"ann@example.org"}`, testEventID)
 	h.post("/v1/guests/codes", code, passOf(h.post("/v1/guests/codes", code, CheckHeader+": human guest").is(202))).is(202)
+
+	seasonSeats := season + "/seats"
+	h.post(seasonSeats, clubKey, ann, passOf(h.post(seasonSeats, clubKey, ann, CheckHeader+": human member").is(200))).is(200)
 
 	// While the service is down, browsers solve a challenge instead.
 	down.Store(true)

@@ -131,6 +131,14 @@ var rights = []right{
 	{call: "POST /v1/events/{event_id}/series/vouchers/withdraw", ask: forTheRun((*rightsWorld).oldVouchers), want: "401 401   403 403 403   403 403 200 200   403 403 404", only: "http"},
 	{call: "POST /v1/events/{event_id}/copy", ask: (*rightsWorld).eventCopy, want: "401 401   403 403 403   403 403 201 201   403 403 404"},
 
+	{call: "GET /v1/events/{event_id}/packages", ask: event("/packages"), want: everybody},
+	{call: "PUT /v1/events/{event_id}/packages/{name}", ask: (*rightsWorld).newPackage, want: "401 401 403 403 403 403 403 200 200 403 403 404"},
+	{call: "DELETE /v1/events/{event_id}/packages/{name}", ask: ofPackage("", ""), want: "401 401 403 403 403 403 403 204 204 403 403 404"},
+	{call: "GET /v1/events/{event_id}/packages/{name}/seats", ask: ofPackage("/seats", ""), want: everybody},
+	{call: "POST /v1/events/{event_id}/packages/{name}/seats", ask: ofPackage("/seats", "{}"), want: "401 401 200 200 404 403 200 200 200 403 404 404", idle: true},
+	{call: "POST /v1/events/{event_id}/packages/{name}/renewals", ask: (*rightsWorld).startRenewals, want: "401 401 403 403 403 403 202 202 202 403 404 404"},
+	{call: "GET /v1/events/{event_id}/packages/{name}/renewals", ask: ofPackage("/renewals", ""), want: "401 401 403 403 403 200 200 200 200 404 404 404"},
+
 	{call: "POST /v1/reservations", ask: (*rightsWorld).claim, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "the header names the holder", ask: (*rightsWorld).claimByHeader, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "the best seat", ask: (*rightsWorld).claimBest, want: "401 401   201 403 404   403 201 201 201   403 404 404"},

@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/engine/renewal"
 )
 
 // move is about a booking that is to get another seat of the same price, which every other one is.
@@ -109,6 +110,9 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	}})
 	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})
 	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
+	for _, at := range []string{"10:00", "11:00"} {
+		w.season = append(w.season, w.create(engine.EventSpec{VenueID: "hall", ShowTime: at, ChartID: "small", Series: "league", Prices: map[string]engine.Money{"gold": price}}))
+	}
 	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room, Channels: map[string]engine.Channel{"club": {Key: "club-key", SeatIDs: []string{"s9"}}}})
 	w.drawn = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "22:00", ChartID: "small", OnsaleAt: new(w.clock.Now().Add(time.Minute)), WaitingRoom: &room})
 	w.invited = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "23:00", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60, InvitedOnly: true}})
@@ -146,14 +150,15 @@ type rightsWorld struct {
 	mailbox *enginetest.Mailbox
 	callers []caller
 
-	event, arena string // on sale, each at its venue
-	queued       string // has a waiting room, into which one holder is admitted
-	admitted     string // this one's token
-	drawn        string // has had its draw
-	invited      string // lets only invited people join
-	priced       string // has a price for s0
-	full         string // has no free seats
-	sold         string // the first booking
+	event, arena string   // on sale, each at its venue
+	queued       string   // has a waiting room, into which one holder is admitted
+	admitted     string   // this one's token
+	drawn        string   // has had its draw
+	invited      string   // lets only invited people join
+	priced       string   // has a price for s0
+	full         string   // has no free seats
+	season       []string // the nights of a series with prices
+	sold         string   // the first booking
 
 	seats   int    // of the chart hall
 	made    int    // numbers what is made, so that each thing is new
@@ -274,6 +279,8 @@ func (w *rightsWorld) state() string {
 			note([]any{hook.WebhookID, hook.Settings, hook.OldSecretExpiresAt}, nil)
 		}
 	}
+	renewals, err := w.e.Renewals(ctx, renewal.Query{EventID: w.season[0], Package: "season"})
+	note(renewals.Deadline, err)
 	note(w.e.VenueProfile(ctx, "hall"))
 	staff, err := w.e.Access().Staff(ctx)
 	note(staff[max(0, len(staff)-1):], err)
@@ -616,4 +623,29 @@ func (w *rightsWorld) paidBooking() string {
 	item.OrderReference = item.SeatIDs[0]
 	w.booking = must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))[0].BookingID
 	return w.booking
+}
+
+func (w *rightsWorld) newPackage() asked {
+	w.made++
+	w.changed = w.season[0]
+	return asked{path: "/v1/events/" + w.season[0] + "/packages/season", body: packageBody(w.made, w.season...)}
+}
+
+// ofPackage asks about a package that exists.
+func ofPackage(rest, body string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		r, change := w.newPackage(), engine.PackageChange{EventID: w.season[0], Name: "season"}
+		check(json.Unmarshal([]byte(packageBody(1, w.season...)), &change.PackageSpec))
+		must(w.e.PutPackage(w.Context(), change))
+		return asked{path: r.path + rest, body: body}
+	}
+}
+
+// startRenewals asks for a new deadline each time.
+func (w *rightsWorld) startRenewals() asked {
+	return ofPackage("/renewals", renewalBody(w.event, w.clock.Now().Add(time.Duration(w.made)*time.Minute), ""))(w)
+}
+
+func renewalBody(from string, deadline time.Time, more string) string {
+	return fmt.Sprintf(`{"from_event_id":%q,"deadline":%q%s}`, from, deadline.Format(time.RFC3339), more)
 }

@@ -203,6 +203,7 @@ var presets = []spreadsheet.Preset{
 			"price_text": "line_total", "price": spreadsheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": spreadsheet.Metadata, "category": spreadsheet.Metadata,
 			"paid": spreadsheet.Ignore, "refunded": spreadsheet.Ignore, "charged_back": spreadsheet.Ignore, "net": spreadsheet.Ignore, "owed": spreadsheet.Ignore, "kept": spreadsheet.Ignore, "for_resale": spreadsheet.Ignore,
 			"booked_local": spreadsheet.Ignore, "cancelled_local": spreadsheet.Ignore, "checked_in_local": spreadsheet.Ignore,
+			"transferred": spreadsheet.Ignore, "package": spreadsheet.Metadata,
 			"price_tax": spreadsheet.Ignore, "price_without_tax": spreadsheet.Ignore, "price_tax_rates": spreadsheet.Ignore, "tax": spreadsheet.Ignore, "without_tax": spreadsheet.Ignore, "tax_rates": spreadsheet.Ignore,
 			"buyer_name": "exported_buyer_name", "booking_code": spreadsheet.Metadata, "accepted_terms": spreadsheet.Metadata, "terms_accepted_at": spreadsheet.Metadata,
 		},

@@ -167,6 +167,25 @@ tags:
     With `override`, staff can make a change that would be rejected. The response's `warnings` then name the rules that the booking
     breaks. `override` has no effect with a buyer's token.
 
+    ## Nights of a booking
+
+    If a booking has a `series`, each of its events, or nights, can change alone. It keeps one `booking_id`. Any other multi-event
+    booking can only be reissued, or cancelled as a whole.
+
+    | To | Send |
+    |---|---|
+    | Cancel nights | `event_ids` to [`/cancel`](#cancel-some-seats) |
+    | Cancel, move or resell seats on some nights | `event_ids` with the seats. They apply to each of these nights, atomically |
+    | Exchange tickets for another night of the series | That night as `event_id` to [`/move`](#move-a-booking-to-other-seats), and the old night in `event_ids` |
+
+    `event_ids` is not needed with ticket ids, or if only one night has the named seats.
+
+    An exchange takes the tickets that the request names. If it names none, it takes all of that night's tickets, and they keep their
+    `seat_id`s. Checked-in tickets cannot be exchanged. The old tickets admit until any difference is paid, and never afterwards.
+
+    A night that has ended stays in `items`, with a `status` and no seats. Only a key or token that has all `items` in its scope
+    finds the booking, so do not limit a buyer's token to one event of a series. A package's fees per booking are refunded with the last night.
+
     ## Conditional changes
 
     [Reading a booking](#read-a-booking) returns its `revision`. Send that as `if_revision` with a cancellation, a move, their previews or
@@ -191,6 +210,8 @@ tags:
       Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment. A chargeback
       counts against the valid tickets first, since it will replace their refund.
     - **Several events.** Each event has entries for its share. Money that is kept counts for the first events first.
+    - **Exchanges.** What was paid for an exchanged ticket moves with it, as a `transfer_out` of the old night and a `transfer_in` of the
+      new one. These change each night's `net`, but not the booking's.
     - **Refunds from before cluster version 16** are one entry per payment, with a time and a reason only if the booking was cancelled.
       Those of `external` payments count as paid out.
 
@@ -371,10 +392,10 @@ paths:
         price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at,
         seller, paid, refunded, charged_back, net, owed, kept, for_resale, booking_fee, voucher,
         booked_local, cancelled_local, checked_in_local, booking_code, buyer_name, accepted_terms, terms_accepted_at,
-        price_tax, price_without_tax, price_tax_rates, tax, without_tax, tax_rates
+        price_tax, price_without_tax, price_tax_rates, tax, without_tax, tax_rates, transferred, package
         ```
 
-        The columns from `paid` to `voucher` are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
+        The columns from `paid` to `voucher`, and `transferred`, are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
         Without chargebacks, `net` is the sum of `price`, `booking_fee`, `for_resale` and `kept`. With `ledger=true` there is one row
         per [entry](#ledgerentry) instead, with what it adds to each total, so you can add them up by method, seller or day.
         Columns that end in `_local` repeat a time in the event's time zone, such as `2030-05-01 19:30 CEST`.
@@ -724,7 +745,7 @@ paths:
         To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
 
         If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
-        is cancelled. A multi-event booking can only be cancelled as a whole.
+        is cancelled. Use `event_ids` to cancel [nights](#nights-of-a-booking).
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -946,7 +967,8 @@ paths:
         | 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) | One of the seats is taken. Nothing was changed. |
 
         `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Two tickets of a booking can
-        swap their seats. Single-seat rules and the sale period do not apply. A multi-event booking cannot be moved.
+        swap their seats. Single-seat rules and the sale period do not apply. With `event_id`, the tickets are
+        [exchanged for another night](#nights-of-a-booking).
 
         Tickets can take free seats and places of the channel that they are in, or of the one that `channel` names. They then have that
         channel's prices, unless they were imported. One move takes seats of at most one channel. An old seat returns to its own channel, or
@@ -1000,8 +1022,11 @@ paths:
       - seats_unavailable
       - booking_changed
       - ticket_ended
+      - already_checked_in
+      - limit_exceeded
       - event_cancelled
       - unknown_booking
+      - unknown_event
       - unknown_seat
       - unknown_area
       - idempotency_mismatch
@@ -1031,7 +1056,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/ChangePreview'}
               example: {currency: EUR, due: 0, refund: 0, kept: 0, fees: 0}
-      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, event_cancelled, unknown_booking, unknown_seat, unknown_area]
+      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, already_checked_in, limit_exceeded, event_cancelled, unknown_booking, unknown_event, unknown_seat, unknown_area]
 components:
   parameters:
     BookingID:
@@ -1226,7 +1251,7 @@ components:
         url: {type: string, description: 'For Stripe: the bank''s authentication page, if any.'}
     Booking:
       type: object
-      description: 'For a multi-event hold, the per-event fields describe the first event.'
+      description: 'For a multi-event booking, `event_id`, `seat_ids` and `areas` describe the first of `items` that has not ended.'
       required: [booking_id, hold_id, event_id, seat_ids, holder_id, payment_id, status, booked_at]
       properties:
         booking_id: {type: string}
@@ -1236,6 +1261,8 @@ components:
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
+        series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
+        package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
         holder_id: {type: string}
         payment_id: {type: string, description: 'The provider''s payment id. For `external`, the shop''s `reference`.'}
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}
@@ -1305,7 +1332,7 @@ components:
       type: object
       required: [type, state, amount, event_id, method]
       properties:
-        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal, tax_adjustment], description: '`kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.'}
+        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal, tax_adjustment, transfer_out, transfer_in], description: '`kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.'}
         reason: {type: string, enum: [sale, move, cancellation, resale, waived], description: '`waived` is a refund of money that was kept.'}
         state: {type: string, enum: [pending, owed, succeeded, cancelled], description: '`pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.'}
         amount: {type: integer, format: int64, minimum: 0}
@@ -1398,6 +1425,8 @@ components:
       type: object
       additionalProperties: false
       properties:
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The night of the series to [exchange](#nights-of-a-booking) the tickets for.'}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
         override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, and a ticket type outside its dates.'}
@@ -1462,6 +1491,7 @@ components:
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'The number of places per area. With `ticket_types`, the rest are tickets without a type.'}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) that are meant. Alone, it selects all their tickets.'}
         override: {type: boolean, default: false, description: 'For staff: allows a change that breaks [a rule](/docs/api/bookings#changing-tickets).'}
         if_revision: {type: string, minLength: 1, description: 'For a cancellation: the `revision` that the booking [must have](/docs/api/bookings#conditional-changes).'}
         keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}

@@ -387,7 +387,7 @@ not_changeable:
   status: 409
   title: The hold cannot be changed in this way
   group: Seats
-  cause: 'The hold covers several events or pays for an exchange. Or the [change](/docs/api/reservations#change-a-hold) would alter the seats of a waiting list offer, mix two channels, or add to a long hold without permission to run sales. `detail` says which.'
+  cause: 'The hold covers several events without being a package, or pays for an exchange. Or the [change](/docs/api/reservations#change-a-hold) would alter the seats of a waiting list offer, mix two channels, or add to a long hold without permission to run sales. `detail` says which.'
   do: 'Pay for the hold as it is, or release it and make a new reservation.'
 prices_changed:
   status: 409
@@ -423,6 +423,18 @@ orphan_seats:
   cause: 'The claim would leave isolated single seats, which the event does not allow. `seat_ids` lists them.'
   do: 'Have the buyer add the adjacent seat or shift along the row. `best` does this automatically.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-3]}
+unknown_package:
+  status: 404
+  title: No such package
+  group: Seats
+  cause: 'The event''s series has no package with this name.'
+  do: 'Use a name from the [list of packages](/docs/api/seasons#list-packages).'
+not_in_package:
+  status: 409
+  title: The package does not sell this place
+  group: Seats
+  cause: 'The package has no price for a seat or an area, or not the same price on all its nights.'
+  do: 'Choose from the [package''s seats](/docs/api/seasons#read-a-packages-seats).'
 unknown_voucher:
   status: 404
   title: No such voucher

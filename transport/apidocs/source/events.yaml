@@ -315,7 +315,9 @@ paths:
 
         - With `"refund":false`, bookings are left as they are and nothing is refunded. You can then cancel them individually, or
           send the request again without this option.
-        - A multi-event booking is cancelled as a whole, including its seats at the other events.
+        - A booking of [several nights of a series](/docs/api/bookings#nights-of-a-booking) loses only this night, and is refunded its share.
+          Any other multi-event booking is cancelled as a whole, including its seats at the other events.
+        - The hold of a [renewal](/docs/api/seasons#start-renewals) is not released. This night is refunded once the hold is paid.
         - Cancelling the event again succeeds, and keeps the original `reason`.
         - With `"dry_run":true`, nothing changes, and `cancellation` in the response says what would be cancelled and refunded.
       parameters:
@@ -549,6 +551,7 @@ paths:
                         valid_until: {type: string, format: date-time, description: 'When the voucher expires, with the offset of the event''s time zone.'}
                         tickets: {type: integer, format: int64, description: How many tickets may have the voucher. Absent if unlimited.}
                         tickets_per_use: {type: integer, format: int64, description: How many tickets one hold with it may have. Absent if unlimited.}
+                        scope: {$ref: '#/components/schemas/VoucherScope'}
                         tickets_used: {type: integer, format: int64, description: How many tickets currently have it.}
                   next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
               example:
@@ -556,8 +559,8 @@ paths:
             text/csv:
               schema: {type: string}
               example: |
-                code,percent,amount,currency,uses,used,valid_until,tickets,tickets_per_use,tickets_used
-                SUMMER,10,,,100,31,,,,
+                code,percent,amount,currency,uses,used,valid_until,tickets,tickets_per_use,tickets_used,scope
+                SUMMER,10,,,100,31,,,,,
       x-errors: [unknown_event]
     post:
       operationId: addVouchers
@@ -571,7 +574,7 @@ paths:
         - `{"items":[…]}`. A code is generated for each voucher without a `code`.
         - `{"count":100,"percent":10,"uses":1}`, which generates 100 codes.
         - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/spreadsheets#invitations-and-vouchers) with the column `code`, and optionally
-          `percent`, `amount`, `currency`, `uses`, `valid_until`, `tickets` and `tickets_per_use`. An
+          `percent`, `amount`, `currency`, `uses`, `valid_until`, `tickets`, `tickets_per_use` and `scope`. An
           `amount` is in major units there, such as `12.50`. The query has the defaults for empty cells. Send it with `curl -T`.
 
         Nothing is added if one voucher is invalid. An existing code keeps its uses and takes the new values, so it is safe to resend
@@ -590,6 +593,7 @@ paths:
       - {name: valid_until, in: query, description: 'The `valid_until` for rows that have none.', schema: {type: string}}
       - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {name: scope, in: query, description: 'The `scope` for rows that have none.', schema: {$ref: '#/components/schemas/VoucherScope'}}
       - {name: dry_run, in: query, description: 'Only reads the list, and shows how. Its codes and the event''s limits are not checked.', schema: {type: boolean, default: false}}
       - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
@@ -930,7 +934,7 @@ components:
       required: [per]
       description: 'Requires either `amount` or `percent`.'
       properties:
-        per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees.'}
+        per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees, but a package pays those per booking once.'}
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'A percentage of the discounted price of the places, with at most two decimals.'}
         display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the fee''s name.'}
@@ -955,6 +959,7 @@ components:
         valid_until: {type: string, description: 'When new holds stop getting the voucher: `2030-05-01` (through that day) or `2030-05-01 18:00`, both in the event''s time zone, or RFC 3339. A hold that was made in time keeps its discount, whenever it is paid.'}
         tickets: {type: integer, format: int64, minimum: 1, maximum: 10000, description: 'How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default.'}
         tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many tickets one hold with the voucher may have. Unlimited by default.'}
+        scope: {$ref: '#/components/schemas/VoucherScope'}
     CodedVoucher:
       type: object
       additionalProperties: false
@@ -967,6 +972,7 @@ components:
         valid_until: {type: string, description: 'As in a [voucher](#voucher), like the next two.'}
         tickets: {type: integer, format: int64, minimum: 1, maximum: 10000}
         tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000}
+        scope: {$ref: '#/components/schemas/VoucherScope'}
     NewVouchers:
       type: object
       additionalProperties: false
@@ -980,6 +986,7 @@ components:
         valid_until: {type: string, description: 'As in a [voucher](#voucher), like the next two.'}
         tickets: {type: integer, format: int64, minimum: 1, maximum: 10000}
         tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000}
+        scope: {$ref: '#/components/schemas/VoucherScope'}
     ReservedType:
       type: object
       additionalProperties: false
@@ -1196,6 +1203,10 @@ components:
         dry_run: {type: boolean, description: 'True in the response to a dry run, absent otherwise.'}
         cancellation: {$ref: '#/components/schemas/CancellationPreview', description: 'Only after a dry run of [cancelling](#cancel-an-event) the event.'}
         chart_move: {$ref: '#/components/schemas/ChartMovePreview', description: 'Only after a dry run of [a move to another chart](/docs/api/charts#move-an-event-to-another-chart).'}
+    VoucherScope:
+      type: string
+      enum: [event, series]
+      description: 'With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.'
     CancellationPreview:
       type: object
       description: 'What cancelling an event would do now. Sales and refunds that follow the preview change it.'
@@ -1204,6 +1215,7 @@ components:
         bookings: {type: integer, format: int64, description: 'How many would be cancelled, including free ones.'}
         tickets: {type: integer, format: int64, description: Their tickets for this event.}
         multi_event_bookings: {type: integer, format: int64, description: 'How many of them would lose their tickets for other events too. The refunds include those tickets, if their events are in your scope.'}
+        series_bookings: {type: integer, format: int64, description: 'How many of them would lose only this night, and keep their others. Absent if 0.'}
         refunds:
           type: array
           description: 'One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.'

@@ -228,7 +228,8 @@ components:
         booking_id: {type: string, description: 'Only for an order.'}
         entry_id: {type: string, description: 'Only for an offer.'}
         ticket: {type: string, description: 'The queue ticket. Only for a turn in a ballot.'}
-        email: {type: string, description: 'The address to which the link was sent. Only for a turn in a ballot.'}
+        email: {type: string, description: 'The address to which the link was sent. Only for a turn in a ballot, or a renewal.'}
+        renewal: {$ref: '#/components/schemas/RenewalOffer', description: 'Only for a renewal. The token can change, release and pay for its hold, and then works like that of an order. It reaches nothing else of the holder.'}
     GuestSecretRotation:
       type: object
       additionalProperties: false

@@ -166,7 +166,7 @@ tags:
 servers:
 - {url: 'http://127.0.0.1:8080', description: A node on this machine}
 
-x-pages: [charts, drafts, events, series, reservations, bookings, counter, door, reports, waiting-list, waiting-room, feed, guests, mail, integrations, batch, keys, sessions, staff, venues, erasures, admin, operations]
+x-pages: [charts, drafts, events, series, reservations, bookings, seasons, counter, door, reports, waiting-list, waiting-room, feed, guests, mail, integrations, batch, keys, sessions, staff, venues, erasures, admin, operations]
 
 paths:
   /v1/live:

@@ -199,7 +199,8 @@ components:
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}
-        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`. It includes tax.'}
+        transferred: {$ref: '#/components/schemas/Money', description: 'What exchanges have brought from other nights, less what they have taken there. Absent if it is 0.'}
+        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back` + `transferred`. It includes tax.'}
         owed: {$ref: '#/components/schemas/Money', description: 'The part of `refunded` that has yet to be paid out without a provider.'}
         kept: {$ref: '#/components/schemas/Money', description: 'The part of `net` that was paid for cancelled tickets.'}
         fees: {$ref: '#/components/schemas/Money', description: 'The fees in the prices of the valid tickets, and those of their bookings.'}
@@ -219,7 +220,8 @@ components:
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}
-        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back`. It includes tax.'}
+        transferred: {$ref: '#/components/schemas/Money', description: 'What exchanges have brought from other nights, less what they have taken there. Absent if it is 0.'}
+        net: {$ref: '#/components/schemas/Money', description: '`paid` − `refunded` − `charged_back` + `transferred`. It includes tax.'}
         owed: {$ref: '#/components/schemas/Money', description: 'The part of `refunded` that has yet to be paid out without a provider.'}
         kept: {$ref: '#/components/schemas/Money', description: 'The part of `net` that was paid for cancelled tickets.'}
         fees: {$ref: '#/components/schemas/Money', description: 'The fees in the prices of the valid tickets, and those of their bookings.'}

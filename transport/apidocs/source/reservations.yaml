@@ -239,6 +239,8 @@ paths:
       - no_seating_plan
       - holds_exhausted
       - channel_key_refused
+      - unknown_package
+      - not_in_package
       - unknown_voucher
       - voucher_used_up
       - voucher_expired
@@ -322,7 +324,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area, companion_needs_accessible]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area, companion_needs_accessible]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -370,7 +372,7 @@ paths:
         | Payment | A hold cannot be changed while it is being paid for |
         | Waiting list offer | Its ticket types and voucher can change, but not its seats. The entry gets the new `hold_id`, and the feed another `waitlist.offered`. So the change counts as a [join](/docs/operations/rate-limits#rate-limits). Other holds are not in the feed |
         | Long hold | Adding to a hold with more than an hour left requires permission to run sales |
-        | Several events | A multi-event hold cannot be changed |
+        | Several events | The hold of a [package](/docs/api/seasons) changes on all its nights. Any other multi-event hold cannot be changed |
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -391,7 +393,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, companion_needs_accessible, hold_not_accepted]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, companion_needs_accessible, hold_not_accepted]
     delete:
       operationId: release
       tags: [Reservations]
@@ -573,6 +575,7 @@ components:
         if_version: {type: integer, format: int64, minimum: 0, description: 'The event version at which you read the seats and areas. Cannot be combined with `best` or substitutes.'}
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'Whether the claim may leave isolated single seats. It can tighten the event''s rule but not relax it.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a [channel](/docs/api/events#block-seats). The claim can include other seats too.'}
+        package: {type: string, minLength: 1, description: 'Holds the seats on all remaining nights of this [package](/docs/api/seasons#sell-a-package) of the event''s series. Cannot be combined with `items`, `expected` or `if_version`.'}
         tier: {type: string, description: 'The holder''s tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others.'}
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
@@ -645,7 +648,7 @@ components:
         version: {type: integer, format: int64, minimum: 0, description: 'The event version at the seat''s last change, or 0 if it has never changed.'}
     Price:
       type: object
-      description: 'The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.'
+      description: 'The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds other than packages.'
       required: [places]
       properties:
         places:
@@ -717,6 +720,7 @@ components:
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'For `best`.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Without it, seats of a channel are quoted at the general prices.'}
+        package: {type: string, minLength: 1}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Optional. The `Admission-Token` must then be this holder''s.'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     Quote:
@@ -725,6 +729,8 @@ components:
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: In the order of the chart.}
+        package: {type: string}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a package: the nights that are priced.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
         amount: {$ref: '#/components/schemas/Money', description: 'The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places.'}
         price: {$ref: '#/components/schemas/Price'}
@@ -782,6 +788,8 @@ components:
         mode: {type: string, const: lease, description: 'Set only for a lease, which requires the `fencing_token` at every later step.'}
         booking_id: {type: string, description: Set once the hold is booked.}
         replaced_by: {type: string, description: 'Of a released hold: the `hold_id` of the hold that a [change](#change-a-hold) has put in its place.'}
+        package: {type: string, description: 'The [package](/docs/api/seasons) that is held. Its `price` is summed over the nights.'}
+        renewal: {type: boolean, description: 'The hold keeps a subscriber''s seats for a [renewal](/docs/api/seasons#start-renewals).'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The hold''s [latest payment](/docs/api/bookings#track-a-payment), included until 24 hours after that payment ended.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.'}
         substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}, description: Substitutes for seats that were unavailable. Only in the response to a reservation.}
@@ -797,6 +805,7 @@ components:
         fencing_token: {type: integer, format: int64}
         version: {type: integer, format: int64}
         substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}}
+        status: {type: string, enum: [cancelled, exchanged], description: 'Set for a [night of a booking](/docs/api/bookings#nights-of-a-booking) that has ended.'}
     Substitution:
       type: object
       required: [wanted, got]

@@ -118,6 +118,7 @@ paths:
       - {name: valid_until, in: query, description: 'The `valid_until` for rows that have none.', schema: {type: string}}
       - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {name: scope, in: query, description: 'The `scope` for rows that have none.', schema: {$ref: '#/components/schemas/VoucherScope'}}
       - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
       - {$ref: '#/components/parameters/Column'}

@@ -220,7 +220,8 @@ paths:
         Atomically lists [some tickets](/docs/api/bookings#changing-tickets) of a booking [for resale](#resale), or all of them if you
         name none. A booking with no seats left stays `booked`, and its per-booking fees are not refunded, until it is cancelled.
 
-        You cannot resell a checked-in ticket, or tickets from a multi-event booking.
+        You cannot resell a checked-in ticket. In a multi-event booking, `event_ids` selects the
+        [nights](/docs/api/bookings#nights-of-a-booking).
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -273,6 +274,7 @@ paths:
       - {name: seat_id, in: query, description: Withdraw only this seat., schema: {type: string}}
       - {name: area_id, in: query, description: Withdraw only one place in this area., schema: {type: string}}
       - {name: ticket_id, in: query, description: 'Withdraw only the ticket that had this ID.', schema: {type: string}}
+      - {name: event_id, in: query, description: 'Withdraw only tickets of these nights.', schema: {type: array, items: {type: string}, maxItems: 64}}
       - {name: override, in: query, description: 'For staff: allows a withdrawal that breaks a rule of the event.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
@@ -378,6 +380,7 @@ components:
       required: [status, given_at]
       additionalProperties: false
       properties:
+        event_id: {$ref: '#/components/schemas/EventID', description: Only in a booking of several nights.}
         seat_id: {type: string}
         area_id: {type: string, description: 'Set for one place in this area.'}
         status: {type: string, enum: [on_sale, sold, taken_back, cancelled], description: '`cancelled` means that the booking was cancelled before the ticket was sold.'}

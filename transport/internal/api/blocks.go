@@ -17,7 +17,7 @@ func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
-		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().If(a.Backend.ChannelAccess != nil),
+		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().If(a.Backend.ChannelAccess != nil).ForRenewalLinks(),
 	}
 }
 
@@ -68,16 +68,20 @@ func readChannel(c *Request) engine.ChannelRequest {
 	return r
 }
 
-// channelAccess has the bot check and the limit on guesses of joins and claims, so that it is no cheaper way to try keys.
 func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found engine.ChannelAccess, err error) {
-	if r.ChannelKey != "" {
-		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, r.EventID); err != nil {
-			return found, err
-		}
-	}
-	err = a.countGuess(ctx, "", r.ChannelKey, func() (err error) {
+	err = a.tryChannelKey(ctx, r.EventID, r.ChannelKey, func() (err error) {
 		found, err = a.Backend.ChannelAccess(ctx, r)
 		return err
 	})
 	return found, err
+}
+
+// tryChannelKey gives a read the bot check and the limit on guesses of joins and claims, so that it is no cheaper way to try keys.
+func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func() error) error {
+	if key != "" {
+		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, eventID); err != nil {
+			return err
+		}
+	}
+	return a.countGuess(ctx, "", key, read)
 }

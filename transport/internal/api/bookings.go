@@ -16,8 +16,8 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply),
-		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
@@ -165,7 +165,7 @@ func readCancelAll(c *Request) engine.CancelRequest {
 func readCancel(c *Request) engine.CancelRequest {
 	s, body := readSelection(c)
 	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, TicketIDs: s.TicketIDs, Tickets: s.Tickets, Override: s.Override, IdempotencyKey: s.IdempotencyKey}
-	r.IfRevision = body.OptionalText("if_revision")
+	r.EventIDs, r.IfRevision = s.EventIDs, body.OptionalText("if_revision")
 	if r.Keep, r.KeepAll = optionalMoney(body, "keep"), !body.Flag("refund", true); r.Keep != nil && r.KeepAll {
 		body.Refuse("keep", "cannot be used if refund is false")
 	}
@@ -178,6 +178,7 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	body := c.Body()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.SeatIDs, r.TicketIDs, r.Override = nonEmptyTexts(body, "seat_ids"), nonEmptyTexts(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
+	r.EventIDs = readNights(body)
 	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		a := request.Area(o)
 		if o.Has("ticket_types") {
@@ -194,6 +195,12 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	}
 	c.ActFor(holder)
 	return r, body
+}
+
+// readNights reads which nights of a booking are meant.
+func readNights(body *request.Fields) []string {
+	body.AtMost("event_ids", engine.MaxItems)
+	return nonEmptyTexts(body, "event_ids")
 }
 
 // nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.

@@ -45,6 +45,11 @@ func readClaim(c *Request) engine.HoldRequest {
 	r.AdmissionToken = admissionToken(c)
 	auditLongHold(c, r.TTL)
 	auditReservedTypes(c, r.EventID, r.Tickets)
+	if r.Package != "" && mayTakeReservedTypes(c, r.EventID, r.Tickets) {
+		for _, night := range packageNights(c, r.EventID, r.Package) {
+			auditReservedTypes(c, night.EventID, r.Tickets)
+		}
+	}
 	for i := range r.Items {
 		auditReservedTypes(c, r.Items[i].EventID, r.Items[i].Tickets)
 	}
@@ -69,12 +74,16 @@ func auditLongHold(c *Request, ttl time.Duration) {
 
 // auditReservedTypes has a request recorded in the audit log if staff take tickets that not every buyer may have.
 func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) {
-	if core := c.Backend.Core; len(tickets) > 0 && core != nil && c.Caller.Identity.IsStaffOf(eventID) && core.HasReservedType(c.Context(), eventID, tickets) {
+	if mayTakeReservedTypes(c, eventID, tickets) && c.Backend.Core.HasReservedType(c.Context(), eventID, tickets) {
 		c.Uses(dispatch.StaffTicket)
 	}
 }
 
-// claimInScope checks the holder, the events and the tier of a claim.
+func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) bool {
+	return len(tickets) > 0 && c.Backend.Core != nil && c.Caller.Identity.IsStaffOf(eventID)
+}
+
+// claimInScope checks the holder, the events and the tier of a claim. The engine checks the nights of a package.
 func claimInScope(c *Request, r engine.HoldRequest) error {
 	i := c.Caller.Identity
 	if i == nil {
@@ -253,10 +262,10 @@ const (
 )
 
 // MaySearch reports whether a claim that was refused with err gets alternatives in its response. A search waits for the
-// engine. Each call that returns true counts as a search.
+// engine. Each call that returns true counts as a search. A package gets none: they would be free on only one night.
 func (a *API) MaySearch(r engine.HoldRequest, err error) bool {
 	var taken *engine.SeatsUnavailableError
-	return len(r.SeatIDs) > 0 && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
+	return len(r.SeatIDs) > 0 && r.Package == "" && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
 }
 
 // Refusal returns the error for a rejected claim. To the error about taken seats it adds the groups of seats that could

@@ -76,11 +76,11 @@ func attachment(name, media string) http.Header {
 // csvWithHeader is the content type of CSV whose first line names the columns.
 const csvWithHeader = response.TypeCSV + "; charset=utf-8; header=present"
 
-// readPaging reads the page of a list of codes. The list as CSV has no pages.
+// readPaging reads the page of a list. Only JSON has pages.
 func readPaging(c *Request, media string) (after string, limit int) {
 	after, limit = c.Query().Page()
 	c.Consistency()
-	if media == response.TypeCSV && (limit != 0 || after != "") {
+	if media != response.TypeJSON && (limit != 0 || after != "") {
 		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
 	return after, limit

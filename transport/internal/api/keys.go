@@ -146,6 +146,9 @@ func CallerShown(ctx context.Context) any {
 		Role: i.Role, KeyID: i.KeyID, Name: i.Name, HolderID: i.Holder, BookingID: i.Booking, Venues: i.Venues, Events: i.Events, Tier: i.Tier,
 		ExpiresAt: utcOrZero(i.Expires), SessionID: i.SessionID(), Permissions: i.Permissions(),
 	}
+	if i.IsRenewalLink() {
+		shown.BookingID = ""
+	}
 	if shown.SessionID != "" {
 		shown.KeyID = ""
 	}

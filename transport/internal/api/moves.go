@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -24,11 +25,16 @@ func (a *API) moveRoutes() []Route {
 		return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), a.Backend.PreviewMove, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Backend.PreviewMove, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Backend.PreviewCancel, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(a.Backend.MoveBooking != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, move, movedReply).If(a.Backend.MoveBooking != nil),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.ReissueTickets, bookingReply),
 	}
+}
+
+// moveInScope also checks the target of an exchange. EventIDs needs no check: it can only select nights of the booking.
+func moveInScope(c *Request, r engine.MoveRequest) error {
+	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID))
 }
 
 // unaudited reads a preview of a change, which is left out of the audit log even if the change would override a rule.
@@ -43,6 +49,7 @@ func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+	r.EventID, r.EventIDs = body.OptionalText("event_id"), readNights(body)
 	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)

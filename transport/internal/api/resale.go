@@ -26,7 +26,7 @@ func readGiveBack(c *Request) engine.ResaleRequest {
 // all.
 func readTakeBack(c *Request) engine.ResaleRequest {
 	q := c.Query()
-	r := engine.ResaleRequest{BookingID: c.Path("booking_id")}
+	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), EventIDs: q.Texts("event_id")}
 	if seat := q.Text("seat_id"); seat != "" {
 		r.SeatIDs = []string{seat}
 	}

@@ -19,15 +19,15 @@ import (
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	return []Route{
-		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).If(a.Backend.Quote != nil),
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).If(a.Backend.Quote != nil).ForRenewalLinks(),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
 		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, counterChangeReply).If(a.Backend.ChangeHold != nil),
 		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited().If(a.Backend.Quote != nil),
-		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().If(a.Backend.Holds != nil),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply),
-		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil),
-		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent),
-		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Backend.CancelPayment), dispatch.NoContent).If(a.Backend.CancelPayment != nil),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().If(a.Backend.Holds != nil).ForRenewalLinks(),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply).ForRenewalLinks(),
+		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil).ForRenewalLinks(),
+		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent).ForRenewalLinks(),
+		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Backend.CancelPayment), dispatch.NoContent).If(a.Backend.CancelPayment != nil).ForRenewalLinks(),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
 		dispatch.Define("POST", path+"/accept", access.Buy, scope.Hold, readAccept, a.Backend.AcceptHold, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
@@ -202,7 +202,9 @@ func readHoldChange(c *Request) engine.HoldChange {
 		return r // a buyer can do nothing that is audited
 	}
 	if h, err := c.Backend.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
-		auditReservedTypes(c, h.EventID, r.Tickets)
+		for _, it := range inItems(h) {
+			auditReservedTypes(c, it.EventID, r.Tickets)
+		}
 		if i.May(access.Run) {
 			auditLongHold(c, h.ExpiresAt.Sub(h.ServerTime))
 		}

@@ -35,6 +35,14 @@ type seatsRequest struct {
 // would give JSON to a page, and released pages draw whatever bytes they get.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
+	want := req.wanted("event " + req.eventID)
+	want.Now = func(ctx context.Context) (response.State, error) { return a.seatsState(ctx, &req) }
+	want.Read = func(ctx context.Context) ([]byte, response.State, error) { return a.readSeats(ctx, &req) }
+	return want
+}
+
+// wanted returns the representation of a seat map, without Now and Read. subject names the map in the cache.
+func (req *seatsRequest) wanted(subject string) *response.Wanted {
 	want := &response.Wanted{
 		Type: response.TypeJSON,
 		Vary: []string{"Accept", "Accept-Encoding"},
@@ -43,8 +51,6 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 		Codings: jsonCodings,
 		Long:    !req.packed,
 		Once:    req.minVersion > 0,
-		Now:     func(ctx context.Context) (response.State, error) { return a.seatsState(ctx, &req) },
-		Read:    func(ctx context.Context) ([]byte, response.State, error) { return a.readSeats(ctx, &req) },
 	}
 	if req.packed {
 		want.Type, want.Codings = packedType, []string{response.Gzip}
@@ -53,7 +59,7 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 		want.Caching = response.Unshared
 	}
 	form, section := req.form()
-	want.Name = "seats " + want.Caching + " " + form + " " + req.eventID + section
+	want.Name = "seats " + want.Caching + " " + form + " " + subject + section
 	want.Head = func(h http.Header, at response.State) {
 		stale := ""
 		if at.Stale > 0 {
@@ -63,6 +69,9 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 		h.Set("ETag", `"`+at.Name+"."+version+"."+form+stale+section+`"`)
 		h.Set("Usher-Epoch", at.Name)
 		h.Set("Usher-Version", version)
+		if at.Areas != "" {
+			h.Set("Usher-Areas", at.Areas)
+		}
 	}
 	return want
 }
@@ -75,10 +84,7 @@ func readSeatsRequest(c *Request) seatsRequest {
 		minVersion: q.Integer("min_version", 0, request.MaxExact),
 		versions:   q.Integer("versions", 1, 1) == 1,
 	}
-	format := q.Text("format")
-	if format != "" && format != "packed" && format != "json" {
-		q.Refuse("format", "must be one of json, packed")
-	}
+	format := readSeatsFormat(q)
 	c.Consistency()
 	req.level = engine.ConsistencyFrom(c.Context())
 	req.packed = c.Accepted(response.TypeJSON, packedType) == packedType && format == "" || format == "packed"
@@ -90,6 +96,14 @@ func readSeatsRequest(c *Request) seatsRequest {
 		q.Refuse("versions", "the packed map has none; request JSON instead")
 	}
 	return req
+}
+
+func readSeatsFormat(q *request.Query) string {
+	format := q.Text("format")
+	if format != "" && format != "packed" && format != "json" {
+		q.Refuse("format", "must be one of json, packed")
+	}
+	return format
 }
 
 // form names the representation, and its section if it has only one. Both are part of its ETag.

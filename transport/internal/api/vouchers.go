@@ -69,7 +69,7 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 	}
 	return newVouchers{readCodeList(c, codelist.Vouchers(codelist.VoucherDefaults{
 		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: readDecimalMark(c),
-		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Dates: readDateOrder(c),
+		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Scope: q.Text("scope"), Dates: readDateOrder(c),
 	}, currency)), dryRun}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/venue"
 )
@@ -55,6 +56,14 @@ type Optional struct {
 	LimitedTypes        func(ctx context.Context, eventID string) (map[string]engine.TicketTypeStatus, error)
 	Published           func(ctx context.Context, eventID string) (bool, error)
 	ChannelAccess       func(context.Context, engine.ChannelRequest) (engine.ChannelAccess, error)
+
+	// Packages
+	Packages      func(ctx context.Context, eventID string) (engine.PackageList, error)
+	PutPackage    func(context.Context, engine.PackageChange) (engine.Package, error)
+	DeletePackage func(context.Context, engine.PackageID) error
+	PackageSeats  func(context.Context, engine.PackageSeatsQuery) (*engine.SeatMap, error)
+	StartRenewals func(context.Context, renewal.Request) (renewal.Report, error)
+	Renewals      func(context.Context, renewal.Query) (renewal.Report, error)
 
 	// Mail
 	SendsMail      func() bool

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/venue"
 )
@@ -140,6 +141,36 @@ func (o *Optional) bind(from any) {
 		ChannelAccess(context.Context, engine.ChannelRequest) (engine.ChannelAccess, error)
 	}); ok {
 		o.ChannelAccess = has.ChannelAccess
+	}
+	if has, ok := from.(interface {
+		Packages(ctx context.Context, eventID string) (engine.PackageList, error)
+	}); ok {
+		o.Packages = has.Packages
+	}
+	if has, ok := from.(interface {
+		PutPackage(context.Context, engine.PackageChange) (engine.Package, error)
+	}); ok {
+		o.PutPackage = has.PutPackage
+	}
+	if has, ok := from.(interface {
+		DeletePackage(context.Context, engine.PackageID) error
+	}); ok {
+		o.DeletePackage = has.DeletePackage
+	}
+	if has, ok := from.(interface {
+		PackageSeats(context.Context, engine.PackageSeatsQuery) (*engine.SeatMap, error)
+	}); ok {
+		o.PackageSeats = has.PackageSeats
+	}
+	if has, ok := from.(interface {
+		StartRenewals(context.Context, renewal.Request) (renewal.Report, error)
+	}); ok {
+		o.StartRenewals = has.StartRenewals
+	}
+	if has, ok := from.(interface {
+		Renewals(context.Context, renewal.Query) (renewal.Report, error)
+	}); ok {
+		o.Renewals = has.Renewals
 	}
 	if has, ok := from.(interface{ SendsMail() bool }); ok {
 		o.SendsMail = has.SendsMail

@@ -19,7 +19,7 @@ import (
 )
 
 // ResponseHeaders are the headers that mean something to the caller. All others are about HTTP.
-var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Next", "Link", "Allow", botcheck.Header, observe.IDHeader}
+var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Areas", "Usher-Next", "Link", "Allow", botcheck.Header, observe.IDHeader}
 
 // exchange is the [dispatch.Conn] of one call.
 type exchange struct {

@@ -70,7 +70,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	}
 	if t.FromServers && !r.Nested {
 		r.ctx, r.Backend = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Backend // the route verifies a signature instead
-	} else if err := p.admit(r, t.Needs, t.always, t.byLink); err != nil {
+	} else if err := p.admit(r, t.Needs, t.always, t.links); err != nil {
 		return Response{}, err
 	}
 	r.observeContext()
@@ -93,10 +93,10 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 
 // Admit authenticates, rate-limits and authorizes a request. Every request passes it before its body is parsed.
 func (p *Pipeline) Admit(r *Request, needs access.Right) error {
-	return p.admit(r, needs, false, false)
+	return p.admit(r, needs, false, links{})
 }
 
-func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed, byLink bool) error {
+func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed bool, by links) error {
 	ctx, rejected := r.Conn.Authenticate()
 	r.pipeline = p
 	r.ctx, r.Caller, r.Backend, r.Limiter = ctx, engine.CallerFrom(ctx), p.Backend, p.Limiter
@@ -111,7 +111,7 @@ func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed, byLink bo
 	if rejected != nil && (needs != access.See || !evenIfClosed && p.Closed()) { // a page whose token has expired still shows the seats
 		return rejected
 	}
-	if i := r.Caller.Identity; byLink && i != nil && i.Booking != "" && i.Booking == r.Path("booking_id") {
+	if i := r.Caller.Identity; i != nil && i.Booking != "" && (by.renewal && i.IsRenewalLink() || by.order && i.Booking == r.Path("booking_id")) {
 		return nil
 	}
 	return Authorize(ctx, r.Caller.Identity, needs)
@@ -126,7 +126,7 @@ func Authorize(ctx context.Context, i *access.Identity, needs access.Right) erro
 		return why
 	}
 	if i.Booking != "" {
-		return &problem.Problem{Kind: problem.Forbidden, Detail: "the token of an order link reaches only its own booking"}
+		return &problem.Problem{Kind: problem.Forbidden, Detail: "the token of a link reaches only its own booking or renewal"}
 	}
 	if i.Role == access.Nobody {
 		return fmt.Errorf("%w: send a key or a buyer's token, as Authorization: Bearer …", access.ErrUnauthenticated)

@@ -18,8 +18,8 @@ type Route struct {
 	long    bool
 	costly  bool
 	audited bool
-	always  bool                             // see EvenIfClosed
-	byLink  bool                             // see ForOrderLinks
+	always  bool // see EvenIfClosed
+	links   links
 	etag    func(*Request) (string, error)   // see Tagged
 	handle  func(*Request) (Response, error) // nil if the engine lacks the operation
 }
@@ -158,10 +158,21 @@ func (t Route) EvenIfClosed() Route {
 }
 
 // ForOrderLinks marks a route that the token of an order link may call for its own {booking_id}, though it lacks the permission.
+// So may that of a renewal link.
 func (t Route) ForOrderLinks() Route {
-	t.byLink = true
+	t.links = links{order: true, renewal: true}
 	return t
 }
+
+// ForRenewalLinks marks a route that the token of a renewal link may call, though it lacks the permission. The engine hides the
+// holder's other holds and bookings from that token.
+func (t Route) ForRenewalLinks() Route {
+	t.links.renewal = true
+	return t
+}
+
+// links says which link tokens may call a route.
+type links struct{ order, renewal bool }
 
 // Costly marks a call that can take milliseconds of CPU, at most in proportion to its organizer's data. Such calls take turns, so
 // that nobody can take all CPUs. Any other call must have a small, constant cost.

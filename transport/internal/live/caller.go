@@ -134,9 +134,17 @@ func (c *conn) followsPrivate() bool {
 
 func (s *sub) isPrivate() bool { return s.isSwept() || s.ticket != nil || s.topic == topicHolder }
 
+// mayFollowHolds also admits the token of a renewal link, from which the engine hides the holder's other holds.
+func (c *conn) mayFollowHolds(ctx context.Context) error {
+	if err := c.server.callers.May(ctx, access.ReadOwn); !scope.Of(ctx).IsRenewalLink() {
+		return err
+	}
+	return nil
+}
+
 // followableHold returns a hold that the client may follow.
 func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, error) {
-	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
+	if err := c.mayFollowHolds(ctx); err != nil {
 		return engine.Hold{}, err
 	}
 	h, err := c.server.backend.Engine.HoldByID(ctx, holdID)

@@ -28,6 +28,9 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	if c.server.calls == nil || c.server.backend.WatchHolders == nil && c.server.Tunnels == nil {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
+	if scope.Of(ctx).IsRenewalLink() { // all followers get the same frame, and subscribers may share a holder
+		return "", problem.BadField("subscribe.topic", "is not available for a renewal link: list its holds and bookings instead")
+	}
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return "", err
 	}

@@ -85,7 +85,7 @@ func (c *conn) handOver(s *sub, from engine.Cursor, why error) bool {
 
 // followUpstream subscribes to a hold, a holder or an entry of a waiting list.
 func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
-	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
+	if err := c.mayFollowHolds(ctx); err != nil {
 		return err
 	}
 	defer c.noteFollowed()

@@ -100,6 +100,8 @@ var kinds = []struct {
 	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left isolated", false}},
 	{engine.ErrCompanionAlone, Kind{409, "companion_needs_accessible", "A companion seat is only sold with an accessible seat", false}},
 	{engine.ErrUnknownErasure, Kind{404, "unknown_erasure", "No such erasure", false}},
+	{engine.ErrUnknownPackage, Kind{404, "unknown_package", "No such package", false}},
+	{engine.ErrNotInPackage, Kind{409, "not_in_package", "The package does not sell this place", false}},
 	{engine.ErrUnknownVoucher, Kind{404, "unknown_voucher", "No such voucher", false}},
 	{engine.ErrVoucherUsedUp, Kind{409, "voucher_used_up", "The voucher is used up", false}},
 	{engine.ErrVoucherExpired, Kind{409, "voucher_expired", "The voucher has expired", false}},

@@ -44,6 +44,15 @@ func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T 
 	return all
 }
 
+// Package reads the definition of a package.
+func Package(body *Fields) engine.PackageSpec {
+	body.AtMost("event_ids", engine.MaxItems)
+	return engine.PackageSpec{
+		DisplayName: body.TextOrEmpty("display_name"), EventIDs: body.Texts("event_ids"),
+		Prices: Prices(body.Object("prices")), TicketTypes: named(body, "ticket_types", Prices),
+	}
+}
+
 // Money reads an amount in minor units, and its currency.
 func Money(body *Fields) engine.Money {
 	return engine.Money{Amount: body.Integer("amount", 0, MaxExact), Currency: body.Text("currency")}
@@ -88,6 +97,7 @@ func Voucher(body *Fields) engine.Voucher {
 		ValidUntil:    body.OptionalText("valid_until"),
 		Tickets:       int(body.OptionalInteger("tickets", 1, MaxUses)),
 		TicketsPerUse: int(body.OptionalInteger("tickets_per_use", 1, engine.MaxSeatsPerHold)),
+		Scope:         Choice[string](body, "scope", engine.ScopeEvent, engine.ScopeSeries),
 	}
 	v.Amount, v.Percent = readAmountOrPercent(body)
 	return v

@@ -25,6 +25,7 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	var req engine.HoldRequest
 	if body.Has("items") {
 		body.Forbid("must be in each of items instead", ofOneEvent...)
+		body.Forbid("cannot be combined with items", "package")
 		req.Items = Objects(body, "items", readItem)
 		req.AnyOf = body.Flag("any_of", false)
 		req.SameSeats = body.Flag("same_seats", false)
@@ -33,7 +34,7 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 		it := readItem(body)
 		req.EventID, req.SeatIDs, req.Areas, req.Best = it.EventID, it.SeatIDs, it.Areas, it.Best
 		req.Expected, req.IfVersion, req.ChannelKey = it.Expected, it.IfVersion, it.ChannelKey
-		req.Tickets, req.Voucher = it.Tickets, it.Voucher
+		req.Tickets, req.Voucher, req.Package = it.Tickets, it.Voucher, body.OptionalText("package")
 	}
 	req.HolderID = claimant()
 	req.TTL = time.Duration(body.OptionalInteger("ttl_seconds", 1, MaxTTLSeconds)) * time.Second
@@ -55,7 +56,7 @@ func Quote(body *Fields) engine.QuoteRequest {
 	}
 	return engine.QuoteRequest{
 		EventID: it.EventID, SeatIDs: it.SeatIDs, Areas: it.Areas, Best: it.Best, Tickets: it.Tickets, Voucher: it.Voucher, ChannelKey: it.ChannelKey,
-		Orphans: Choice(body, "orphans", orphanPolicies...),
+		Orphans: Choice(body, "orphans", orphanPolicies...), Package: body.OptionalText("package"),
 	}
 }
 

@@ -49,6 +49,9 @@ func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 	if h.Mode != "" {
 		to = AppendString(to, `,"mode":`, string(h.Mode))
 	}
+	if h.Package != "" {
+		to = AppendString(to, `,"package":`, h.Package)
+	}
 	if len(h.Items) > 0 {
 		to = AppendValue(to, `,"items":`, Hold(*h).Items)
 	}

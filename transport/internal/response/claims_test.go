@@ -28,6 +28,7 @@ type granted struct {
 	Amount          engine.Money          `json:"amount,omitzero"`
 	Price           *engine.Price         `json:"price,omitempty"`
 	Mode            engine.Mode           `json:"mode,omitempty"`
+	Package         string                `json:"package,omitempty"`
 	Items           []engine.HoldItem     `json:"items,omitempty"`
 	Substituted     []engine.Substitution `json:"substituted,omitempty"`
 	Routing         *engine.Routing       `json:"routing,omitempty"`
@@ -35,7 +36,7 @@ type granted struct {
 }
 
 // notGranted are the fields of a hold that the response to a claim does not have.
-var notGranted = []string{"HeldAt", "BookingID", "ReplacedBy", "Payment"}
+var notGranted = []string{"HeldAt", "BookingID", "ReplacedBy", "Payment", "Renewal"}
 
 // FuzzGranted fills every field of a hold and its price at random, including fields that are added later. The response must be
 // what encoding/json writes.

@@ -20,6 +20,7 @@ type State struct {
 	Private bool          // not everybody may see it
 	Uniform bool          // of an event: see engine.Event
 	Type    string        // Content-Type, if that depends on the content; only Wanted.Read sets it
+	Areas   string        // the header Usher-Areas of a package's packed map; only Wanted.Read sets it
 }
 
 // Values of Cache-Control.

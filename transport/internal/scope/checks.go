@@ -40,7 +40,7 @@ func CheckVenues(i *access.Identity, venueIDs ...string) error {
 	return nil
 }
 
-// CheckFilter is CheckEvents for a list's optional event_id.
+// CheckFilter is CheckEvents for an optional event_id.
 func CheckFilter(i *access.Identity, eventID string) error {
 	if eventID == "" {
 		return nil

@@ -17,9 +17,9 @@ var errTooManyVouchers = fmt.Errorf("%w: a list may have at most %d", engine.Err
 
 // VoucherDefaults has what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and amounts.
 type VoucherDefaults struct {
-	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse string
-	Dates                                                               string // "day" or "month": which comes first in 03/04/2029
-	Decimal                                                             string // "point" or "comma"
+	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse, Scope string
+	Dates                                                                      string // "day" or "month": which comes first in 03/04/2029
+	Decimal                                                                    string // "point" or "comma"
 }
 
 // Vouchers returns how lists of vouchers are read. The engine checks that each voucher has a discount. currency returns the event's, and
@@ -69,7 +69,7 @@ func (d VoucherDefaults) readJSON(text []byte) (list []engine.CodedVoucher, _ er
 }
 
 // voucherHeader is the header row of exported vouchers. Add new columns at the end: some applications read them by position.
-var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "used", "valid_until", "tickets", "tickets_per_use", "tickets_used"}
+var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "used", "valid_until", "tickets", "tickets_per_use", "tickets_used", "scope"}
 
 // NewVoucherWriter returns a writer of CSV that has written the header.
 func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
@@ -85,7 +85,7 @@ func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
 		}
 		return []string{
 			v.Code, percent, amount, currency, limitCell(v.Uses), strconv.Itoa(v.Used),
-			v.ValidUntil, limitCell(v.Tickets), limitCell(v.TicketsPerUse), limitCell(v.TicketsUsed),
+			v.ValidUntil, limitCell(v.Tickets), limitCell(v.TicketsPerUse), limitCell(v.TicketsUsed), v.Scope,
 		}
 	})
 }

@@ -25,6 +25,7 @@ const (
 	colValidUntil
 	colTickets
 	colTicketsPerUse
+	colScope
 )
 
 // exported has the columns that the export of every release has.
@@ -41,6 +42,7 @@ var voucherLayout = &spreadsheet.Layout{
 			Words: "until, valid to, expires, expires at, expiry, expiry date, expiration date, end date, gültig bis, Ablaufdatum, valable jusqu'au, válido hasta"},
 		colTickets:       {Name: "tickets", Words: "max tickets, ticket limit"},
 		colTicketsPerUse: {Name: "tickets_per_use", Words: "tickets per order, max tickets per order"},
+		colScope:         {Name: "scope"},
 	},
 	IsHeader: hasCode,
 	Keys:     []int{colCode},
@@ -99,7 +101,7 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 }
 
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
-	v.Code = code
+	v.Code, v.Scope = code, strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
 	for _, limit := range []struct {
 		field, maximum int
 		fallback       string

@@ -20,7 +20,8 @@ var ticketColumns = slices.Concat([]string{
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
 	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
 }, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"},
-	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at", "price_tax", "price_without_tax", "price_tax_rates"}, taxColumns)
+	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at", "price_tax", "price_without_tax", "price_tax_rates"}, taxColumns,
+	[]string{"transferred", "package"})
 
 // Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
 // booking that has none left.
@@ -47,15 +48,15 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
 	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
-	tax := taxOfLedger(l).cells(false)
+	sums := append(taxOfLedger(l).cells(false), transferred(l))
 	for i := range tickets {
 		t := &tickets[i]
 		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(false), tax))
-		clear(tax)
+		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(false), sums, []any{b.Package}))
+		clear(sums)
 		clear(money)
 	}
 	return all, nil
@@ -79,7 +80,7 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 // moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher. The fee is computed as the part of the
 // payments that tickets, resale, refunds and kept money do not account for.
 func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []any {
-	fee, voucher := l.Paid-l.ForResale, ""
+	fee, voucher := l.Paid+l.Transferred-l.ForResale, ""
 	for _, e := range l.Entries {
 		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Kept || e.Type == ledger.Refund && e.Reason != ledger.Waived { // in any state
 			fee -= e.Amount

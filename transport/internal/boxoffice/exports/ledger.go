@@ -18,6 +18,14 @@ func totals(l *ledger.Ledger) (cells []any) {
 	return cells
 }
 
+// transferred returns the cell for what exchanges have added to a ledger, which may be nil.
+func transferred(l *ledger.Ledger) any {
+	if l == nil {
+		return nil
+	}
+	return engine.Money{Amount: l.Transferred, Currency: l.Currency}
+}
+
 // ledgerOf returns a booking's ledger, or only the share of an event if that is set. It may be nil.
 func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 	if b.Ledger == nil || event == "" {
@@ -29,7 +37,7 @@ func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 var entryColumns = slices.Concat([]string{
 	"booking_id", "event_id", "order_reference", "at", "type", "reason", "state", "method", "payment_id", "seller", "voucher",
 	"paid_out_at", "paid_out_by", "currency", "amount",
-}, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"}, taxColumns)
+}, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"}, taxColumns, []string{"transferred"})
 
 // Ledgers writes the head of a sheet with a row for each entry of the bookings' ledgers, and returns a writer for them. Each row
 // has what it adds to the totals, so that any selection of rows can be added up.
@@ -49,7 +57,7 @@ func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error
 			all = append(all, slices.Concat([]any{
 				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,
 				timeCell(&e.PaidOutAt), e.PaidOutBy, l.Currency, engine.Money{Amount: e.Amount, Currency: l.Currency},
-			}, totals(one), local, []any{e.PaidOutWith}, taxOfLedger(one).cells(false)))
+			}, totals(one), local, []any{e.PaidOutWith}, taxOfLedger(one).cells(false), []any{transferred(one)}))
 		}
 		return all, nil
 	})

@@ -13,16 +13,16 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// moneyHeadings name the cells of readableMoney. Net is Paid − Refunded − To pay out − Charged back. Package bookinglist detects a
-// human-readable export (Format.Readable) by these headings.
-var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Net", "Of which kept"}
+// moneyHeadings name the cells of readableMoney. Net is Paid − Refunded − To pay out − Charged back + Exchanged. Package
+// bookinglist detects a human-readable export (Format.Readable) by these headings.
+var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Exchanged", "Net", "Of which kept"}
 
 // readableMoney shows what is still owed apart from what is refunded. Without a currency, the cells are empty.
 func readableMoney(l *ledger.Ledger) []any {
 	if l.Currency == "" {
 		return make([]any, len(moneyHeadings))
 	}
-	return withAmounts(nil, l.Currency, l.Paid, l.Refunded-l.Owed, l.Owed, l.ChargedBack, l.Net, l.Kept)
+	return withAmounts(nil, l.Currency, l.Paid, l.Refunded-l.Owed, l.Owed, l.ChargedBack, l.Transferred, l.Net, l.Kept)
 }
 
 var orderHeadings = slices.Concat(
@@ -60,7 +60,7 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 			methods = append(methods, methodName(entry.Method))
 		}
 	}
-	order, details := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, e, l), e.name, e.when}, detailsCell(b.Metadata)
+	order, details := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, eventID, e, l), e.name, e.when}, detailsCell(b.Metadata)
 	tax := taxOfLedger(l).cells(true)
 	add := func(t *engine.Ticket, place []any) {
 		var price any

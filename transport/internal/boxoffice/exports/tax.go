@@ -76,6 +76,7 @@ const maxRateColumns = 50
 // taxedSheet is a sheet with one row for each item, which ends with the tax in one of its amounts.
 type taxedSheet[T any] struct {
 	columns []string // those of row
+	last    []string // the rest of those of row. They follow the tax, since new columns go at the end
 	of      string   // as for taxHeadings
 	amount  func(*T) taxed
 	row     func(*T) ([]any, error)
@@ -87,8 +88,12 @@ func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 	if f.Readable {
 		more, rates = s.headings(items)
 	}
-	return rowsOf(f, to, slices.Concat(s.columns, more), items, func(item *T) ([][]any, error) {
-		cells, err := s.row(item)
+	return rowsOf(f, to, slices.Concat(s.columns, more, s.last), items, func(item *T) ([][]any, error) {
+		row, err := s.row(item)
+		if err != nil {
+			return nil, err
+		}
+		cells := slices.Clone(row[:len(s.columns)])
 		t := s.amount(item)
 		if more != nil {
 			cells = append(cells, t.cells(f.Readable)...)
@@ -100,7 +105,7 @@ func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 				cells = append(cells, nil, nil)
 			}
 		}
-		return [][]any{cells}, err
+		return [][]any{append(cells, row[len(s.columns):]...)}, nil
 	})
 }
 

@@ -42,17 +42,22 @@ var paymentProblems = map[engine.PaymentStatus]string{
 }
 
 // orderStatus describes a booking in one of its events. l is that event's share of the ledger.
-func orderStatus(b *engine.Booking, e *namedEvent, l *ledger.Ledger) string {
+func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Ledger) string {
 	has := func(f func(ledger.Entry) bool) bool { return slices.ContainsFunc(l.Entries, f) }
+	ended := func(how engine.ItemStatus) bool {
+		return slices.ContainsFunc(b.Items, func(it engine.HoldItem) bool { return it.EventID == eventID && it.Status == how })
+	}
 	status := "Confirmed"
 	switch {
-	case b.Status == engine.BookingCancelled:
+	case ended(engine.ItemExchanged):
+		status = "Exchanged"
+	case b.Status == engine.BookingCancelled || ended(engine.ItemCancelled):
 		status = "Cancelled"
 	case e.cancelled:
 		status = "Event cancelled"
 	case has(func(e ledger.Entry) bool { return e.Reason == ledger.Cancellation || e.Reason == ledger.Resale }):
 		status = "Partly cancelled"
-	case l.Paid > 0:
+	case l.Paid+l.Transferred > 0:
 		status = "Paid"
 	}
 	if problem := paymentProblems[b.PaymentStatus]; problem != "" {
@@ -82,6 +87,10 @@ func entryName(e *ledger.Entry) string {
 		return "Refund after resale"
 	case e.Reason == ledger.Waived:
 		return "Refund of kept money"
+	case e.Type == ledger.TransferOut:
+		return "Transferred to another date"
+	case e.Type == ledger.TransferIn:
+		return "Transferred from another date"
 	case e.Type == ledger.ChargebackReversal:
 		return "Chargeback reversed"
 	}

@@ -1,0 +1,134 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+const packagePath = "/v1/events/{event_id}/packages/{name}"
+
+// packageRoutes check only the scope of {event_id}. The engine knows the package's other nights, and checks theirs.
+func (a *API) packageRoutes() []Route {
+	b := a.Backend
+	return []Route{
+		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), b.Packages, dispatch.OK).Costly().Then(sharePackages).If(b.Packages != nil),
+		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, b.PutPackage, dispatch.OK).Costly(),
+		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(b.DeletePackage), dispatch.NoContent).Costly(),
+		a.cached(packagePath+"/seats", a.wantPackageSeats).If(b.PackageSeats != nil),
+		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Costly().ForRenewalLinks().If(b.PackageSeats != nil),
+	}
+}
+
+// sharePackages lets caches keep only a visitor's list. Credentials can show more packages and ticket types.
+func sharePackages(c *Request, res Response) (Response, error) {
+	if i := c.Caller.Identity; i == nil || i.Role != access.Nobody || engine.ConsistencyFrom(c.Context()) != engine.Stale {
+		return private(res), nil
+	}
+	res.Header = http.Header{}
+	shareBriefly(res.Header)
+	return res, nil
+}
+
+func readPackageID(c *Request) engine.PackageID {
+	return engine.PackageID{EventID: c.Path("event_id"), Name: c.Path("name")}
+}
+
+func readPackage(c *Request) engine.PackageChange {
+	return engine.PackageChange{EventID: c.Path("event_id"), Name: c.Path("name"), PackageSpec: request.Package(c.Body())}
+}
+
+// wantPackageSeats reads a request for the map that is the same for all buyers, which their pages poll.
+func (a *API) wantPackageSeats(c *Request) *response.Wanted {
+	q := engine.PackageSeatsQuery{EventID: dispatch.ReadID("event_id")(c), Name: c.Path("name")}
+	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
+	want := req.wanted(fmt.Sprintf("package %q %q", q.EventID, q.Name))
+	want.Now = func(ctx context.Context) (response.State, error) {
+		_, at, err := a.packageSeats(engine.WithConsistency(ctx, req.level), engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name})
+		return at, err
+	}
+	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
+		m, at, err := a.packageSeats(ctx, q)
+		switch {
+		case err != nil:
+			return nil, at, err
+		case req.packed:
+			at.Areas = freePlaces(m.Areas)
+			return m.Packed, at, nil
+		}
+		return a.texts.Render(m, 0, uint32(m.Seats), true), at, nil
+	}
+	return want
+}
+
+// packageSeats reads a map and its state, which is private if visitors cannot read it: any of the nights may be unpublished.
+func (a *API) packageSeats(ctx context.Context, q engine.PackageSeatsQuery) (*engine.SeatMap, response.State, error) {
+	m, err := a.Backend.PackageSeats(ctx, q)
+	if err != nil {
+		return nil, response.State{}, err
+	}
+	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
+		_, err = a.Backend.PackageSeats(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), q)
+	}
+	return m, response.State{Name: m.Epoch, Version: m.Version, Stale: m.Stale, Private: err != nil}, nil
+}
+
+// maxHeaderAreas keeps the header near the 4 KB that proxies allow by default.
+const maxHeaderAreas = 500
+
+// freePlaces returns the value of the header Usher-Areas.
+func freePlaces(areas []engine.AreaCount) string {
+	if len(areas) > maxHeaderAreas {
+		return ""
+	}
+	free := make([]string, len(areas))
+	for i, area := range areas {
+		free[i] = strconv.Itoa(area.Free)
+	}
+	return strings.Join(free, ",")
+}
+
+func readPackageChannel(c *Request) engine.PackageSeatsQuery {
+	r := readChannel(c)
+	if name := c.Body().OptionalText("channel"); name != "" {
+		c.Body().Forbid("cannot be combined with channel", "channel_key")
+		c.Reject(scope.CheckChannel(c.Caller.Identity, name))
+		r.Channels = []string{name}
+	}
+	return engine.PackageSeatsQuery{EventID: r.EventID, Name: c.Path("name"), ChannelKey: r.ChannelKey, Channels: r.Channels}
+}
+
+func (a *API) packageChannelSeats(ctx context.Context, q engine.PackageSeatsQuery) (m *engine.SeatMap, err error) {
+	err = a.tryChannelKey(ctx, q.EventID, q.ChannelKey, func() (err error) {
+		m, err = a.Backend.PackageSeats(ctx, q)
+		return err
+	})
+	return m, err
+}
+
+func channelSeatsReply(m *engine.SeatMap) Response {
+	areas := make([]map[string]any, len(m.Areas))
+	for i, area := range m.Areas {
+		areas[i] = map[string]any{"area_id": area.AreaID, "free": area.Free}
+	}
+	return dispatch.OK(map[string]any{"event_id": m.EventID, "epoch": m.Epoch, "version": m.Version, "packed": m.Packed, "areas": areas})
+}
+
+// packageNights returns the nights of a package that are still to come; none if it cannot be read, which its claim reports.
+func packageNights(c *Request, eventID, name string) []engine.PackageNight {
+	list, _ := c.Backend.Core.Packages(engine.WithConsistency(c.Context(), engine.Local), eventID)
+	if i := slices.IndexFunc(list.Items, func(p engine.Package) bool { return p.Name == name }); i >= 0 {
+		return list.Items[i].Nights
+	}
+	return nil
+}
