@@ -42,6 +42,15 @@ const (
 	BookingStatusCancelled BookingStatus = "cancelled"
 )
 
+// Defines values for CalendarEntryStatus.
+const (
+	CalendarEntryStatusCancelled CalendarEntryStatus = "cancelled"
+	CalendarEntryStatusOnSale    CalendarEntryStatus = "on_sale"
+	CalendarEntryStatusSaleOver  CalendarEntryStatus = "sale_over"
+	CalendarEntryStatusSoldOut   CalendarEntryStatus = "sold_out"
+	CalendarEntryStatusUpcoming  CalendarEntryStatus = "upcoming"
+)
+
 // Defines values for CallerPermissions.
 const (
 	CallerPermissionsAsk      CallerPermissions = "ask"
@@ -408,6 +417,12 @@ const (
 	HoldStatusReleased HoldStatus = "released"
 )
 
+// Defines values for HoldItemStatus.
+const (
+	HoldItemStatusCancelled HoldItemStatus = "cancelled"
+	HoldItemStatusExchanged HoldItemStatus = "exchanged"
+)
+
 // Defines values for HoldPaymentStatus.
 const (
 	HoldPaymentStatusDeclined  HoldPaymentStatus = "declined"
@@ -499,6 +514,8 @@ const (
 	LedgerEntryTypePayment            LedgerEntryType = "payment"
 	LedgerEntryTypeRefund             LedgerEntryType = "refund"
 	LedgerEntryTypeTaxAdjustment      LedgerEntryType = "tax_adjustment"
+	LedgerEntryTypeTransferIn         LedgerEntryType = "transfer_in"
+	LedgerEntryTypeTransferOut        LedgerEntryType = "transfer_out"
 )
 
 // Defines values for MailLogEntryKind.
@@ -518,6 +535,18 @@ const (
 	MailLogEntryStatusSent     MailLogEntryStatus = "sent"
 )
 
+// Defines values for MissedPlaceReason.
+const (
+	MissedPlaceReasonBlocked  MissedPlaceReason = "blocked"
+	MissedPlaceReasonChannel  MissedPlaceReason = "channel"
+	MissedPlaceReasonErased   MissedPlaceReason = "erased"
+	MissedPlaceReasonMissing  MissedPlaceReason = "missing"
+	MissedPlaceReasonTaken    MissedPlaceReason = "taken"
+	MissedPlaceReasonTooMany  MissedPlaceReason = "too_many"
+	MissedPlaceReasonUnpriced MissedPlaceReason = "unpriced"
+	MissedPlaceReasonWhole    MissedPlaceReason = "whole"
+)
+
 // Defines values for NewKeyRole.
 const (
 	NewKeyRoleAdmin     NewKeyRole = "admin"
@@ -531,6 +560,22 @@ const (
 // Defines values for NewKeyStatus.
 const (
 	NewKeyStatusActive NewKeyStatus = "active"
+)
+
+// Defines values for NightResultReason.
+const (
+	NightResultReasonCancelled  NightResultReason = "cancelled"
+	NightResultReasonOutOfScope NightResultReason = "out_of_scope"
+	NightResultReasonPast       NightResultReason = "past"
+)
+
+// Defines values for NightResultStatus.
+const (
+	NightResultStatusApplied     NightResultStatus = "applied"
+	NightResultStatusRejected    NightResultStatus = "rejected"
+	NightResultStatusSkipped     NightResultStatus = "skipped"
+	NightResultStatusUnchanged   NightResultStatus = "unchanged"
+	NightResultStatusWouldChange NightResultStatus = "would_change"
 )
 
 // Defines values for NodeViewState.
@@ -561,6 +606,13 @@ const (
 	OpenPaymentWantsCapture   OpenPaymentWants = "capture"
 	OpenPaymentWantsRefund    OpenPaymentWants = "refund"
 	OpenPaymentWantsVoid      OpenPaymentWants = "void"
+)
+
+// Defines values for PackageStatus.
+const (
+	PackageStatusEnded      PackageStatus = "ended"
+	PackageStatusIncomplete PackageStatus = "incomplete"
+	PackageStatusOpen       PackageStatus = "open"
 )
 
 // Defines values for PaymentState.
@@ -660,6 +712,23 @@ const (
 	QuoteRequestOrphansAllow  QuoteRequestOrphans = "allow"
 	QuoteRequestOrphansAvoid  QuoteRequestOrphans = "avoid"
 	QuoteRequestOrphansForbid QuoteRequestOrphans = "forbid"
+)
+
+// Defines values for RenewalReportStatus.
+const (
+	RenewalReportStatusDone    RenewalReportStatus = "done"
+	RenewalReportStatusNone    RenewalReportStatus = "none"
+	RenewalReportStatusRunning RenewalReportStatus = "running"
+	RenewalReportStatusStopped RenewalReportStatus = "stopped"
+)
+
+// Defines values for RenewalStatus.
+const (
+	RenewalStatusDeclined RenewalStatus = "declined"
+	RenewalStatusExpired  RenewalStatus = "expired"
+	RenewalStatusHeld     RenewalStatus = "held"
+	RenewalStatusNotHeld  RenewalStatus = "not_held"
+	RenewalStatusRenewed  RenewalStatus = "renewed"
 )
 
 // Defines values for ResaleItemStatus.
@@ -842,6 +911,12 @@ const (
 	VerifiedAdmissionValidTrue VerifiedAdmissionValid = true
 )
 
+// Defines values for VoucherScope.
+const (
+	VoucherScopeEvent  VoucherScope = "event"
+	VoucherScopeSeries VoucherScope = "series"
+)
+
 // Defines values for WaitStatus.
 const (
 	WaitStatusBooked  WaitStatus = "booked"
@@ -919,6 +994,16 @@ const (
 	AttendanceParamsBySection    AttendanceParamsBy = "section"
 	AttendanceParamsByTicketType AttendanceParamsBy = "ticket_type"
 	AttendanceParamsByTime       AttendanceParamsBy = "time"
+)
+
+// Defines values for RenewalsParamsStatus.
+const (
+	RenewalsParamsStatusDeclined   RenewalsParamsStatus = "declined"
+	RenewalsParamsStatusExpired    RenewalsParamsStatus = "expired"
+	RenewalsParamsStatusHeld       RenewalsParamsStatus = "held"
+	RenewalsParamsStatusIncomplete RenewalsParamsStatus = "incomplete"
+	RenewalsParamsStatusNotHeld    RenewalsParamsStatus = "not_held"
+	RenewalsParamsStatusRenewed    RenewalsParamsStatus = "renewed"
 )
 
 // Defines values for EventReportParamsBy.
@@ -1333,7 +1418,7 @@ type BookRequest struct {
 	Seller string `json:"seller,omitzero"`
 }
 
-// Booking For a multi-event hold, the per-event fields describe the first event.
+// Booking For a multi-event booking, `event_id`, `seat_ids` and `areas` describe the first of `items` that has not ended.
 type Booking struct {
 	// AcceptedTerms The addresses of the terms that the buyer has accepted.
 	AcceptedTerms []string `json:"accepted_terms,omitzero"`
@@ -1386,6 +1471,9 @@ type Booking struct {
 	// Owed The refunds that the buyer does not have yet, because you have to pay them out. Absent if it is 0.
 	Owed *Money `json:"owed,omitempty"`
 
+	// Package The package that was sold.
+	Package string `json:"package,omitzero"`
+
 	// Payment The in-progress payment for the price difference. Only in the 202 response to a move.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
@@ -1408,7 +1496,10 @@ type Booking struct {
 	SeatIDs []string `json:"seat_ids"`
 
 	// Seller Who sold the booking.
-	Seller string        `json:"seller,omitzero"`
+	Seller string `json:"seller,omitzero"`
+
+	// Series Set if the booking's nights can change alone, or be exchanged.
+	Series string        `json:"series,omitzero"`
 	Status BookingStatus `json:"status"`
 
 	// Tax The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged.
@@ -1459,6 +1550,46 @@ type BookingPage struct {
 	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
+
+// Calendar defines model for Calendar.
+type Calendar struct {
+	Items []CalendarEntry `json:"items"`
+
+	// Next Absent on the last page.
+	Next string `json:"next,omitzero"`
+
+	// Series Absent if the event is in none. There are no items then.
+	Series string `json:"series,omitzero"`
+}
+
+// CalendarEntry A night that is cancelled, or whose sale is over, has nothing left, and none of the fields after `left`.
+type CalendarEntry struct {
+	// Capacity All seats and places.
+	Capacity  *int64 `json:"capacity,omitempty"`
+	EventDate string `json:"event_date"`
+	EventID   string `json:"event_id"`
+
+	// Left The free seats and places of the general sale.
+	Left     int64     `json:"left"`
+	Name     string    `json:"name,omitzero"`
+	OnsaleAt time.Time `json:"onsale_at,omitzero"`
+
+	// PlusTax A tax is added to `price`.
+	PlusTax bool `json:"plus_tax,omitzero"`
+
+	// Price The lowest price of one ticket with all fees, in the categories that have something left.
+	Price    *Money    `json:"price,omitempty"`
+	ShowTime string    `json:"show_time,omitzero"`
+	StartsAt time.Time `json:"starts_at"`
+
+	// Status `upcoming` is before `onsale_at`.
+	Status      CalendarEntryStatus `json:"status"`
+	Unpublished bool                `json:"unpublished,omitzero"`
+	VenueID     string              `json:"venue_id"`
+}
+
+// CalendarEntryStatus `upcoming` is before `onsale_at`.
+type CalendarEntryStatus string
 
 // Call One API call, equivalent to an HTTP request.
 type Call struct {
@@ -1532,6 +1663,9 @@ type CancelRequest struct {
 	// Areas The number of places per area. With `ticket_types`, the rest are tickets without a type.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
+	// EventIDs The nights that are meant. Alone, it selects all their tickets.
+	EventIDs []EventID `json:"event_ids,omitzero"`
+
 	// HolderID An alternative to the query parameter.
 	HolderID string `json:"holder_id,omitzero"`
 
@@ -1564,6 +1698,9 @@ type CancellationPreview struct {
 
 	// Refunds One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.
 	Refunds []CancellationPreviewRefunds `json:"refunds"`
+
+	// SeriesBookings How many of them would lose only this night, and keep their others. Absent if 0.
+	SeriesBookings *int64 `json:"series_bookings,omitempty"`
 
 	// Tickets Their tickets for this event.
 	Tickets int64 `json:"tickets"`
@@ -2253,10 +2390,13 @@ type CodedVoucher struct {
 	Amount *Money `json:"amount,omitempty"`
 
 	// Code 1 to 64 bytes. Case and surrounding spaces are ignored. Generated if it is absent.
-	Code          string   `json:"code,omitzero"`
-	Percent       *float64 `json:"percent,omitempty"`
-	Tickets       int64    `json:"tickets,omitzero"`
-	TicketsPerUse int64    `json:"tickets_per_use,omitzero"`
+	Code    string   `json:"code,omitzero"`
+	Percent *float64 `json:"percent,omitempty"`
+
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	Scope         VoucherScope `json:"scope,omitzero"`
+	Tickets       int64        `json:"tickets,omitzero"`
+	TicketsPerUse int64        `json:"tickets_per_use,omitzero"`
 
 	// Uses 1 for a single-use voucher. Unlimited by default.
 	Uses int64 `json:"uses,omitzero"`
@@ -2349,6 +2489,18 @@ type DeletionItem struct {
 
 // DeletionItemType defines model for DeletionItem.Type.
 type DeletionItemType string
+
+// Difference Presales are below `presales`. Below `channels` and a name, `key` is `true` for a new key, and `seats_added` and `seats_removed` are counts.
+type Difference struct {
+	// From Its value now. Absent if it is added.
+	From any `json:"from,omitzero"`
+
+	// Path The setting, such as `["prices","Stalls"]`.
+	Path []string `json:"path"`
+
+	// To Its new value. Absent if it is removed.
+	To any `json:"to,omitzero"`
+}
 
 // Dispute A chargeback.
 type Dispute struct {
@@ -2901,6 +3053,15 @@ type EventChangeMailTo string
 // EventChangeOrphans defines model for EventChange.Orphans.
 type EventChangeOrphans string
 
+// EventCopy All other fields are a merge patch on the source's settings. It can have any setting of a new event.
+type EventCopy struct {
+	// CopyBlocks Copies the blocks, and the seats and places of channels.
+	CopyBlocks           *bool          `json:"copy_blocks,omitempty"`
+	CopyVouchers         *bool          `json:"copy_vouchers,omitempty"`
+	EventDate            string         `json:"event_date"`
+	AdditionalProperties map[string]any `json:"-"`
+}
+
 // EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 type EventID = string
 
@@ -3200,7 +3361,7 @@ type Fee struct {
 	// Only Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
 	Only FeeOnly `json:"only,omitzero"`
 
-	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
+	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
 	Per FeePer `json:"per"`
 
 	// Percent A percentage of the discounted price of the places, with at most two decimals.
@@ -3216,7 +3377,7 @@ type Fee struct {
 // FeeOnly Charges the fee only for sales at the counter, or only for all others. By default, every sale has it.
 type FeeOnly string
 
-// FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
+// FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
 type FeePer string
 
 // FeedPage defines model for FeedPage.
@@ -3584,11 +3745,17 @@ type Hold struct {
 	// Mode Set only for a lease, which requires the `fencing_token` at every later step.
 	Mode HoldMode `json:"mode,omitzero"`
 
+	// Package The package that is held. Its `price` is summed over the nights.
+	Package string `json:"package,omitzero"`
+
 	// Payment The hold's latest payment, included until 24 hours after that payment ended.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
-	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
+	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds other than packages.
 	Price *Price `json:"price,omitempty"`
+
+	// Renewal The hold keeps a subscriber's seats for a renewal.
+	Renewal bool `json:"renewal,omitzero"`
 
 	// ReplacedBy Of a released hold: the `hold_id` of the hold that a change has put in its place.
 	ReplacedBy string `json:"replaced_by,omitzero"`
@@ -3652,12 +3819,18 @@ type HoldItem struct {
 	Areas []AreaRequest `json:"areas,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
-	EventID      EventID        `json:"event_id"`
-	FencingToken int64          `json:"fencing_token"`
-	SeatIDs      []string       `json:"seat_ids"`
-	Substituted  []Substitution `json:"substituted,omitzero"`
-	Version      int64          `json:"version"`
+	EventID      EventID  `json:"event_id"`
+	FencingToken int64    `json:"fencing_token"`
+	SeatIDs      []string `json:"seat_ids"`
+
+	// Status Set for a night of a booking that has ended.
+	Status      HoldItemStatus `json:"status,omitzero"`
+	Substituted []Substitution `json:"substituted,omitzero"`
+	Version     int64          `json:"version"`
 }
+
+// HoldItemStatus Set for a night of a booking that has ended.
+type HoldItemStatus string
 
 // HoldPage defines model for HoldPage.
 type HoldPage struct {
@@ -3732,6 +3905,9 @@ type HoldRequest struct {
 
 	// Orphans Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 	Orphans HoldRequestOrphans `json:"orphans,omitzero"`
+
+	// Package Holds the seats on all remaining nights of this package of the event's series. Cannot be combined with `items`, `expected` or `if_version`.
+	Package string `json:"package,omitzero"`
 
 	// SameSeats Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.
 	SameSeats bool `json:"same_seats,omitzero"`
@@ -4127,7 +4303,7 @@ type LedgerEntry struct {
 	// Tax The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes.
 	Tax *TaxBreakdown `json:"tax,omitempty"`
 
-	// Type `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+	// Type `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
 	Type LedgerEntryType `json:"type"`
 
 	// Voucher For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.
@@ -4143,7 +4319,7 @@ type LedgerEntryReason string
 // LedgerEntryState `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 type LedgerEntryState string
 
-// LedgerEntryType `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+// LedgerEntryType `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
 type LedgerEntryType string
 
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
@@ -4166,7 +4342,7 @@ type LinkToken struct {
 	// BookingID Only for an order.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// Email The address to which the link was sent. Only for a turn in a ballot.
+	// Email The address to which the link was sent. Only for a turn in a ballot, or a renewal.
 	Email string `json:"email,omitzero"`
 
 	// EntryID Only for an offer.
@@ -4176,6 +4352,9 @@ type LinkToken struct {
 	EventID   string    `json:"event_id"`
 	ExpiresAt time.Time `json:"expires_at"`
 	HolderID  string    `json:"holder_id"`
+
+	// Renewal Only for a renewal. The token can change, release and pay for its hold, and then works like that of an order. It reaches nothing else of the holder.
+	Renewal *RenewalOffer `json:"renewal,omitempty"`
 
 	// Ticket The queue ticket. Only for a turn in a ballot.
 	Ticket string `json:"ticket,omitzero"`
@@ -4251,6 +4430,22 @@ type MessageCount struct {
 // Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 type Metadata map[string]any
 
+// MissedPlace defines model for MissedPlace.
+type MissedPlace struct {
+	// AreaID Set for one place in this area.
+	AreaID string `json:"area_id,omitzero"`
+
+	// EventID The first night to which the reason applies.
+	EventID EventID `json:"event_id,omitzero"`
+
+	// Reason See Renewals.
+	Reason MissedPlaceReason `json:"reason"`
+	SeatID string            `json:"seat_id,omitzero"`
+}
+
+// MissedPlaceReason See Renewals.
+type MissedPlaceReason string
+
 // Money defines model for Money.
 type Money struct {
 	// Amount In the currency's minor units.
@@ -4273,6 +4468,12 @@ type MoveRequest struct {
 
 	// Channel The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.
 	Channel string `json:"channel,omitzero"`
+
+	// EventID The night of the series to exchange the tickets for.
+	EventID EventID `json:"event_id,omitzero"`
+
+	// EventIDs The nights whose tickets are meant. An exchange takes one.
+	EventIDs []EventID `json:"event_ids,omitzero"`
 
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
@@ -4343,12 +4544,15 @@ type NewVouchers struct {
 	Amount *Money `json:"amount,omitempty"`
 
 	// Count How many codes to generate.
-	Count         int64          `json:"count,omitzero"`
-	Items         []CodedVoucher `json:"items,omitzero"`
-	Percent       *float64       `json:"percent,omitempty"`
-	Tickets       int64          `json:"tickets,omitzero"`
-	TicketsPerUse int64          `json:"tickets_per_use,omitzero"`
-	Uses          int64          `json:"uses,omitzero"`
+	Count   int64          `json:"count,omitzero"`
+	Items   []CodedVoucher `json:"items,omitzero"`
+	Percent *float64       `json:"percent,omitempty"`
+
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	Scope         VoucherScope `json:"scope,omitzero"`
+	Tickets       int64        `json:"tickets,omitzero"`
+	TicketsPerUse int64        `json:"tickets_per_use,omitzero"`
+	Uses          int64        `json:"uses,omitzero"`
 
 	// ValidUntil As in a voucher, like the next two.
 	ValidUntil string `json:"valid_until,omitzero"`
@@ -4366,6 +4570,34 @@ type NextStep struct {
 	URL                  string         `json:"url,omitzero"`
 	AdditionalProperties map[string]any `json:"-"`
 }
+
+// NightResult defines model for NightResult.
+type NightResult struct {
+	// Changed Counts the seats and places that leave or return to general sale, the vouchers, or the differences in a dry run of settings.
+	Changed *int64 `json:"changed,omitempty"`
+
+	// Changes The first 50 of these differences.
+	Changes []Difference `json:"changes,omitzero"`
+
+	// Error Why it is rejected, as for a request about this event alone. It lists at most 50 seats.
+	Error     *Problem `json:"error,omitempty"`
+	EventDate string   `json:"event_date"`
+	EventID   string   `json:"event_id"`
+
+	// Reason Why the night is skipped.
+	Reason   NightResultReason `json:"reason,omitzero"`
+	ShowTime string            `json:"show_time,omitzero"`
+
+	// Status A dry run has `would_change` or `unchanged` in place of `applied`.
+	Status   NightResultStatus `json:"status"`
+	Warnings []Warning         `json:"warnings,omitzero"`
+}
+
+// NightResultReason Why the night is skipped.
+type NightResultReason string
+
+// NightResultStatus A dry run has `would_change` or `unchanged` in place of `applied`.
+type NightResultStatus string
 
 // NodeView defines model for NodeView.
 type NodeView struct {
@@ -4608,6 +4840,111 @@ type OrderLinksRequest struct {
 	Language string `json:"language,omitzero"`
 }
 
+// Package defines model for Package.
+type Package struct {
+	DisplayName string `json:"display_name,omitzero"`
+
+	// EventIDs All nights, including past ones.
+	EventIDs []EventID `json:"event_ids"`
+	Name     string    `json:"name"`
+
+	// Nights The nights that a buyer gets now, by date. Use the first one's chart and waiting room.
+	Nights []PackageNight `json:"nights"`
+
+	// Offers What `nights` cost, for each category and ticket type.
+	Offers []PackageOffer `json:"offers"`
+
+	// OnsaleAt The latest `onsale_at` of its nights.
+	OnsaleAt time.Time `json:"onsale_at,omitzero"`
+
+	// Prices The price of one place on all nights, by category. Other categories are not sold.
+	Prices map[string]Money `json:"prices"`
+
+	// Status `ended` means that no night is left, and `incomplete` that a change was interrupted.
+	Status PackageStatus `json:"status"`
+
+	// TicketTypes Prices by ticket type and category. Each type must exist on all nights to come. A type without a price here pays `prices`.
+	TicketTypes map[string]map[string]Money `json:"ticket_types,omitzero"`
+}
+
+// PackageStatus `ended` means that no night is left, and `incomplete` that a change was interrupted.
+type PackageStatus string
+
+// PackageArea defines model for PackageArea.
+type PackageArea struct {
+	AreaID string `json:"area_id"`
+	Free   int64  `json:"free"`
+}
+
+// PackageChannelRequest defines model for PackageChannelRequest.
+type PackageChannelRequest struct {
+	// Channel For staff: the name of a channel, in place of its key.
+	Channel    string `json:"channel,omitzero"`
+	ChannelKey string `json:"channel_key,omitzero"`
+}
+
+// PackageList defines model for PackageList.
+type PackageList struct {
+	Items []Package `json:"items"`
+}
+
+// PackageNight defines model for PackageNight.
+type PackageNight struct {
+	EventDate string `json:"event_date"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	EventID  EventID   `json:"event_id"`
+	Name     string    `json:"name,omitzero"`
+	ShowTime string    `json:"show_time,omitzero"`
+	StartsAt time.Time `json:"starts_at"`
+}
+
+// PackageOffer defines model for PackageOffer.
+type PackageOffer struct {
+	Category string `json:"category"`
+
+	// FirstPrice What one place costs online, with all fees.
+	FirstPrice Money `json:"first_price"`
+
+	// PerOrder The fees per booking in `first_price`.
+	PerOrder Money `json:"per_order"`
+
+	// PlusTax Tax is added to `first_price`.
+	PlusTax bool `json:"plus_tax,omitzero"`
+
+	// Price The sum of the remaining nights' shares, before fees.
+	Price      Money  `json:"price"`
+	TicketType string `json:"ticket_type,omitzero"`
+}
+
+// PackageSeats defines model for PackageSeats.
+type PackageSeats struct {
+	Areas []PackageArea `json:"areas"`
+	Epoch string        `json:"epoch"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	EventID EventID `json:"event_id"`
+
+	// Packed Two bits per seat, in base64.
+	Packed  string `json:"packed"`
+	Version int64  `json:"version"`
+}
+
+// PackageSpec defines model for PackageSpec.
+type PackageSpec struct {
+	// DisplayName The name that buyers see.
+	DisplayName string `json:"display_name,omitzero"`
+
+	// EventIDs The nights.
+	EventIDs []EventID `json:"event_ids"`
+
+	// Prices The price of one place on all nights, by category. Other categories are not sold.
+	Prices map[string]Money `json:"prices"`
+
+	// TicketTypes Prices by ticket type and category. Each type must exist on all nights to come. A type without a price here pays `prices`.
+	TicketTypes map[string]map[string]Money `json:"ticket_types,omitzero"`
+}
+
 // Payment defines model for Payment.
 type Payment struct {
 	BookingID string `json:"booking_id,omitzero"`
@@ -4821,7 +5158,7 @@ type Presale struct {
 	Until nullable.Nullable[string] `json:"until,omitempty"`
 }
 
-// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
+// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds other than packages.
 type Price struct {
 	Discounts []PriceDiscounts `json:"discounts,omitzero"`
 	Fees      []PriceFees      `json:"fees,omitzero"`
@@ -5359,7 +5696,11 @@ type Quote struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds.
+	// EventIDs For a package: the nights that are priced.
+	EventIDs []EventID `json:"event_ids,omitzero"`
+	Package  string    `json:"package,omitzero"`
+
+	// Price The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds other than packages.
 	Price *Price `json:"price,omitempty"`
 
 	// SeatIDs In the order of the chart.
@@ -5382,6 +5723,7 @@ type QuoteRequest struct {
 
 	// Orphans For `best`.
 	Orphans QuoteRequestOrphans `json:"orphans,omitzero"`
+	Package string              `json:"package,omitzero"`
 	SeatIDs []string            `json:"seat_ids,omitzero"`
 	Seats   []SeatRequest       `json:"seats,omitzero"`
 
@@ -5401,6 +5743,120 @@ type ReissueRequest struct {
 	// TicketIDs Defaults to all tickets of the booking, except those for its cancelled events.
 	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
+
+// RenewalCounts Subscribers by status.
+type RenewalCounts struct {
+	Declined int64 `json:"declined"`
+	Expired  int64 `json:"expired"`
+	Held     int64 `json:"held"`
+
+	// Incomplete Those with `missed`, whatever their status.
+	Incomplete int64 `json:"incomplete"`
+	NotHeld    int64 `json:"not_held"`
+	Renewed    int64 `json:"renewed"`
+
+	// Total Grows while the renewals are `running`.
+	Total int64 `json:"total"`
+}
+
+// RenewalItem One subscriber. The first five fields are those of last season's booking.
+type RenewalItem struct {
+	Amount *Money        `json:"amount,omitempty"`
+	Areas  []AreaRequest `json:"areas,omitzero"`
+
+	// BookingID Once `renewed`.
+	BookingID string `json:"booking_id,omitzero"`
+	BuyerName string `json:"buyer_name,omitzero"`
+	Email     string `json:"email,omitzero"`
+
+	// EventID The hold's first night.
+	EventID       EventID   `json:"event_id,omitzero"`
+	ExpiresAt     time.Time `json:"expires_at,omitzero"`
+	FromBookingID string    `json:"from_booking_id"`
+	FromCode      string    `json:"from_code"`
+
+	// HoldID Only while `held`, like the next two. Staff can book it at the counter.
+	HoldID   string `json:"hold_id,omitzero"`
+	HolderID string `json:"holder_id"`
+
+	// Link The secret of the subscriber's page, `/?event=EVENT_ID&package=NAME#offer=LINK`. Only for callers who may run sales.
+	Link string `json:"link,omitzero"`
+
+	// Missed The places that could not be held.
+	Missed []MissedPlace `json:"missed,omitzero"`
+
+	// SeatIDs The seats that the hold has, or had last.
+	SeatIDs []string `json:"seat_ids"`
+
+	// Status `declined` means that the hold was released, and `not_held` that none of the places could be held.
+	Status RenewalStatus `json:"status"`
+
+	// TypesDropped A ticket type was not available, so its place has the standard price.
+	TypesDropped bool `json:"types_dropped,omitzero"`
+}
+
+// RenewalOffer A renewal, as its link shows it.
+type RenewalOffer struct {
+	// BookingID Once `renewed`.
+	BookingID string    `json:"booking_id,omitzero"`
+	BuyerName string    `json:"buyer_name,omitzero"`
+	Deadline  time.Time `json:"deadline"`
+
+	// HoldID The current hold, while `held`.
+	HoldID  string `json:"hold_id,omitzero"`
+	Package string `json:"package"`
+
+	// Places The most places that the subscriber can give the hold.
+	Places int64 `json:"places"`
+
+	// Status `declined` means that the hold was released, and `not_held` that none of the places could be held.
+	Status RenewalStatus `json:"status"`
+}
+
+// RenewalReport defines model for RenewalReport.
+type RenewalReport struct {
+	Channel string `json:"channel,omitzero"`
+
+	// Counts Subscribers by status.
+	Counts   RenewalCounts `json:"counts"`
+	Deadline time.Time     `json:"deadline,omitzero"`
+
+	// FromEventID As in the latest request, like the next three.
+	FromEventID EventID       `json:"from_event_id,omitzero"`
+	FromPackage string        `json:"from_package,omitzero"`
+	Items       []RenewalItem `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next    string `json:"next,omitzero"`
+	Package string `json:"package"`
+
+	// Status `stopped` means that the deadline passed, or the package was deleted, before all seats were held.
+	Status RenewalReportStatus `json:"status"`
+}
+
+// RenewalReportStatus `stopped` means that the deadline passed, or the package was deleted, before all seats were held.
+type RenewalReportStatus string
+
+// RenewalRequest defines model for RenewalRequest.
+type RenewalRequest struct {
+	// Channel The channel with the season's stock. Its seats are held too, and subscribers can change to them.
+	Channel string `json:"channel,omitzero"`
+
+	// Deadline An RFC 3339 time, a local time, or a date, which means the end of that day. At most 45 days ahead.
+	Deadline string `json:"deadline"`
+
+	// DryRun Only counts the subscribers.
+	DryRun bool `json:"dry_run,omitzero"`
+
+	// FromEventID Any night of last season.
+	FromEventID EventID `json:"from_event_id"`
+
+	// FromPackage Defaults to last season's package of the same name. If there is none, the subscribers are the multi-event bookings that include `from_event_id`.
+	FromPackage string `json:"from_package,omitzero"`
+}
+
+// RenewalStatus `declined` means that the hold was released, and `not_held` that none of the places could be held.
+type RenewalStatus string
 
 // Report defines model for Report.
 type Report struct {
@@ -5469,7 +5925,7 @@ type ReportItem struct {
 	// Name For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`.
 	Name string `json:"name"`
 
-	// Net `paid` − `refunded` − `charged_back`. It includes tax.
+	// Net `paid` − `refunded` − `charged_back` + `transferred`. It includes tax.
 	Net Money `json:"net"`
 
 	// Owed The part of `refunded` that has yet to be paid out without a provider.
@@ -5486,6 +5942,9 @@ type ReportItem struct {
 
 	// Tickets Tickets that are valid now. A cancelled event has none.
 	Tickets int64 `json:"tickets"`
+
+	// Transferred What exchanges have brought from other nights, less what they have taken there. Absent if it is 0.
+	Transferred *Money `json:"transferred,omitempty"`
 }
 
 // ReportTotal All amounts are in one currency. If nothing has a price, it is `XXX`.
@@ -5511,7 +5970,7 @@ type ReportTotal struct {
 	// Kept The part of `net` that was paid for cancelled tickets.
 	Kept Money `json:"kept"`
 
-	// Net `paid` − `refunded` − `charged_back`. It includes tax.
+	// Net `paid` − `refunded` − `charged_back` + `transferred`. It includes tax.
 	Net Money `json:"net"`
 
 	// Owed The part of `refunded` that has yet to be paid out without a provider.
@@ -5528,6 +5987,9 @@ type ReportTotal struct {
 
 	// Tickets Tickets that are valid now. A cancelled event has none.
 	Tickets int64 `json:"tickets"`
+
+	// Transferred What exchanges have brought from other nights, less what they have taken there. Absent if it is 0.
+	Transferred *Money `json:"transferred,omitempty"`
 }
 
 // RequestCount defines model for RequestCount.
@@ -5561,6 +6023,9 @@ type ResaleItem struct {
 
 	// EndedAt When the ticket was sold or withdrawn.
 	EndedAt time.Time `json:"ended_at,omitzero"`
+
+	// EventID Only in a booking of several nights.
+	EventID EventID   `json:"event_id,omitzero"`
 	GivenAt time.Time `json:"given_at"`
 	SeatID  string    `json:"seat_id,omitzero"`
 
@@ -5886,6 +6351,24 @@ type SeatVersion struct {
 
 // SendOrderLinksResult defines model for SendOrderLinksResult.
 type SendOrderLinksResult = map[string]any
+
+// SeriesResult defines model for SeriesResult.
+type SeriesResult struct {
+	DryRun bool `json:"dry_run,omitzero"`
+
+	// Items The selected nights by date.
+	Items []NightResult `json:"items"`
+
+	// Made The vouchers that got a generated code.
+	Made []CodedVoucher `json:"made,omitzero"`
+
+	// Rejected How many nights cannot take the change.
+	Rejected int64  `json:"rejected"`
+	Series   string `json:"series"`
+
+	// Warnings What was left out of a spreadsheet.
+	Warnings []Warning `json:"warnings,omitzero"`
+}
 
 // Session defines model for Session.
 type Session struct {
@@ -6605,6 +7088,9 @@ type Voucher struct {
 	Amount  *Money   `json:"amount,omitempty"`
 	Percent *float64 `json:"percent,omitempty"`
 
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	Scope VoucherScope `json:"scope,omitzero"`
+
 	// Tickets How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default.
 	Tickets int64 `json:"tickets,omitzero"`
 
@@ -6617,6 +7103,9 @@ type Voucher struct {
 	// ValidUntil When new holds stop getting the voucher: `2030-05-01` (through that day) or `2030-05-01 18:00`, both in the event's time zone, or RFC 3339. A hold that was made in time keeps its discount, whenever it is paid.
 	ValidUntil string `json:"valid_until,omitzero"`
 }
+
+// VoucherScope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+type VoucherScope string
 
 // VouchersResult defines model for VouchersResult.
 type VouchersResult struct {
@@ -6633,6 +7122,9 @@ type VouchersResultItems struct {
 	// Code In upper case.
 	Code    string   `json:"code"`
 	Percent *float64 `json:"percent,omitempty"`
+
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	Scope VoucherScope `json:"scope,omitzero"`
 
 	// Tickets How many tickets may have the voucher. Absent if unlimited.
 	Tickets *int64 `json:"tickets,omitempty"`
@@ -6725,7 +7217,7 @@ type WaitingRoom struct {
 	// ReturnUrls URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it.
 	ReturnUrls []string `json:"return_urls,omitzero"`
 
-	// Scope With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
+	// Scope With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
 	Scope WaitingRoomScope `json:"scope,omitzero"`
 
 	// SessionSeconds The length of a buyer's session, from the first reservation.
@@ -6738,7 +7230,7 @@ type WaitingRoom struct {
 // WaitingRoomPace `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
 type WaitingRoomPace string
 
-// WaitingRoomScope With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
+// WaitingRoomScope With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
 type WaitingRoomScope string
 
 // WaitlistEntry defines model for WaitlistEntry.
@@ -6811,6 +7303,11 @@ type Warning struct {
 
 	// Where A line, a cell or a field, such as `line 5` or `prices.Rear`.
 	Where string `json:"where"`
+}
+
+// WithdrawSeriesVouchersRequest defines model for WithdrawSeriesVouchersRequest.
+type WithdrawSeriesVouchersRequest struct {
+	Items []CodedVoucher `json:"items"`
 }
 
 // WithdrawVouchersRequest defines model for WithdrawVouchersRequest.
@@ -7024,6 +7521,9 @@ type TakeBackParams struct {
 
 	// TicketID Withdraw only the ticket that had this ID.
 	TicketID string `form:"ticket_id" json:"ticket_id,omitzero"`
+
+	// EventID Withdraw only tickets of these nights.
+	EventID []string `form:"event_id" json:"event_id,omitzero"`
 
 	// Override For staff: allows a withdrawal that breaks a rule of the event.
 	Override bool `form:"override" json:"override,omitzero"`
@@ -7323,6 +7823,39 @@ type SaleSummaryParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// PackagesParams defines parameters for Packages.
+type PackagesParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// RenewalsParams defines parameters for Renewals.
+type RenewalsParams struct {
+	// Status Only these subscribers. `incomplete` selects those with `missed`.
+	Status RenewalsParamsStatus `form:"status" json:"status,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Limit The page size for JSON.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// RenewalsParamsStatus defines parameters for Renewals.
+type RenewalsParamsStatus string
+
+// PackageSeatListParams defines parameters for PackageSeatList.
+type PackageSeatListParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // EventReportParams defines parameters for EventReport.
 type EventReportParams struct {
 	// By What the items are. Without it there are none.
@@ -7437,6 +7970,156 @@ type SeatListParams struct {
 // SeatListParamsVersions defines parameters for SeatList.
 type SeatListParamsVersions int
 
+// CalendarParams defines parameters for Calendar.
+type CalendarParams struct {
+	// From The first date. Without it, past nights are left out.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To The last date.
+	To string `form:"to" json:"to,omitzero"`
+
+	// Unpublished Adds the unpublished nights that the caller has a key for.
+	Unpublished bool `form:"unpublished" json:"unpublished,omitzero"`
+
+	// Limit The most nights on a page.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// After `next` of the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// ChangeSeriesParams defines parameters for ChangeSeries.
+type ChangeSeriesParams struct {
+	// Night Only these events. Repeatable.
+	Night []string `form:"night" json:"night,omitzero"`
+
+	// From The first date. Without it, past nights are left out.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To The last date.
+	To string `form:"to" json:"to,omitzero"`
+
+	// Weekday Only on these days, `mon` to `sun`. Repeatable.
+	Weekday []string `form:"weekday" json:"weekday,omitzero"`
+
+	// ShowTime Only at this time, such as `14:30`.
+	ShowTime string `form:"show_time" json:"show_time,omitzero"`
+
+	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+}
+
+// BlockInSeriesParams defines parameters for BlockInSeries.
+type BlockInSeriesParams struct {
+	// Night Only these events. Repeatable.
+	Night []string `form:"night" json:"night,omitzero"`
+
+	// From The first date. Without it, past nights are left out.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To The last date.
+	To string `form:"to" json:"to,omitzero"`
+
+	// Weekday Only on these days, `mon` to `sun`. Repeatable.
+	Weekday []string `form:"weekday" json:"weekday,omitzero"`
+
+	// ShowTime Only at this time, such as `14:30`.
+	ShowTime string `form:"show_time" json:"show_time,omitzero"`
+
+	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// ShiftUntil `until` is meant for the event in the path, and each night's block ends as long before its own start.
+	ShiftUntil bool `form:"shift_until" json:"shift_until,omitzero"`
+}
+
+// AddSeriesVouchersParams defines parameters for AddSeriesVouchers.
+type AddSeriesVouchersParams struct {
+	// Night Only these events. Repeatable.
+	Night []string `form:"night" json:"night,omitzero"`
+
+	// From The first date. Without it, past nights are left out.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To The last date.
+	To string `form:"to" json:"to,omitzero"`
+
+	// Weekday Only on these days, `mon` to `sun`. Repeatable.
+	Weekday []string `form:"weekday" json:"weekday,omitzero"`
+
+	// ShowTime Only at this time, such as `14:30`.
+	ShowTime string `form:"show_time" json:"show_time,omitzero"`
+
+	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Percent The discount for rows of a spreadsheet that have none, such as `10`.
+	Percent string `form:"percent" json:"percent,omitzero"`
+
+	// Amount The same as an amount in major units, such as `12.50`.
+	Amount string `form:"amount" json:"amount,omitzero"`
+
+	// Currency The currency for rows that have none. By default, the event's.
+	Currency string `form:"currency" json:"currency,omitzero"`
+
+	// Uses The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited.
+	Uses int64 `form:"uses" json:"uses,omitzero"`
+
+	// ValidUntil The `valid_until` for rows that have none.
+	ValidUntil string `form:"valid_until" json:"valid_until,omitzero"`
+
+	// Tickets The `tickets` for rows that have none.
+	Tickets int64 `form:"tickets" json:"tickets,omitzero"`
+
+	// TicketsPerUse The `tickets_per_use` for rows that have none.
+	TicketsPerUse int64 `form:"tickets_per_use" json:"tickets_per_use,omitzero"`
+
+	// Scope The `scope` for rows that have none.
+	Scope VoucherScope `form:"scope" json:"scope,omitzero"`
+
+	// Decimal The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide.
+	Decimal string `form:"decimal" json:"decimal,omitzero"`
+
+	// Dates What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.
+	Dates string `form:"dates" json:"dates,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
+}
+
+// WithdrawSeriesVouchersParams defines parameters for WithdrawSeriesVouchers.
+type WithdrawSeriesVouchersParams struct {
+	// Night Only these events. Repeatable.
+	Night []string `form:"night" json:"night,omitzero"`
+
+	// From The first date. Without it, past nights are left out.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To The last date.
+	To string `form:"to" json:"to,omitzero"`
+
+	// Weekday Only on these days, `mon` to `sun`. Repeatable.
+	Weekday []string `form:"weekday" json:"weekday,omitzero"`
+
+	// ShowTime Only at this time, such as `14:30`.
+	ShowTime string `form:"show_time" json:"show_time,omitzero"`
+
+	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
+}
+
 // GuestsParams defines parameters for Guests.
 type GuestsParams struct {
 	// Sections A comma-separated list of sections and areas to include, such as those served by one door. A name may contain commas itself.
@@ -7495,6 +8178,9 @@ type AddVouchersParams struct {
 
 	// TicketsPerUse The `tickets_per_use` for rows that have none.
 	TicketsPerUse int64 `form:"tickets_per_use" json:"tickets_per_use,omitzero"`
+
+	// Scope The `scope` for rows that have none.
+	Scope VoucherScope `form:"scope" json:"scope,omitzero"`
 
 	// DryRun Only reads the list, and shows how. Its codes and the event's limits are not checked.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
@@ -7772,6 +8458,102 @@ type WaitlistEntryParams struct {
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// Getter for additional properties for EventCopy. Returns the specified
+// element and whether it was found
+func (a EventCopy) Get(fieldName string) (value any, found bool) {
+	if a.AdditionalProperties != nil {
+		value, found = a.AdditionalProperties[fieldName]
+	}
+	return
+}
+
+// Setter for additional properties for EventCopy
+func (a *EventCopy) Set(fieldName string, value any) {
+	if a.AdditionalProperties == nil {
+		a.AdditionalProperties = make(map[string]any)
+	}
+	a.AdditionalProperties[fieldName] = value
+}
+
+// Override default JSON handling for EventCopy to handle AdditionalProperties
+func (a *EventCopy) UnmarshalJSON(b []byte) error {
+	object := make(map[string]json.RawMessage)
+	err := json.Unmarshal(b, &object)
+	if err != nil {
+		return err
+	}
+
+	if raw, found := object["copy_blocks"]; found {
+		err = json.Unmarshal(raw, &a.CopyBlocks)
+		if err != nil {
+			return fmt.Errorf("error reading 'copy_blocks': %w", err)
+		}
+		delete(object, "copy_blocks")
+	}
+
+	if raw, found := object["copy_vouchers"]; found {
+		err = json.Unmarshal(raw, &a.CopyVouchers)
+		if err != nil {
+			return fmt.Errorf("error reading 'copy_vouchers': %w", err)
+		}
+		delete(object, "copy_vouchers")
+	}
+
+	if raw, found := object["event_date"]; found {
+		err = json.Unmarshal(raw, &a.EventDate)
+		if err != nil {
+			return fmt.Errorf("error reading 'event_date': %w", err)
+		}
+		delete(object, "event_date")
+	}
+
+	if len(object) != 0 {
+		a.AdditionalProperties = make(map[string]any)
+		for fieldName, fieldBuf := range object {
+			var fieldVal any
+			err := json.Unmarshal(fieldBuf, &fieldVal)
+			if err != nil {
+				return fmt.Errorf("error unmarshaling field %s: %w", fieldName, err)
+			}
+			a.AdditionalProperties[fieldName] = fieldVal
+		}
+	}
+	return nil
+}
+
+// Override default JSON handling for EventCopy to handle AdditionalProperties
+func (a EventCopy) MarshalJSON() ([]byte, error) {
+	var err error
+	object := make(map[string]json.RawMessage)
+
+	if a.CopyBlocks != nil {
+		object["copy_blocks"], err = json.Marshal(a.CopyBlocks)
+		if err != nil {
+			return nil, fmt.Errorf("error marshaling 'copy_blocks': %w", err)
+		}
+	}
+
+	if a.CopyVouchers != nil {
+		object["copy_vouchers"], err = json.Marshal(a.CopyVouchers)
+		if err != nil {
+			return nil, fmt.Errorf("error marshaling 'copy_vouchers': %w", err)
+		}
+	}
+
+	object["event_date"], err = json.Marshal(a.EventDate)
+	if err != nil {
+		return nil, fmt.Errorf("error marshaling 'event_date': %w", err)
+	}
+
+	for fieldName, field := range a.AdditionalProperties {
+		object[fieldName], err = json.Marshal(field)
+		if err != nil {
+			return nil, fmt.Errorf("error marshaling '%s': %w", fieldName, err)
+		}
+	}
+	return json.Marshal(object)
 }
 
 // Getter for additional properties for NextStep. Returns the specified
@@ -8367,6 +9149,11 @@ func (c *Client) Checkins(ctx context.Context, eventID string, options ...Option
 
 func (p CheckinsParams) apply(c *call) error { return c.addQuery(p) }
 
+// CopyEvent calls POST /v1/events/{event_id}/copy: copy an event.
+func (c *Client) CopyEvent(ctx context.Context, eventID string, body EventCopy, options ...Option) (*Event, error) {
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/copy", ids: []string{eventID}, keyed: true, body: body}, options)
+}
+
 // DoorList calls GET /v1/events/{event_id}/door-list: keep a scanner's list current.
 // It takes [DoorListParams] as an option.
 func (c *Client) DoorList(ctx context.Context, eventID string, options ...Option) (*DoorList, error) {
@@ -8398,6 +9185,50 @@ func (c *Client) SaleSummary(ctx context.Context, eventID string, options ...Opt
 }
 
 func (p SaleSummaryParams) apply(c *call) error { return c.addQuery(p) }
+
+// Packages calls GET /v1/events/{event_id}/packages: list packages.
+// It takes [PackagesParams] as an option.
+func (c *Client) Packages(ctx context.Context, eventID string, options ...Option) (*PackageList, error) {
+	return answer[PackageList](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/packages", ids: []string{eventID}}, options)
+}
+
+func (p PackagesParams) apply(c *call) error { return c.addQuery(p) }
+
+// DeletePackage calls DELETE /v1/events/{event_id}/packages/{name}: delete a package.
+func (c *Client) DeletePackage(ctx context.Context, eventID string, name string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}}, options)
+}
+
+// PutPackage calls PUT /v1/events/{event_id}/packages/{name}: create or replace a package.
+func (c *Client) PutPackage(ctx context.Context, eventID string, name string, body PackageSpec, options ...Option) (*Package, error) {
+	return answer[Package](ctx, c, call{method: "PUT", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, body: body}, options)
+}
+
+// Renewals calls GET /v1/events/{event_id}/packages/{name}/renewals: read the renewal report.
+// It takes [RenewalsParams] as an option.
+func (c *Client) Renewals(ctx context.Context, eventID string, name string, options ...Option) (*RenewalReport, error) {
+	return answer[RenewalReport](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/packages/{name}/renewals", ids: []string{eventID, name}}, options)
+}
+
+func (p RenewalsParams) apply(c *call) error { return c.addQuery(p) }
+
+// StartRenewals calls POST /v1/events/{event_id}/packages/{name}/renewals: start renewals.
+func (c *Client) StartRenewals(ctx context.Context, eventID string, name string, body RenewalRequest, options ...Option) (*RenewalReport, error) {
+	return answer[RenewalReport](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/renewals", ids: []string{eventID, name}, keyed: true, body: body}, options)
+}
+
+// PackageSeatList calls GET /v1/events/{event_id}/packages/{name}/seats: read a package's seats.
+// It takes [PackageSeatListParams] as an option.
+func (c *Client) PackageSeatList(ctx context.Context, eventID string, name string, options ...Option) (*SeatList, error) {
+	return answer[SeatList](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/packages/{name}/seats", ids: []string{eventID, name}}, options)
+}
+
+func (p PackageSeatListParams) apply(c *call) error { return c.addQuery(p) }
+
+// PackageChannelSeats calls POST /v1/events/{event_id}/packages/{name}/seats: read a package's seats for a channel.
+func (c *Client) PackageChannelSeats(ctx context.Context, eventID string, name string, body PackageChannelRequest, options ...Option) (*PackageSeats, error) {
+	return answer[PackageSeats](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/seats", ids: []string{eventID, name}, body: body}, options)
+}
 
 // JoinQueue calls POST /v1/events/{event_id}/queue: join the queue.
 func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest, options ...Option) (*Place, error) {
@@ -8513,6 +9344,56 @@ func (p SeatListParams) apply(c *call) error { return c.addQuery(p) }
 func (c *Client) Block(ctx context.Context, eventID string, body BlockRequest, options ...Option) (*BlockResult, error) {
 	return answer[BlockResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/seats", ids: []string{eventID}, keyed: true, body: body}, options)
 }
+
+// Calendar calls GET /v1/events/{event_id}/series: read the calendar.
+// It takes [CalendarParams] as an option.
+func (c *Client) Calendar(ctx context.Context, eventID string, options ...Option) (*Calendar, error) {
+	return answer[Calendar](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/series", ids: []string{eventID}}, options)
+}
+
+func (p CalendarParams) apply(c *call) error { return c.addQuery(p) }
+
+// ChangeSeries calls PATCH /v1/events/{event_id}/series: change several nights.
+// It takes [ChangeSeriesParams] as an option.
+func (c *Client) ChangeSeries(ctx context.Context, eventID string, body EventChange, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/series", ids: []string{eventID}, keyed: true, body: body}, options)
+}
+
+func (p ChangeSeriesParams) apply(c *call) error { return c.addQuery(p) }
+
+// BlockInSeries calls POST /v1/events/{event_id}/series/seats: block seats on several nights.
+// It takes [BlockInSeriesParams] as an option.
+func (c *Client) BlockInSeries(ctx context.Context, eventID string, body BlockRequest, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/seats", ids: []string{eventID}, keyed: true, body: body}, options)
+}
+
+func (p BlockInSeriesParams) apply(c *call) error { return c.addQuery(p) }
+
+// AddSeriesVouchers calls POST /v1/events/{event_id}/series/vouchers: add vouchers to several nights.
+// It takes [AddSeriesVouchersParams] as an option.
+func (c *Client) AddSeriesVouchers(ctx context.Context, eventID string, body NewVouchers, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers", ids: []string{eventID}, keyed: true, body: body}, options)
+}
+
+// AddSeriesVouchersFile is [Client.AddSeriesVouchers] with the bytes of a file.
+func (c *Client) AddSeriesVouchersFile(ctx context.Context, eventID string, file []byte, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers", ids: []string{eventID}, keyed: true, file: file, fileType: "text/csv"}, options)
+}
+
+func (p AddSeriesVouchersParams) apply(c *call) error { return c.addQuery(p) }
+
+// WithdrawSeriesVouchers calls POST /v1/events/{event_id}/series/vouchers/withdraw: withdraw vouchers from several nights.
+// It takes [WithdrawSeriesVouchersParams] as an option.
+func (c *Client) WithdrawSeriesVouchers(ctx context.Context, eventID string, body WithdrawSeriesVouchersRequest, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: body}, options)
+}
+
+// WithdrawSeriesVouchersFile is [Client.WithdrawSeriesVouchers] with the bytes of a file.
+func (c *Client) WithdrawSeriesVouchersFile(ctx context.Context, eventID string, file []byte, options ...Option) (*SeriesResult, error) {
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers/withdraw", ids: []string{eventID}, keyed: true, file: file, fileType: "text/csv"}, options)
+}
+
+func (p WithdrawSeriesVouchersParams) apply(c *call) error { return c.addQuery(p) }
 
 // TicketKeys calls GET /v1/events/{event_id}/ticket-keys: get the ticket signing keys.
 func (c *Client) TicketKeys(ctx context.Context, eventID string, options ...Option) (*TicketKeysResult, error) {
