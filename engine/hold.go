@@ -156,9 +156,8 @@ func (c *claim) catchUp(ctx context.Context) error {
 // state: old price settings, or an old key of one of the caller's channels. Otherwise it returns err.
 func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
 	byChannel := len(r.Channels) > 0 && !c.confirmed
-	if taken, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
-		sold := func(k SeatConflict) bool { return k.Status != SeatBlocked } // and not just in a channel
-		if byChannel && !slices.ContainsFunc(taken.Conflicts, sold) && c.e.replicas.MayBeBehind(ctx, err) {
+	if _, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
+		if byChannel && !isLost(err) && c.e.replicas.MayBeBehind(ctx, err) {
 			return c.catchUp(ctx)
 		}
 	} else if errors.Is(err, ErrSettingsChanged) || byChannel && errors.Is(err, ErrUnknownChannel) {

@@ -32,13 +32,19 @@ func (e *instance) withSeason(ctx context.Context, eventID string, fn func(*cata
 		case err == catalog.ErrPackageIncomplete: // PutPackage needs a few milliseconds for each night
 			time.Sleep(time.Duration(try) * 2 * time.Millisecond)
 		case errors.Is(err, ErrSettingsChanged), errors.Is(err, ErrSaleOver), errors.Is(err, ErrUnknownEvent): // a night has just changed or ended
-		case try > 1 || !e.replicas.MayBeBehind(ctx, err):
+		case try > 1 || isLost(err) || !e.replicas.MayBeBehind(ctx, err):
 			return err
 		}
 		if err := cmp.Or(ctx.Err(), e.replicas.CatchUpToReject(ctx, s.Group)); err != nil {
 			return err
 		}
 	}
+}
+
+// isLost reports whether the log has found a seat held or booked, and not just in a channel. A fresher replica cannot change that.
+func isLost(err error) bool {
+	taken, ok := err.(*SeatsUnavailableError)
+	return ok && slices.ContainsFunc(taken.Conflicts, func(k SeatConflict) bool { return k.Status != SeatBlocked })
 }
 
 // holdPackage is Hold for a request with a Package.
@@ -68,6 +74,9 @@ func (e *instance) holdPackage(ctx context.Context, r HoldRequest) (h Hold, _ er
 			return err
 		}
 		h, err = retrySearch(r.Best, func() (Hold, error) { return c.runPackage(ctx, p, r) })
+		if errors.Is(err, ErrSeatsUnavailable) && r.Best != nil { // another attempt may just have got the last seats
+			return c.replayOr(ctx, err, &h)
+		}
 		return err
 	})
 	if c.stage == claimAdmitted {
@@ -147,7 +156,15 @@ func (c *claim) admitPackage(ctx context.Context, r *HoldRequest) error {
 // runPackage claims the seats. The log searches for the best ones if it can, since nobody can then take them first.
 func (c *claim) runPackage(ctx context.Context, p *catalog.Package, r HoldRequest) (h Hold, err error) {
 	if c.sameSeats = r.Best != nil && p.IsUniform(r.Best.Category) && c.haveOnePlan(); r.Best != nil && !c.sameSeats {
-		err = c.addPackageBest(ctx, p, &r, nil)
+		select {
+		case p.Searching <- struct{}{}:
+			defer func() { <-p.Searching }()
+		case <-ctx.Done():
+			return h, ctx.Err()
+		}
+		if err = c.e.replicas.AwaitWrites(ctx, c.group()); err == nil {
+			err = c.addPackageBest(ctx, p, &r, nil)
+		}
 	}
 	if err == nil {
 		err = c.planPackage(ctx, p, &r, nil)

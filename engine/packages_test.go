@@ -115,6 +115,16 @@ func TestPackageTakesAllNightsOrNone(t *testing.T) {
 	r.same("a batched claim", must(batched.Hold, batched.Err)(t).Amount, euros(500_00))
 }
 
+func TestConcurrentSearchesForAPackageAllWin(t *testing.T) {
+	t.Parallel()
+	r := openPackageRun(t, engine.Config{}, 2, nil)
+	best := r.request()
+	best.Best = &engine.BestRequest{Quantity: 1}
+	for _, result := range r.HoldMany(t.Context(), slices.Repeat([]engine.HoldRequest{best}, 10)) {
+		noError(t, result.Err)
+	}
+}
+
 func withPackageFees(s *engine.EventSpec) {
 	s.Fees = map[string]engine.Fee{
 		"order": {Per: engine.PerBooking, Amount: new(euros(2_00)), Only: "online"}, "card": {Per: engine.PerBooking, Percent: 1_00},
@@ -171,7 +181,7 @@ func TestPackageInMidSeason(t *testing.T) {
 	noError(t, r.put("all", r.spec))
 	r.Parts().Catalog.Forget()
 	r.same("the first night to come", r.take(r.request("A-2"), 250_00).EventID, r.ids[2])
-	r.same("evicted, and loaded", []bool{r.IsArchived(r.ids[0]), r.Parts().Catalog.Cached(r.ids[0]) != nil}, "[true false]")
+	r.same("loaded, and evicted", []bool{r.Parts().Catalog.Cached(r.ids[0]) != nil, r.IsArchived(r.ids[0])}, "[false true]")
 	r.clock.Advance(300 * 24 * time.Hour)
 	book(t, r.Engine, r.take(r.request("A-3"), 83_33))
 	r.clock.Advance(300 * 24 * time.Hour)
@@ -347,7 +357,8 @@ func TestInvalidPackages(t *testing.T) {
 
 func TestVoucherOfASeries(t *testing.T) {
 	t.Parallel()
-	r := openPackageRun(t, engine.Config{Dir: t.TempDir()}, 3, func(s *engine.EventSpec) {
+	dir := t.TempDir()
+	r := openPackageRun(t, engine.Config{Dir: dir}, 3, func(s *engine.EventSpec) {
 		s.Vouchers = map[string]engine.Voucher{"TWICE": {Percent: 10_00, Uses: 2, Scope: engine.ScopeSeries}}
 	})
 	for _, id := range r.ids {
@@ -366,6 +377,8 @@ func TestVoucherOfASeries(t *testing.T) {
 	refused(t, r.Engine, with("TWICE", "", 1, 1), engine.ErrVoucherUsedUp)
 	r.evictFirst()
 	refused(t, r.Engine, with("TWICE", "all", 1, 1), engine.ErrVoucherUsedUp)
+	noError(t, enginetest.Snapshot(r.Engine))
+	r.Engine = reopen(t, r.Engine, engine.Config{Dir: dir, Clock: r.clock})
 	list := must(r.Vouchers(t.Context(), r.ids[2]))(t)
 	r.same("the list", []any{list[0].Scope, list[0].Used, list[1].Used, list[1].TicketsUsed}, "[series 0 2 4]")
 	must(r.CancelBooking(t.Context(), engine.CancelRequest{BookingID: single.BookingID}))(t)

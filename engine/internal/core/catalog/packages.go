@@ -93,6 +93,9 @@ type Package struct {
 	Name     string
 	Nights   []*Event // those to come, by date
 	Complete bool     // they all have the newest definition
+	// Searching is a lock for a claim that searches the best seats on this node, until it has them. Otherwise all buyers of a rush
+	// would find the same ones.
+	Searching chan struct{}
 
 	revision uint64
 	sold     uint64 // boxoffice.PackageShare.Nights
@@ -122,7 +125,7 @@ func (s *Season) Package(ctx context.Context, name string) (*Package, error) {
 }
 
 func newPackage(name string, revision uint64, nights []*Event) *Package {
-	p := &Package{Name: name, Nights: nights, Complete: true, revision: revision}
+	p := &Package{Name: name, Nights: nights, Complete: true, Searching: make(chan struct{}, 1), revision: revision}
 	for _, ref := range nights {
 		own := ref.Settings.Packages[name]
 		p.Complete, p.sold = p.Complete && own.Revision == revision, p.sold|1<<own.Night
