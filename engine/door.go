@@ -38,7 +38,7 @@ var (
 	// its sale was lost, and ErrTicketEnded if only a move or a reissue was.
 	ErrTicketLost = tickets.ErrLost
 	// ErrTicketForeign means that the ticket is not for the event that the door admits to.
-	ErrTicketForeign = errors.New("usher: the ticket is for a different event")
+	ErrTicketForeign = tickets.ErrForeign
 )
 
 // CheckedInError holds the ticket's existing check-in, with CheckedInAt in the event's time zone.
@@ -57,9 +57,10 @@ func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyChec
 
 // CheckinRequest is a request to check a ticket in.
 type CheckinRequest struct {
-	Ticket string // SignedTicket.Signed or Ticket.TicketID
+	Ticket string // SignedTicket.Signed or Ticket.TicketID, or the same of a Pass
 	Door   string // up to 64 characters; may be empty
-	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected.
+	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected. Without it, a season pass
+	// is for the only event in the caller's scope, or else for its night on the day of the scan.
 	EventID string
 	// ScannedAt is the time of an earlier offline scan. The zero time means now. If the ticket has got another id since the door's
 	// list was made, such a scan counts for that id, unless the ticket had been reissued before the scan.
@@ -99,13 +100,24 @@ func checkDoor(name string) error {
 
 // CheckIn admits the holder of a ticket, or records an exit. If one ticket is checked in concurrently, even at different doors,
 // exactly one request succeeds. Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError,
-// *InvalidError.
+// *PassError, *InvalidError.
 func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
 	e := instanceOf(eng)
 	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
+	if _, ok := PassID(r.Ticket); ok {
+		return e.checkInPass(ctx, &r, cmd)
+	}
 	ref, _, err := e.find(ctx, e.ticket(r.Ticket, &cmd.Ticket), checkDoor(cmd.Door))
 	if err != nil {
 		return Checkin{}, err
+	}
+	return e.checkIn(ctx, ref, &r, cmd)
+}
+
+// checkIn completes and commits a command that has its ticket and its door.
+func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
+	if !identityFrom(ctx).Reaches(ref.ID) {
+		return Checkin{}, ErrTicketForeign
 	}
 	if !r.ScannedAt.IsZero() {
 		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
@@ -265,6 +277,8 @@ type Guest struct {
 	Door           string `json:"door,omitempty"`            // where the ticket was checked in
 	// LeftAt is the time of the ticket's exit, if it has not come in since.
 	LeftAt *time.Time `json:"left_at,omitempty"`
+	// PassHash is set if a season pass stands for the ticket: see the function PassHash.
+	PassHash string `json:"pass_hash,omitempty"`
 }
 
 // GuestPage is one page of the list.
@@ -283,11 +297,15 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 	}
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
-	page, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
+	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
 		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
 		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
-		for i := range found {
+		passes := make(map[uint32][]DoorPass) // by booking
+		for i := 0; i < len(found) && err == nil; i++ {
 			t := &found[i]
+			if passes[t.Booking] == nil {
+				passes[t.Booking], err = doorPasses(v, t.Booking)
+			}
 			if v.Inventory().Booking(t.Booking).Bundle != 0 {
 				multiEvent[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
 			}
@@ -295,10 +313,13 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 			in, _ := v.Office.CheckinOf(ticket)
 			page.Items[i] = Guest{
 				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
-				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(v.No, t.Booking).Reference,
+				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: tickets.OrderOf(v, t.Booking).Reference,
 			}
 			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
 				page.Items[i].LeftAt = new(unixMilli(last.At))
+			}
+			if at := slices.IndexFunc(passes[t.Booking], func(p DoorPass) bool { return p.TicketID == page.Items[i].TicketID }); at >= 0 {
+				page.Items[i].PassHash = passes[t.Booking][at].PassHash
 			}
 		}
 		return page, err
@@ -357,7 +378,8 @@ type DoorBooking struct {
 	BookingID   string       `json:"booking_id"`
 	BookingCode string       `json:"booking_code,omitempty"`
 	BuyerName   string       `json:"buyer_name,omitempty"`
-	Tickets     []DoorTicket `json:"tickets"` // the valid ones
+	Tickets     []DoorTicket `json:"tickets"`          // the valid ones
+	Passes      []DoorPass   `json:"passes,omitempty"` // of a package
 }
 
 // DoorTicket is a valid ticket with its newest scan.
@@ -386,7 +408,7 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	}
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[int]records.Ref) // by index in the page
-	list, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (list DoorList, err error) {
+	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (list DoorList, err error) {
 		list.Items, list.Cancelled = []DoorBooking{}, v.Office.IsCancelled(v.No)
 		ticketsLeft := q.Limit
 		add := func(booking uint32) bool {
@@ -402,17 +424,17 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 			tickets.Named(v, q.Name, add)
 			return list, err
 		}
-		pass, err := tickets.Resume(v, q.After)
+		round, err := tickets.Resume(v, q.After)
 		if err != nil {
 			return list, err
 		}
-		if pass.Changed(v, add); pass.Reset {
+		if round.Changed(v, add); round.Reset {
 			list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
 			for from, to := range v.Ciphers.LostTickets(v.Group, v.No) {
 				list.Lost = append(list.Lost, TicketRange{from, to})
 			}
 		}
-		if list.Next, list.More, list.Reset = pass.Cursor(v), !pass.Done, pass.Reset; pass.Done {
+		if list.Next, list.More, list.Reset = round.Cursor(v), !round.Done, round.Reset; round.Done {
 			list.SoldAfter = v.Ciphers.SoldAfter(v.Group, v.No, v.Inventory().Bookings()+1)
 		}
 		return list, err
@@ -438,9 +460,10 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 }
 
 func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
-	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}}
-	if v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
-		return b, nil
+	passes, err := doorPasses(v, booking)
+	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}
+	if err != nil || v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
+		return b, err
 	}
 	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
 	all, err := billing.Tickets(v, booking)

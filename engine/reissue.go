@@ -9,19 +9,24 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them, except
-// those for the cancelled events of a multi-event booking.
+// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all valid ones.
 type ReissueRequest struct {
 	BookingID      string
 	TicketIDs      []string
 	IdempotencyKey string
+	EventIDs       []string // only the tickets for these events; empty: all
 }
 
 // ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
 // and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
+//
+// The nights of a package change atomically. A request that names no tickets and no events also replaces its season passes.
+// Any other takes the tickets off their passes.
 //
 // Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
 // paid, *InvalidError, idempotency errors, and consensus errors.
@@ -32,11 +37,35 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err != nil {
 		return Booking{}, err
 	}
-	parts, err := tickets.ByPart(ctx, ref, n, r.TicketIDs)
+	name, err := tickets.PackageOf(ctx, ref, n)
 	if err != nil {
 		return Booking{}, err
 	}
-	var version uint64
+	op := txn.Op[uint64]{
+		Event: ref, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
+		Fields:   slices.Concat([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs)), slices.Sorted(slices.Values(r.EventIDs))),
+		ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
+	}
+	reissue := e.reissueEach
+	if name != "" {
+		reissue = reissueSeason
+	}
+	version, err := reissue(ctx, op, n, &r)
+	if err != nil {
+		return Booking{}, err
+	}
+	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+	b.Version = version
+	return b, replicas.Applied(err)
+}
+
+// reissueEach commits op once for each event of a booking, and returns the version of the first.
+func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (version uint64, _ error) {
+	first := op.Event
+	parts, err := tickets.ByPart(WithConsistency(ctx, Linearizable), first, booking, r.EventIDs, r.TicketIDs, false)
+	if err != nil {
+		return 0, err
+	}
 	for i, p := range parts {
 		var checkRest func(*catalog.Event) error
 		if i == 0 {
@@ -44,21 +73,30 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 				return bookings.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
 			}
 		}
-		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, txn.Op[uint64]{
-			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
-			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
-			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
-		})
+		op.Event = p.Event
+		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			return Booking{}, replicas.Applied(err)
+			return 0, replicas.Applied(err)
 		case err != nil:
-			return Booking{}, err
-		case p.Event.ID == ref.ID:
+			return 0, err
+		case p.Event.ID == first.ID:
 			version = changed
 		}
 	}
-	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-	b.Version = version
-	return b, replicas.Applied(err)
+	return version, nil
+}
+
+// reissueSeason commits op for all nights of a package's booking at once.
+func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
+	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold
+	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+		cmd, err := bookings.PlanSeasonReissue(ctx, ref, booking, r.EventIDs, r.TicketIDs)
+		if err != nil {
+			return nil, err
+		}
+		cmd.Key = key
+		return cmd, nil
+	}
+	return commit(ctx, op)
 }

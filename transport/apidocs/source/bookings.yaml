@@ -700,7 +700,10 @@ paths:
         Gives tickets [new IDs](#changing-tickets) and ends the old ones, for example because a phone was lost or a ticket has a new
         owner. Seats, names and check-ins stay. Scanners that work offline accept the old codes until they download a new list.
 
-        The events of a multi-event booking are changed one after the other. If the request fails, retry it with the same
+        Without `ticket_ids` and `event_ids`, the booking's [season passes](/docs/api/door#season-passes) are replaced too. With either,
+        the passes stay, but no longer stand for those tickets. The nights of a package change atomically.
+
+        The events of any other multi-event booking are changed one after the other. If the request fails, retry it with the same
         `Idempotency-Key`.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
@@ -1483,6 +1486,7 @@ components:
       type: object
       additionalProperties: false
       properties:
+        event_ids: {type: array, minItems: 1, items: {$ref: '#/components/schemas/EventID'}, description: 'Only the tickets for these events. Events without valid tickets are skipped, unless none has any.'}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'Defaults to all tickets of the booking, except those for its cancelled events.'}
     CancelRequest:
       type: object

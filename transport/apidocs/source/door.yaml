@@ -61,6 +61,33 @@ tags:
     A scanner that is mostly online can do better with the [door list](#keep-a-scanners-list-current). It fetches only what has
     changed, and tells a ticket that was sold after the last download from one that has ended.
 
+    ## Season passes
+
+    The booking of a package has [one pass](#get-the-tickets-of-a-booking) for each place. Check it in like a ticket: the scan
+    counts for that night's ticket, so the two admit one person between them. After a move within the night, the pass admits to the
+    new seat.
+
+    Send `event_id` to name the night. Without it, Usher takes the only event in the key's scope, or else the pass's night on the day of
+    the scan. If there are two, the response is 400. A night outside the package gets `ticket_foreign`, even if the booking has
+    exchanged a ticket for it.
+
+    If the pass does not admit to one of its nights, the response is `ticket_ended` with a `reason`:
+
+    | `reason` | that night's ticket | the pass |
+    |---|---|---|
+    | `listed` | is listed for resale | admits again once the ticket is taken back |
+    | `resold`, `exchanged`, `cancelled` | has ended | still admits to the other nights |
+    | `reissued` | was [reissued](/docs/api/bookings#reissue-tickets) with `event_ids` or `ticket_ids`, for a new owner | still admits to the other nights |
+    | `replaced` | was reissued with the whole booking, as for a lost card | is revoked. The new pass has all its valid tickets, including those that were reissued alone |
+
+    If some tickets of a night were exchanged and others cancelled, the reason is `exchanged` for all of them. A ticket that an
+    exchange has added is on no pass, and admits with its own code.
+
+    The signed text of a pass has its `pass_id` as `jti`, and `season` as `aud`. An offline scanner does not verify its signature.
+    It takes the first 32 hex digits of the SHA-256 of the `pass_id`, finds that `pass_hash` in either list, and continues with the
+    `ticket_id` beside it. The lists have only hashes, so their readers cannot make passes. A pass that is newer than the list needs the server.
+    Scanners that do not know passes reject them offline, and still accept each night's ticket.
+
     ## A key for scanners
 
     A [key](/docs/api/keys) with the `door` role can call the operations on this page, except the one that gets a booking's signed
@@ -86,7 +113,9 @@ paths:
               schema:
                 type: object
                 required: [items]
-                properties: {items: {type: array, items: {$ref: '#/components/schemas/SignedTicket'}}}
+                properties:
+                  items: {type: array, items: {$ref: '#/components/schemas/SignedTicket'}}
+                  passes: {type: array, description: 'The [season passes](#season-passes) of a package that admit to some night.', items: {$ref: '#/components/schemas/Pass'}}
               example: {items: [{ticket_id: tkt_4h8w, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1, section: west-1, row: '1', number: '1', category: premium, price: {amount: 12000, currency: EUR}, ticket: eyJhbGciOiJFZERTQSIs…}]}
       x-errors: [unknown_booking]
   /v1/tickets/{ticket}/code:
@@ -99,7 +128,7 @@ paths:
         Returns the QR code as an image, for emails and web pages. No key is required: as with a paper ticket, anyone who has the
         ticket can see its code. Print it at least 3 cm wide.
       parameters:
-      - {name: ticket, in: path, required: true, description: 'The `ticket_id`, or the signed text.', schema: {type: string}, example: tkt_4h8w}
+      - {name: ticket, in: path, required: true, description: 'The `ticket_id` or `pass_id`, or the signed text.', schema: {type: string}, example: tkt_4h8w}
       - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [svg, png], default: svg}}
       - {name: size, in: query, description: 'The maximum width and height of a PNG, in pixels.', schema: {type: integer, format: int64, minimum: 1, maximum: 4096, default: 600}}
       responses:
@@ -181,7 +210,7 @@ paths:
       description: |
         Returns the event's bookings with their valid tickets, names and newest scans, but no email addresses, holders or
         payments. Follow `next` while `more` is set. Then keep `next`, and ask with it every few seconds: the response has only the
-        bookings that have changed since. Each replaces the scanner's copy, and one without tickets has been cancelled.
+        bookings that have changed since. Each replaces the scanner's copy, and one without tickets has none left for this event.
 
         If a ticket has a valid signature and is not in the copy, compare its id with `sold_after`, character by character. An id
         that sorts after it was sold since. Any other has ended, or has replaced a listed one since. If it sorts between `from` and
@@ -193,7 +222,7 @@ paths:
       - {$ref: '#/components/parameters/EventID'}
       - {name: after, in: query, description: 'The `next` cursor from the previous response.', schema: {type: string}}
       - {name: limit, in: query, description: 'The page ends with the booking that reaches this many tickets.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
-      - {name: name, in: query, description: 'Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`.', schema: {type: string}}
+      - {name: name, in: query, description: 'Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -297,6 +326,25 @@ components:
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         ticket: {type: string, description: 'The [signed text](#offline-scanning) to encode in the QR code.'}
         booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
+    Pass:
+      type: object
+      description: A season pass. If its tickets differ, it has the place on most of the nights that are still to come.
+      required: [pass_id, ticket, package, event_ids, ticket_ids]
+      properties:
+        pass_id: {type: string}
+        ticket: {type: string, description: The signed text to encode in the QR code. It changes only when the whole booking is reissued.}
+        package: {type: string, description: The name of the package.}
+        event_ids: {type: array, description: The nights that the pass admits to., items: {$ref: '#/components/schemas/EventID'}}
+        ticket_ids: {type: array, description: Its tickets on these nights. Any other ticket admits only with its own code., items: {type: string}}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
+        section: {type: string}
+        row: {type: string}
+        number: {type: string}
+        category: {type: string}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the tickets have no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
+        booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
     TicketKey:
       type: object
       required: [kty, crv, x, kid, alg, use]
@@ -329,6 +377,7 @@ components:
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         door: {type: string, description: Where the ticket was checked in.}
         left_at: {type: string, format: date-time, description: 'When the ticket [left](#exit-and-re-entry), if it has not come in since.'}
+        pass_hash: {type: string, description: 'Set if a [season pass](#season-passes) stands for the ticket.'}
     DoorList:
       type: object
       required: [items]
@@ -360,6 +409,15 @@ components:
         booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
         buyer_name: {type: string}
         tickets: {type: array, description: The valid tickets., items: {$ref: '#/components/schemas/DoorTicket'}}
+        passes: {type: array, description: 'The [season passes](#season-passes) of a package.', items: {$ref: '#/components/schemas/DoorPass'}}
+    DoorPass:
+      type: object
+      description: What a season pass stands for at this event.
+      required: [pass_hash]
+      properties:
+        pass_hash: {type: string}
+        ticket_id: {type: string, description: Absent if the pass does not admit.}
+        reason: {type: string, enum: [listed, resold, exchanged, cancelled, reissued, replaced], description: Why it does not admit.}
     DoorTicket:
       type: object
       description: A valid ticket with its newest scan.
@@ -405,9 +463,9 @@ components:
       additionalProperties: false
       required: [ticket]
       properties:
-        ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id`.'}
+        ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id` or `pass_id`.'}
         door: {type: string, maxLength: 64, description: The name of the door.}
-        event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.'}
+        event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a [season pass](#season-passes) is for that day.'}
         exit: {type: boolean, default: false, description: 'The holder [leaves](#exit-and-re-entry).'}
         scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door''s list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.'}
     Checkin:

@@ -342,7 +342,7 @@ components:
         until: {type: string, format: date-time, description: 'With `ticket_type_not_on_sale`: when its sale ended.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.'}
         per_needed: {type: integer, format: int64, description: 'With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit.'}
-        reason: {type: string, description: 'With `event_cancelled`: the human-readable reason.'}
+        reason: {type: string, description: 'With `event_cancelled`: the human-readable reason. With `ticket_ended`: why a [season pass](/docs/api/door#season-passes) does not admit.'}
         sale_over: {type: boolean, description: 'With `not_on_sale`: true if the sale has ended, absent if it has not begun.'}
         offsale_at: {type: string, format: date-time, description: When the sale ended.}
         amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the price difference. With `prices_changed`: what the changed hold would cost.'}

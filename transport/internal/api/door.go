@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 
@@ -18,35 +17,36 @@ import (
 
 // doorRoutes returns the routes for signed tickets and check-ins.
 func (a *API) doorRoutes() []Route {
-	if a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
+	if a.Backend.SignedTickets == nil || a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
 		return nil
 	}
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.Backend.SignedTickets, dispatch.Items).Costly().ForOrderLinks(),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.listTickets, dispatch.OK).Costly().ForOrderLinks(),
 		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Backend.TicketKeys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, a.listGuests, dispatch.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.DoorList, dispatch.OK).Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Backend.Checkins, dispatch.OK),
-		dispatch.Define("POST", "/v1/checkins", access.CheckIn, a.ticketInScope, readCheckin, a.Backend.CheckIn, checkinCreated),
+		// The engine checks the scope, since only it knows the night that a season pass is scanned for.
+		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Backend.CheckIn, checkinCreated),
 		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.CheckinByID, checkinReply),
 		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.UndoCheckin, checkinReply),
 	}
 }
 
-func (a *API) ticketInScope(c *Request, r engine.CheckinRequest) error {
-	if !c.Caller.Identity.Limited() {
-		return nil
+// bookingTickets has all codes of a booking.
+type bookingTickets struct {
+	Items  []engine.SignedTicket `json:"items"`
+	Passes []engine.Pass         `json:"passes,omitempty"`
+}
+
+func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTickets, err error) {
+	if all.Items, err = a.Backend.SignedTickets(ctx, bookingID); err == nil && a.Backend.Passes != nil {
+		all.Passes, err = a.Backend.Passes(ctx, bookingID)
 	}
-	t, err := a.Backend.TicketByText(c.Context(), r.Ticket)
-	switch {
-	case errors.Is(err, engine.ErrTicketEnded): // this node may not know the booking yet
-		return nil
-	case err == nil && !c.Caller.Identity.Reaches(t.EventID):
-		return engine.ErrTicketForeign
-	}
-	return err
+	all.Items = response.NeverNull(all.Items)
+	return all, err
 }
 
 func (a *API) checkinInScope(c *Request, checkinID string) error {
@@ -103,13 +103,23 @@ func readCodeRequest(c *Request) codeRequest {
 	return codeRequest{c.Path("ticket"), c.Format(response.TypeSVG, response.TypePNG), size}
 }
 
-// drawCode draws the QR code of a ticket.
+// signedText returns what the QR code of a ticket or a season pass contains.
+func (a *API) signedText(ctx context.Context, text string) (string, error) {
+	if _, ok := engine.PassID(text); ok && a.Backend.PassByText != nil {
+		p, err := a.Backend.PassByText(ctx, text)
+		return p.Signed, err
+	}
+	t, err := a.Backend.TicketByText(ctx, text)
+	return t.Signed, err
+}
+
+// drawCode draws the QR code of a ticket or a season pass.
 func (a *API) drawCode(ctx context.Context, r codeRequest) (Response, error) {
-	t, err := a.Backend.TicketByText(ctx, r.ticket)
+	text, err := a.signedText(ctx, r.ticket)
 	if err != nil {
 		return Response{}, err
 	}
-	code, err := qrcode.New(t.Signed)
+	code, err := qrcode.New(text)
 	if err != nil {
 		return Response{}, err
 	}

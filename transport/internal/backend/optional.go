@@ -140,6 +140,8 @@ type Optional struct {
 	// The door
 	SignedTickets func(ctx context.Context, bookingID string) ([]engine.SignedTicket, error)
 	TicketByText  func(ctx context.Context, text string) (engine.SignedTicket, error)
+	Passes        func(ctx context.Context, bookingID string) ([]engine.Pass, error)
+	PassByText    func(ctx context.Context, text string) (engine.Pass, error)
 	TicketKeys    func(ctx context.Context, eventID string) ([]engine.TicketKey, error)
 	Guests        func(context.Context, engine.GuestQuery) (engine.GuestPage, error)
 	DoorList      func(context.Context, engine.DoorListQuery) (engine.DoorList, error)

@@ -457,6 +457,16 @@ func (o *Optional) bind(from any) {
 		o.TicketByText = has.TicketByText
 	}
 	if has, ok := from.(interface {
+		Passes(ctx context.Context, bookingID string) ([]engine.Pass, error)
+	}); ok {
+		o.Passes = has.Passes
+	}
+	if has, ok := from.(interface {
+		PassByText(ctx context.Context, text string) (engine.Pass, error)
+	}); ok {
+		o.PassByText = has.PassByText
+	}
+	if has, ok := from.(interface {
 		TicketKeys(ctx context.Context, eventID string) ([]engine.TicketKey, error)
 	}); ok {
 		o.TicketKeys = has.TicketKeys

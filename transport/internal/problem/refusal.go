@@ -30,6 +30,7 @@ func withExtra(p *Problem) *Problem {
 	var missing *engine.TicketsMissingError
 	var ticketType *engine.TicketTypeError
 	var checkedIn *engine.CheckedInError
+	var pass *engine.PassError
 	var exceeded *quota.Error
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
@@ -38,6 +39,8 @@ func withExtra(p *Problem) *Problem {
 		p.Title = "This node has yielded to another cluster"
 	case errors.Is(err, engine.ErrHoldNotAccepted):
 		p.Detail += ": send holder_id to POST /v1/reservations/{hold_id}/accept, or with the booking"
+	case errors.As(err, &pass):
+		p.Extra = map[string]any{"reason": pass.Reason}
 	case errors.As(err, &checkedIn):
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):

@@ -45,6 +45,7 @@ type offlineScan struct {
 type offlineScanner struct {
 	keys    map[string]ed25519.PublicKey
 	tickets map[string]*engine.Guest
+	passes  map[string]string    // ticket ids by engine.PassHash
 	lost    []engine.TicketRange // tickets whose sale was lost when a backup was restored
 	scans   *os.File
 	local   func(time.Time) time.Time
@@ -53,7 +54,7 @@ type offlineScanner struct {
 
 // openScanner reads a directory that usher tickets download has written.
 func openScanner(folder string) (*offlineScanner, error) {
-	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now, local: venueTime(folder)}
+	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, passes: map[string]string{}, now: time.Now, local: venueTime(folder)}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, keysFile)), s.readList(filepath.Join(folder, listFile))); err != nil {
 		return nil, err
 	}
@@ -111,7 +112,7 @@ func (s *offlineScanner) readKeys(path string) error {
 }
 
 func (s *offlineScanner) readList(path string) error {
-	return eachLine(path, func(g *engine.Guest) { s.tickets[g.TicketID] = g })
+	return eachLine(path, func(g *engine.Guest) { s.tickets[g.TicketID], s.passes[g.PassHash] = g, g.TicketID })
 }
 
 // readScans returns the scans that a directory has, in order.
@@ -181,6 +182,11 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 }
 
 func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
+	if pass, ok := engine.PassID(text); ok { // the scan is stored as its ticket's, since the pass would admit to other nights too
+		if text = s.passes[engine.PassHash(pass)]; text == "" {
+			return nil, &refusedScanError{"the season pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
+		}
+	}
 	id, err := s.idIn(text)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -29,22 +31,37 @@ type ticketsShowCmd struct {
 	client.ServerFlag
 }
 
-// Run prints a line for each ticket: its place and its signed text.
+// Run prints a line for each season pass and ticket: its place and its signed text.
 func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
 		return err
 	}
-	var list struct{ Items []engine.SignedTicket }
+	var list struct {
+		Items  []engine.SignedTicket
+		Passes []engine.Pass
+	}
 	if _, err := server.Do(ctx, client.Get(client.BookingPath(c.Booking)+"/tickets"), &list); err != nil {
 		return err
 	}
-	for _, ticket := range list.Items {
+	var all []engine.SignedTicket
+	for _, p := range list.Passes {
+		all = append(all, engine.SignedTicket{Signed: p.Signed, Ticket: engine.Ticket{
+			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, TicketType: p.TicketType, Name: p.Name,
+		}})
+	}
+	all = append(all, list.Items...)
+	severalNights := slices.ContainsFunc(all, func(other engine.SignedTicket) bool { return other.EventID != all[0].EventID })
+	for _, ticket := range all {
+		place := placeOf(&ticket.Ticket)
+		if severalNights {
+			place += "  " + cmp.Or(ticket.EventID, "season pass")
+		}
 		text := ticket.Signed
 		if c.IDs {
 			text = ticket.TicketID
 		}
-		t.Printf("%s\n%s\n", placeOf(&ticket.Ticket), text)
+		t.Printf("%s\n%s\n", place, text)
 		if c.Out == "" {
 			continue
 		}

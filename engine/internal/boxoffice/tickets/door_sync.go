@@ -1,12 +1,16 @@
 package tickets
 
 import (
+	"context"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/sha256"
 	"encoding/binary"
+	"math"
+	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -15,7 +19,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file keeps a scanner's copy of the door list up to date: the first pass returns all valid bookings, and each later one
+// This file keeps a scanner's copy of the door list up to date: the first round returns all valid bookings, and each later one
 // only those that have changed.
 
 // maxScanned is how many bookings one page checks for changes, and maxSearched how many orders a search compares.
@@ -24,26 +28,26 @@ const (
 	maxSearched = 2000
 )
 
-// Pass goes once through an event's bookings, page by page, and finds those that have changed since the pass before. Each page
+// Round goes once through an event's bookings, page by page, and finds those that have changed since the round before. Each page
 // may be read on another node.
-type Pass struct {
+type Round struct {
 	Reset bool // it has begun again with all bookings, so the reader must forget what it has
 	Done  bool
 
-	at passPosition
+	at roundPosition
 }
 
-// passPosition is where a pass stands.
-type passPosition struct {
+// roundPosition is where a round stands.
+type roundPosition struct {
 	Epoch   [16]byte
 	First   bool   // the reader has nothing, and needs all valid bookings
 	Since   uint64 // unless First: the reader has all changes up to this sequence number of the feed
-	Until   uint64 // Since of the next pass: the event's last change when this one began, or less if a node lagged
-	Booking uint32 // the last one that this pass has checked; 0: it has not begun
+	Until   uint64 // Since of the next round: the event's last change when this one began, or less if a node lagged
+	Booking uint32 // the last one that this round has checked; 0: it has not begun
 }
 
-// passCursor is the content of a cursor.
-type passCursor struct {
+// roundCursor is the content of a cursor.
+type roundCursor struct {
 	Epoch   [16]byte
 	First   bool
 	Keyed   bool     // the feed had its encryption key when the cursor was made
@@ -57,9 +61,9 @@ func cursorCipher(key shard.FeedKey) cipher.Block {
 	return block
 }
 
-// Resume returns the pass that a cursor of [Pass.Cursor] continues, or the first one.
-func Resume(v txn.View, cursor string) (*Pass, error) {
-	var c passCursor
+// Resume returns the round that a cursor of [Round.Cursor] continues, or the first one.
+func Resume(v txn.View, cursor string) (*Round, error) {
+	var c roundCursor
 	if cursor != "" {
 		b, ok := publicid.OpenPosition(cursor, "door list", v.ID)
 		if _, err := binary.Decode(b, binary.BigEndian, &c); !ok || err != nil {
@@ -67,33 +71,37 @@ func Resume(v txn.View, cursor string) (*Pass, error) {
 		}
 	}
 	key, epoch := v.Seats().FeedKey(), v.Inventory().Epoch()
-	p := &Pass{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: passPosition{Epoch: epoch, First: true}}
+	p := &Round{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: roundPosition{Epoch: epoch, First: true}}
 	if !p.Reset {
 		cursorCipher(key).Decrypt(c.Places[:], c.Places[:])
-		p.at = passPosition{epoch, c.First, binary.BigEndian.Uint64(c.Places[:]), binary.BigEndian.Uint64(c.Places[8:]), c.Booking}
+		p.at = roundPosition{epoch, c.First, binary.BigEndian.Uint64(c.Places[:]), binary.BigEndian.Uint64(c.Places[8:]), c.Booking}
 	}
 	if p.at.Booking == 0 || v.Seats().FeedEnd() < p.at.Until {
 		p.at.Until = 0
 		for n := range v.Inventory().Bookings() {
-			p.at.Until = max(p.at.Until, lastChange(v, n+1))
+			p.at.Until = max(p.at.Until, lastChange(v, n+1, math.MaxUint64))
 		}
 	}
 	return p, nil
 }
 
 // lastChange returns the place in the feed of a booking's last change. The feed has the changes of a multi-event booking under
-// its first event.
-func lastChange(v txn.View, n uint32) uint64 {
+// its first event. If that is archived, and has no change after exactAfter, the result is an upper bound, so that the polls of
+// a season's doors do not read the archive.
+func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
 	if b.Bundle == 0 {
 		return b.Seq
 	}
 	orderAt := orderRecordOf(v, n)
+	if last, archived := v.Seats().LastArchivedChange(orderAt.Event); archived && last <= exactAfter {
+		return max(b.Seq, last)
+	}
 	return max(b.Seq, v.Seats().Event(orderAt.Event).Booking(orderAt.Booking).Seq)
 }
 
 // Changed yields the changed bookings of one page, until the caller has enough.
-func (p *Pass) Changed(v txn.View, yield func(booking uint32) (more bool)) {
+func (p *Round) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
 	for scanned, more := 0, true; more && p.at.Booking < ev.Bookings() && scanned < maxScanned; scanned++ {
 		if p.at.Booking++; p.wants(v, p.at.Booking) {
@@ -101,22 +109,22 @@ func (p *Pass) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 		}
 	}
 	if p.Done = p.at.Booking >= ev.Bookings(); p.Done {
-		p.at = passPosition{Epoch: p.at.Epoch, Since: p.at.Until}
+		p.at = roundPosition{Epoch: p.at.Epoch, Since: p.at.Until}
 	}
 }
 
-func (p *Pass) wants(v txn.View, n uint32) bool {
-	changed := lastChange(v, n) > p.at.Since
-	if p.at.First {
-		changed = v.Inventory().Booking(n).State == inventory.BookingBooked
+func (p *Round) wants(v txn.View, n uint32) bool {
+	changed := v.Inventory().Booking(n).State == inventory.BookingBooked
+	if !p.at.First {
+		changed = lastChange(v, n, p.at.Since) > p.at.Since
 	}
 	return changed && v.Seats().PaidFor(v.No, n) == 0 // the payment for a move has no tickets
 }
 
-// Cursor returns the position of the next page or, once the pass is done, of the next pass.
-func (p *Pass) Cursor(v txn.View) string {
+// Cursor returns the position of the next page or, once the round is done, of the next round.
+func (p *Round) Cursor(v txn.View) string {
 	key := v.Seats().FeedKey()
-	c := passCursor{Epoch: p.at.Epoch, First: p.at.First, Keyed: !key.IsZero(), Booking: p.at.Booking}
+	c := roundCursor{Epoch: p.at.Epoch, First: p.at.First, Keyed: !key.IsZero(), Booking: p.at.Booking}
 	binary.BigEndian.PutUint64(c.Places[:], p.at.Since)
 	binary.BigEndian.PutUint64(c.Places[8:], p.at.Until)
 	cursorCipher(key).Encrypt(c.Places[:], c.Places[:])
@@ -132,12 +140,66 @@ func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	return boxoffice.OrderAt{Event: v.No, Booking: booking}
 }
 
-// Named yields the uncancelled bookings with a name, the buyer's or an attendee's, until the caller has enough.
+// OrderOf returns the order of the booking that a record belongs to, unless that is in another group.
+func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
+	at := orderRecordOf(v, booking)
+	return v.Office.Order(at.Event, at.Booking)
+}
+
+// recordOn is the inverse of orderRecordOf. It returns 0 if the booking has no record in the view's event.
+func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
+	if first.Event == v.No {
+		return first.Booking
+	}
+	b, _ := v.Seats().Bundle(v.Seats().Event(first.Event).Booking(first.Booking).Bundle)
+	for _, p := range b.Parts {
+		if p.Group == 0 && p.Event == v.No {
+			return p.Booking
+		}
+	}
+	return 0
+}
+
+// withOrders returns the events of the group that have the orders of an event's bookings.
+func withOrders(v txn.View) []uint32 {
+	ev, events := v.Inventory(), []uint32{v.No}
+	for n := range ev.Bookings() {
+		if ev.Booking(n+1).Bundle == 0 {
+			continue
+		}
+		if first := orderRecordOf(v, n+1).Event; !slices.Contains(events, first) {
+			events = append(events, first)
+		}
+	}
+	return events
+}
+
+// EventToList is catalog.EventID for a page of a door's list. Before the first, it preloads the played nights that have its orders.
+func EventToList(eventID, cursor string) catalog.Target {
+	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
+		ref, _, err := catalog.EventID(eventID)(ctx, c)
+		if err != nil || cursor != "" || ref.Settings.Series == "" {
+			return ref, 0, err
+		}
+		events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return withOrders(v), nil })
+		for _, no := range events {
+			c.Preload(ref.Group, no)
+		}
+		return ref, 0, err
+	}
+}
+
+// Named yields the bookings that have tickets and a name, the buyer's or an attendee's, until the caller has enough.
 func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
-	q := boxoffice.OrderQuery{Name: name, After: boxoffice.OrderAt{Event: v.No}, Budget: maxSearched, Reaches: func(id string) bool { return id == v.ID }}
-	for _, found := range v.Office.FindOrders(&q, nil) {
-		if v.Inventory().Booking(found.Booking).State == inventory.BookingBooked && !yield(found.Booking) {
-			return
+	ev := v.Inventory()
+	for _, event := range withOrders(v) {
+		eventID := v.Seats().Facts(event).ID
+		q := boxoffice.OrderQuery{Name: name, After: boxoffice.OrderAt{Event: event}, Budget: maxSearched, Reaches: func(id string) bool { return id == eventID }}
+		for _, found := range v.Office.FindOrders(&q, nil) {
+			n := recordOn(v, found)
+			if n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0 && !yield(n) {
+				return
+			}
 		}
 	}
 }

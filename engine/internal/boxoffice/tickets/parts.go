@@ -42,15 +42,22 @@ func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []P
 	return parts, err
 }
 
-// ByPart groups ticket ids by the part of the booking that they belong to. Without ids it returns the parts whose events are not
-// cancelled, or all parts if every event is cancelled.
-func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []string) ([]Part, error) {
+// ByPart groups ticket ids by the part of the booking that they belong to, which must be of one of eventIDs, if there are any.
+// Without ticket ids it returns those parts that have tickets for an event that is not cancelled, or all if none has. With
+// resales, tickets that are for resale count too.
+func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, ids []string, resales bool) ([]Part, error) {
 	parts, err := partsOf(ctx, ref, booking)
 	if err != nil {
 		return nil, err
 	}
+	for _, id := range eventIDs {
+		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Event.ID == id }) {
+			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+		}
+	}
+	parts = slices.DeleteFunc(parts, func(p Part) bool { return len(eventIDs) > 0 && !slices.Contains(eventIDs, p.Event.ID) })
 	if len(ids) == 0 {
-		return withoutCancelled(ctx, parts)
+		return withTickets(ctx, parts, resales)
 	}
 	for _, id := range ids {
 		raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
@@ -63,13 +70,16 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []strin
 	return slices.DeleteFunc(parts, func(p Part) bool { return len(p.TicketIDs) == 0 }), nil
 }
 
-func withoutCancelled(ctx context.Context, parts []Part) (others []Part, _ error) {
+func withTickets(ctx context.Context, parts []Part, resales bool) (others []Part, _ error) {
 	for _, p := range parts {
-		cancelled, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) { return v.Office.IsCancelled(v.No), nil })
+		has, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
+			empty := p.Booking != 0 && len(v.Inventory().BookingSeats(p.Booking)) == 0 && !(resales && v.Office.Resells(v.No, p.Booking))
+			return !empty && !v.Office.IsCancelled(v.No), nil
+		})
 		if err != nil {
 			return nil, err
 		}
-		if !cancelled {
+		if has {
 			others = append(others, p)
 		}
 	}

@@ -1,5 +1,5 @@
 // Package tickets finds the ticket that a scanned or typed text names, and lists an event's valid tickets for the door.
-// signature.go has the signed format.
+// signature.go has the signed format, and passes.go resolves a season pass to the ticket of one night.
 package tickets
 
 import (
@@ -24,6 +24,9 @@ var ErrInvalid = errors.New("usher: this ticket was not issued by this server")
 // ErrLost means that a ticket is genuine, but from after the backup that was restored.
 var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its last change was lost when the data was restored from a backup")
 
+// ErrForeign means that a ticket is not for the event that a door admits to.
+var ErrForeign = errors.New("usher: the ticket is for a different event")
+
 // lostError is an ErrLost that also matches kind, for callers that do not know ErrLost.
 type lostError struct{ kind error }
 
@@ -40,7 +43,16 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKe
 }
 
 // Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
-func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
+func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (*catalog.Event, boxoffice.TicketRef, error) {
+	return find(ctx, c, secrets, text, publicid.ParseTicket)
+}
+
+// FindPass is Find for a season pass. It returns the booking's first record, with a boxoffice.Pass.Code.
+func FindPass(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (*catalog.Event, boxoffice.TicketRef, error) {
+	return find(ctx, c, secrets, text, publicid.ParsePass)
+}
+
+func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string, parse func(string) (publicid.TicketID, bool)) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
 	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners append Enter or Tab
 	defer func() {
 		if fault != "" && errors.Is(err, ErrInvalid) && !errors.Is(err, ErrLost) {
@@ -56,7 +68,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 			return nil, t, ErrInvalid
 		}
 	}
-	raw, ok := publicid.ParseTicket(id)
+	raw, ok := parse(id)
 	if ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid); err != nil {
 		return nil, t, err
 	}

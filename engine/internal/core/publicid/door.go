@@ -10,10 +10,11 @@ import (
 
 // This file has the ids that are scanned or issued at the door: it parses those of tickets, and makes and parses those of check-ins.
 
-// TicketID is the id of a ticket that ParseTicket has read. Verify it with MadeWith.
+// TicketID is the id of a ticket or a season pass, as ParseTicket or ParsePass has read it. Verify it with MadeWith.
 type TicketID struct {
 	Group                int
 	Event, Booking, Code uint32
+	kind                 Kind
 	text                 string
 }
 
@@ -29,19 +30,28 @@ func ParseTicket(text string) (id TicketID, ok bool) {
 	}
 	return TicketID{
 		Group: int(b[0]), Event: uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3]),
-		Booking: binary.BigEndian.Uint32(b[4:]), Code: binary.BigEndian.Uint32(b[8:]), text: text,
+		Booking: binary.BigEndian.Uint32(b[4:]), Code: binary.BigEndian.Uint32(b[8:]), kind: ticket, text: text,
 	}, true
+}
+
+// ParsePass reads the id of a season pass. ok is false if text is not one.
+func ParsePass(text string) (id TicketID, ok bool) {
+	if digits, is := strings.CutPrefix(text, passPrefix); is {
+		id, ok = ParseTicket(ticketPrefix + digits)
+		id.kind = pass
+	}
+	return id, ok
 }
 
 // MadeWith reports whether these ciphers made the id. If not, the id is a guess, or from before a restore.
 func (id *TicketID) MadeWith(c *Ciphers) bool {
-	return secureEqual(id.text, c.Ticket(id.Group, id.Event, id.Booking, id.Code))
+	return secureEqual(id.text, c.eraOf(Booking, id.Booking).ticket(id.kind, id.Group, id.Event, id.Booking, id.Code))
 }
 
 // MadeEarlier reports whether the id was made with a cipher from before a restore. Each restore begins an era with a new cipher.
 func (id *TicketID) MadeEarlier(c *Ciphers) bool {
 	return slices.ContainsFunc(c.past, func(a era) bool {
-		return secureEqual(id.text, a.ticket(id.Group, id.Event, id.Booking, id.Code))
+		return secureEqual(id.text, a.ticket(id.kind, id.Group, id.Event, id.Booking, id.Code))
 	})
 }
 

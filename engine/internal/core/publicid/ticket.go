@@ -10,6 +10,7 @@ import (
 
 const (
 	ticketPrefix = "tkt_"
+	passPrefix   = "pass_"
 	ticketPlain  = plainLen + 4                                     // bytes before the MAC: group, event, booking, and the seat's code
 	ticketLen    = len(ticketPrefix) + ((ticketPlain+macLen)*8+4)/5 // characters
 	// Each restore begins a new era. Its ticket ids start with the time of the restore, in eraDigits digits.
@@ -20,7 +21,14 @@ const (
 // area. It is like other ids, but the seat's code follows the booking's number. The ids of the
 // other tickets therefore stay the same after a partial cancellation.
 func (c *Ciphers) Ticket(group int, event, booking, code uint32) string {
-	return c.eraOf(Booking, booking).ticket(group, event, booking, code)
+	return c.eraOf(Booking, booking).ticket(ticket, group, event, booking, code)
+}
+
+const pass Kind = 47 // separates the MACs of season passes from those of tickets
+
+// Pass returns the id of a season pass. It is that of a ticket with another prefix and MAC, for a booking's first record.
+func (c *Ciphers) Pass(group int, event, booking, code uint32) string {
+	return passPrefix + c.eraOf(Booking, booking).ticket(pass, group, event, booking, code)[len(ticketPrefix):]
 }
 
 // ticketStart appends what the era's ticket ids begin with. Those of a later restore sort after those of all earlier eras, also of
@@ -36,9 +44,9 @@ func (a *era) ticketStart(text []byte) []byte {
 	return text
 }
 
-func (a *era) ticket(group int, event, booking, code uint32) string {
+func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	var in, mac [aes.BlockSize]byte
-	in[0], in[1] = byte(ticket), byte(group)
+	in[0], in[1] = byte(kind), byte(group)
 	binary.BigEndian.PutUint32(in[4:], event)
 	binary.BigEndian.PutUint32(in[8:], booking)
 	binary.BigEndian.PutUint32(in[12:], code)

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Camera, chromiumWithProfile, createEvent, newFolder, Person, PHONE, scanByHand, sell, Server, startSite, typeCode, until } from './support/index.js';
+import { Camera, chromiumWithProfile, createEvent, euros, newFolder, Person, PHONE, readQrCode, scanByHand, sell, Server, startSite, typeCode, until } from './support/index.js';
 
 const NETWORK_ERRORS = /ERR_INTERNET_DISCONNECTED|ERR_CONNECTION_|ERR_FAILED|ERR_EMPTY_RESPONSE|fetching the script/;
 
 /** Creates an event, and returns what a test does with it. */
-async function evening(t) {
+async function evening(t, settings = {}) {
   const server = await Server.start(t);
-  const { event_id } = await createEvent(server);
+  const { event_id } = await createEvent(server, settings);
   return {
     server,
     event_id,
@@ -95,6 +95,51 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   assert.deepEqual(cached.filter((path) => !path.startsWith('/console/')), []);
   assert.deepEqual(cached.filter((path) => path.endsWith('.js')).sort(), ['/console/console.js', '/console/decoder.js'], 'a door does not keep the designer');
   assert.deepEqual((await north.scripts()).filter((name) => name !== 'decoder'), ['console'], 'nor does it load it');
+});
+
+test('a printed season pass admits once a night, with and without a network', async (t) => {
+  const { server, event_id, counts, door } = await evening(t, { series: 'classics' });
+  const first = (await createEvent(server, { series: 'classics', name: 'Lear', event_date: '2030-04-01' })).event_id;
+  await server.call('PUT', `/v1/events/${first}/packages/all`, { display_name: 'Classics 2030', event_ids: [first, event_id], prices: { Stalls: euros(60) } });
+  async function subscribe(...seat_ids) {
+    const { booking_id } = await sell(server, { event_id, package: 'all', seat_ids }, { buyer_name: 'Ada Lovelace' });
+    return { booking_id, ...await server.call('GET', `/v1/bookings/${booking_id}/tickets`) };
+  }
+  const { booking_id, passes: [, given, typed] } = await subscribe('A-1', 'A-2', 'A-3');
+  await server.call('POST', `/v1/bookings/${booking_id}/reissue`, { ticket_ids: [given.ticket_ids[1]] });
+
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  await clerk.page.addInitScript(() => (window.print = () => document.documentElement.setAttribute('data-printed', '')));
+  await clerk.open(`/orders/${booking_id}`);
+  await clerk.press('Print tickets');
+  await clerk.page.locator('html[data-printed]').waitFor({ state: 'attached' });
+  await clerk.page.emulateMedia({ media: 'print' });
+  assert.deepEqual(await clerk.page.locator('.print-ticket h2').allInnerTexts(), [...Array(3).fill('Classics 2030'), 'Hamlet']);
+  const printed = readQrCode(await clerk.page.locator('.print-ticket').first().screenshot());
+
+  const south = await door('South');
+  await south.intercept(/door-list/, () => {}); // the list stays as it is
+  const { passes: [late, later] } = await subscribe('B-1', 'B-2');
+  assert.match(await scanByHand(south, late.ticket), /^go: Welcome \| Stalls, row B, seat 1/);
+  assert.match(await scanByHand(south, given.ticket), /^stop: Not valid today .* of its own.$/);
+  await south.page.context().setOffline(true);
+  await south.intercept(/\/v1\//, (route) => route.abort('internetdisconnected'));
+  await south.page.reload();
+  await south.sees('Offline, with the list of');
+  assert.equal(await scanByHand(south, printed), 'go: Welcome | Stalls, row A, seat 1 | Ada Lovelace | Checked on this phone only');
+  assert.match(await scanByHand(south, given.ticket), /^stop: Not valid today .* of its own/);
+  assert.match(await scanByHand(south, later.ticket), /^wait: Cannot check/);
+  assert.match(await scanByHand(south, typed.pass_id), /^go: Welcome/);
+  assert.match(await scanByHand(south, typed.ticket_ids[1]), /^wait: Already in/);
+  await south.press('Exit');
+  assert.match(await scanByHand(south, printed), /^go: Checked out/);
+  assert.ok(!(await stored(south)).includes(typed.pass_id));
+
+  await south.page.unrouteAll();
+  await south.page.context().setOffline(false);
+  await south.page.getByText('to send').waitFor({ state: 'detached' });
+  const { checked_in, inside } = await counts();
+  assert.deepEqual([checked_in, inside], [3, 2]);
 });
 
 test('after a restore, a lost ticket is called lost with and without a network, and all others admit', async (t) => {

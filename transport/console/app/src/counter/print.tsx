@@ -15,6 +15,8 @@ import { printOnly } from './sheet';
 
 interface Printable {
   ticket: Api['SignedTicket'];
+  /** The package's name for a season pass, whose `ticket` has its id and its place, and whose `event` is its first night. */
+  season?: string;
   event: Api['Event'];
   chart: NamedChart;
   venue: Profile & { logo?: string };
@@ -35,17 +37,30 @@ async function loadEvent(event_id: string) {
   return { event, venue };
 }
 
+/** The package may have been deleted since the sale. */
+async function packageName(pass: Api['Pass']): Promise<string> {
+  const list = await call('GET', '/v1/events/{event_id}/packages', { path: { event_id: pass.event_ids[0] } }).catch(() => undefined);
+  return list?.items.find(({ name }) => name === pass.package)?.display_name ?? pass.package;
+}
+
+/** Returns a booking's season passes, and the tickets that are on none. */
 async function loadTickets(booking_id: string): Promise<Printable[]> {
-  const { items } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
+  const { items, passes = [] } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
   const events = new Map<string, ReturnType<typeof loadEvent>>();
-  async function load(ticket: Api['SignedTicket']): Promise<Printable> {
+  const onPass = new Set(passes.flatMap((pass) => pass.ticket_ids));
+  const name = passes[0] && await packageName(passes[0]);
+  const wanted = [
+    ...passes.map((pass) => ({ ticket: { ...pass, ticket_id: pass.pass_id, event_id: pass.event_ids[0] }, season: name })),
+    ...items.filter(({ ticket_id }) => !onPass.has(ticket_id)).map((ticket) => ({ ticket })),
+  ];
+  async function load({ ticket, season }: Pick<Printable, 'ticket' | 'season'>): Promise<Printable> {
     const { event_id } = ticket;
     if (!events.has(event_id)) events.set(event_id, loadEvent(event_id));
     const [{ event, venue }, image] = await Promise.all([events.get(event_id)!, send('GET', '/v1/tickets/{ticket}/code', { path: { ticket: ticket.ticket_id }, query: { format: 'svg' } })]);
-    return { ticket, event, venue, chart: await loadChart(event), code: readCode(await image.text()) };
+    return { ticket, season, event, venue, chart: await loadChart(event), code: readCode(await image.text()) };
   }
   const all: Printable[] = [];
-  for (let i = 0; i < items.length; i += AT_ONCE) all.push(...await Promise.all(items.slice(i, i + AT_ONCE).map(load)));
+  for (let i = 0; i < wanted.length; i += AT_ONCE) all.push(...await Promise.all(wanted.slice(i, i + AT_ONCE).map(load)));
   return all;
 }
 
@@ -57,13 +72,13 @@ function taxLine({ tax, price }: Api['SignedTicket']): string {
   return line.length <= LONGEST_TAX_LINE ? line : t('Includes {amount} in tax', { amount: formatMoney({ ...price!, amount: tax!.amount }) });
 }
 
-function Ticket({ ticket, event, venue, chart, code, number, count }: Printable & { number: number; count: number }) {
+function Ticket({ ticket, season, event, venue, chart, code, number, count }: Printable & { number: number; count: number }) {
   const details = [typeName(event, ticket.ticket_type), ticket.price && formatMoney(ticket.price)];
   return (
     <article class="print-ticket">
       <div>
-        <h2>{eventName(event)}</h2>
-        <p>{eventStart(event)}</p>
+        <h2>{season ?? eventName(event)}</h2>
+        <p>{season ? t('Season pass, from {when}', { when: eventStart(event) }) : eventStart(event)}</p>
         <div class="print-venue">
           {venue.logo && <img src={venue.logo} alt="" />}
           <p>{venue.name || chart.chart.name || event.venue_id}<small>{venue.address?.replaceAll('\n', ', ')}</small></p>

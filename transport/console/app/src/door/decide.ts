@@ -6,7 +6,7 @@ import { eventName, eventStart, startInId } from '../text/format';
 import { t } from '../text/t';
 import { isPending, placeOf, type Guest, type Refusal, type Scan, type Verdict } from './model';
 import { accepted, addScan, connected, postScan, refusalIn, scans, whoSends } from './queue';
-import { readTicket, type Reading } from './signature';
+import { readPass, readTicket, type Reading } from './signature';
 import type { Station } from './station';
 
 /** How long a guest waits for the server, milliseconds: if the phone would let them pass, and if it would turn them away. */
@@ -41,9 +41,19 @@ function decideLocally(station: Station, reading: Reading, exit: boolean): Verdi
 
 const hasEntered = ({ id }: Guest) => scans.value.some((scan) => scan.ticketId === id && !scan.exit && !scan.undo);
 
-/** Decides a scanned text, or the id of a ticket. Call it for one at a time. */
-export async function decide(station: Station, text: string, { door, exit }: Gate): Promise<Verdict> {
-  const local = decideLocally(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
+/** Is decideLocally for a season pass. If the list has no ticket for it, the guest has no id. */
+function decidePass(station: Station, hash: string | undefined, exit: boolean): Verdict {
+  const listed = hash ? station.list.findPass(hash) : undefined;
+  const guest = { id: listed?.ticket_id ?? '', place: {} };
+  if (guest.id) return decideLocally(station, { guest, verified: false }, exit);
+  return { guest, refusal: station.kit.value.cancelled ? { why: 'cancelled' } : { why: 'pass', reason: listed?.reason } };
+}
+
+/** Decides a scanned text, or the id of a ticket or a season pass. Call it for one at a time. */
+export async function decide(station: Station, scanned: string, { door, exit }: Gate): Promise<Verdict> {
+  const pass = await readPass(scanned);
+  const text = pass?.id ?? scanned; // the server must judge what the phone has judged, and that is not the pass's signature
+  const local = pass ? decidePass(station, pass.hash, exit) : decideLocally(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
   const { guest } = local;
   if (!guest) return withEvent(local); // the server would say the same
   const at = Math.max(station.now(), (station.lastPassage(guest)?.at ?? 0) + 1); // whatever the clock says, it follows the last one
@@ -61,6 +71,8 @@ export async function decide(station: Station, text: string, { door, exit }: Gat
     if (scan.triedAs !== undefined) await addScan({ ...scan, stray: true, undo: 'wanted' }).catch(() => {});
     return { ...local, offline: true };
   }
+  // A pass also admits to other nights, so the phone keeps only its ticket.
+  if (pass) scan.text = guest.id;
   return addScan(scan).then(
     () => ({ ...local, scan, offline: true }),
     () => ({ guest, refusal: { why: 'error', detail: t('The phone is offline and cannot store the scan. Free some space, or leave private browsing.') } }),
@@ -79,7 +91,7 @@ async function withEvent(verdict: Verdict): Promise<Verdict> {
 async function askServer(unsent: Scan, guest: Guest, timeout: number): Promise<Verdict | undefined> {
   try {
     const checkin = await postScan(unsent, false, timeout);
-    const scan = { ...unsent, ...accepted(checkin), first: !checkin.exit && !checkin.reentry };
+    const scan = { ...unsent, ...accepted(checkin), ticketId: unsent.ticketId || checkin.ticket_id, first: !checkin.exit && !checkin.reentry };
     await addScan(scan);
     return { scan, guest: { ...guest, place: placeOf(checkin), name: checkin.name ?? guest.name }, reentry: checkin.reentry, notInside: checkin.not_inside };
   } catch (error) {

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { recoverTicket, usCharacter } from './keyboard';
-import { isTicketId } from './signature';
+import { isPassId, isTicketId } from './signature';
 
 /** A longer pause between two keys ends a code, milliseconds. */
 const PAUSE = 1000;
@@ -19,7 +19,7 @@ export function useHandScanner(onCode: (text: string) => void): void {
       if (event.timeStamp - lastKey > PAUSE) typed = pressed = '';
       const field = event.target instanceof HTMLInputElement && ['text', 'search'].includes(event.target.type) ? event.target : undefined;
       if (event.key === 'Enter' || event.key === 'Tab') {
-        const code = recoverTicket(typed, pressed) ?? (isTicketId(typed) || (!field && typed.length >= SHORTEST) ? typed : '');
+        const code = recoverTicket(typed, pressed) ?? (isTicketId(typed) || isPassId(typed) || (!field && typed.length >= SHORTEST) ? typed : '');
         if (code || (!typed && event.timeStamp - lastCode < 200)) event.preventDefault(); // some scanners end with two keys
         if (code && field) untype(field, typed);
         typed = pressed = '';

@@ -3,7 +3,7 @@
 import type { Api } from '../api/types';
 import { placeOf, type Guest, type Party } from './model';
 
-export function partyOf({ booking_id, booking_code, buyer_name, tickets }: Api['DoorBooking']): Party {
+export function partyOf({ booking_id, booking_code, buyer_name, tickets, passes }: Api['DoorBooking']): Party {
   const guests = tickets.map(({ last_scan: last, ...ticket }) => ({
     id: ticket.ticket_id,
     place: placeOf(ticket),
@@ -11,7 +11,7 @@ export function partyOf({ booking_id, booking_code, buyer_name, tickets }: Api['
     came: ticket.checked_in_at ? true : undefined,
     last: last && { at: Date.parse(last.at), door: last.door ?? '', exit: Boolean(last.exit) },
   }));
-  return { id: booking_id, code: booking_code, buyer: buyer_name, guests };
+  return { id: booking_id, code: booking_code, buyer: buyer_name, guests, passes };
 }
 
 const PLAIN_LETTERS: Record<string, string> = { ß: 'ss', ø: 'o', ł: 'l', đ: 'd', æ: 'ae', œ: 'oe', ı: 'i' };
@@ -45,7 +45,7 @@ const PARTIES_PER_PAGE = 500;
 
 export class TicketList {
   readonly #entries = new Map<string, Entry>();
-  /** The booking of each ticket that was ever listed. */
+  /** The booking of each ticket id and pass hash that was ever listed. */
   readonly #bookingOf = new Map<string, string>();
   /** Stored pages that are not parsed yet. Parsing a stadium takes longer than the first guest should wait. */
   readonly #unread: Map<number, string>;
@@ -74,11 +74,12 @@ export class TicketList {
 
   /** Returns a valid ticket; 'ended' if it has left the list, and undefined if it never was in it. */
   find(ticketId: string): Guest | 'ended' | undefined {
-    this.#readThoseWith(ticketId);
-    const bookingId = this.#bookingOf.get(ticketId);
-    if (!bookingId) return undefined;
-    this.#readThoseWith(bookingId);
-    return this.#entries.get(bookingId)?.party.guests.find(({ id }) => id === ticketId) ?? 'ended';
+    const party = this.#partyWith(ticketId);
+    return party && (party.guests.find(({ id }) => id === ticketId) ?? 'ended');
+  }
+
+  findPass(hash: string): Api['DoorPass'] | undefined {
+    return this.#partyWith(hash)?.passes?.find(({ pass_hash }) => pass_hash === hash);
   }
 
   /** Finds tickets by the beginnings of the words in a name, or by a whole seat or booking code. */
@@ -104,6 +105,14 @@ export class TicketList {
     return Array.from({ length: Math.ceil(parties.length / PARTIES_PER_PAGE) }, (_, i) => JSON.stringify(parties.slice(i * PARTIES_PER_PAGE, (i + 1) * PARTIES_PER_PAGE)));
   }
 
+  #partyWith(id: string): Party | undefined {
+    this.#readThoseWith(id);
+    const bookingId = this.#bookingOf.get(id);
+    if (!bookingId) return undefined;
+    this.#readThoseWith(bookingId);
+    return this.#entries.get(bookingId)?.party;
+  }
+
   #readThoseWith(id: string) {
     const quoted = JSON.stringify(id);
     for (const [page, text] of this.#unread) if (text.includes(quoted)) this.#read(page);
@@ -118,6 +127,7 @@ export class TicketList {
     this.#copies += parties.length;
     for (const party of parties) {
       for (const { id } of party.guests) this.#bookingOf.set(id, party.id);
+      for (const { pass_hash } of party.passes ?? []) this.#bookingOf.set(pass_hash, party.id);
       if ((this.#entries.get(party.id)?.page ?? -1) <= page) this.#entries.set(party.id, { party, page, words: wordsOf(party) });
     }
   }

@@ -1,4 +1,5 @@
 // What the phone knows of tickets and scans. Times are unix milliseconds on the server's clock.
+import type { Api } from '../api/types';
 
 /** An entry or an exit. */
 export interface Passage {
@@ -33,6 +34,7 @@ export interface Party {
   code?: string;
   buyer?: string;
   guests: Guest[];
+  passes?: Api['DoorPass'][];
 }
 
 /** Why a ticket does not admit. */
@@ -44,6 +46,8 @@ export type Refusal =
    * cannot verify its signature.
    */
   | { why: 'ended' | 'unlisted' | 'lost' | 'invalid' | 'cancelled' | 'unchecked' }
+  /** A season pass does not admit. Without a reason, it is not in the phone's list. */
+  | { why: 'pass'; reason?: Api['DoorPass']['reason'] }
   /** `event` is the name and present date of the ticket's event, if the server has told them. */
   | { why: 'foreign'; eventId?: string; event?: string }
   | { why: 'error'; detail: string };

@@ -71,8 +71,9 @@ export const whoSends = () => caller.value?.session_id ?? '';
 /** Returns the server's decision that an error stands for, or undefined if the request must be sent again. */
 export function refusalIn(error: unknown): Refusal | undefined {
   if (!(error instanceof UsherError) || error.retryable || ![400, 404, 409, 422].includes(error.status)) return undefined;
-  const { checked_in_at = '', door = '', lost } = problemOf(error);
+  const { checked_in_at = '', door = '', lost, reason } = problemOf(error);
   if (lost) return { why: 'lost' };
+  if (error.code === 'ticket_ended' && reason) return { why: 'pass', reason: reason as Api['DoorPass']['reason'] };
   if (error.code === 'already_checked_in') return { why: 'duplicate', other: { at: Date.parse(checked_in_at), door, exit: false } };
   if (error.code === 'ticket_foreign') return { why: 'foreign', eventId: /: (\S+) \(/.exec(error.detail)?.[1] };
   const why = ({ ticket_ended: 'ended', ticket_invalid: 'invalid', event_cancelled: 'cancelled' } as const)[error.code as string];

@@ -16,6 +16,24 @@ const jsonOf = (part: string) => JSON.parse(new TextDecoder().decode(bytesOf(par
 
 export const isTicketId = (text: string) => /^tkt_[0-9a-z]{20,}$/i.test(text);
 
+export const isPassId = (text: string) => /^pass_[0-9a-z]{20,}$/i.test(text);
+
+/**
+ * Returns the id of a season pass, or undefined for any other text. The id is secret, so finding its hash in the list verifies the
+ * pass. There is no hash if the page is not on HTTPS.
+ */
+export async function readPass(text: string): Promise<{ id: string; hash?: string } | undefined> {
+  let id: string;
+  try {
+    id = (isPassId(text) ? text : jsonOf(text.split('.')[1]).jti).toLowerCase();
+  } catch {
+    return undefined;
+  }
+  if (!isPassId(id)) return undefined;
+  const sum = await crypto.subtle?.digest('SHA-256', new TextEncoder().encode(id));
+  return { id, hash: sum && Array.from(new Uint8Array(sum, 0, 16), (byte) => byte.toString(16).padStart(2, '0')).join('') };
+}
+
 /** Reads a scanned code or a ticket id. `keys` are the event's public keys. A ticket for another event is 'foreign'. */
 export async function readTicket(text: string, eventId: string, keys: Api['TicketKey'][]): Promise<Reading> {
   if (isTicketId(text)) return { guest: { id: text.toLowerCase(), place: {} }, verified: false };

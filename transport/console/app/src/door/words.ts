@@ -1,4 +1,5 @@
 // How places and results are put into words.
+import type { Api } from '../api/types';
 import { eventStart, formatTime, startInId } from '../text/format';
 import { t } from '../text/t';
 import { dayOf } from './day';
@@ -40,6 +41,19 @@ export interface Words {
   detail?: string;
 }
 
+function passWords(reason: Api['DoorPass']['reason']): Words {
+  if (!reason) return { signal: 'wait', word: t('Cannot check'), detail: t('This phone cannot find the season pass in its list. Find the guest by name.') };
+  if (reason === 'replaced') return { signal: 'stop', word: t('Not valid'), detail: t('A newer season pass has replaced this one.') };
+  const details = {
+    listed: t('The season pass’s ticket for this event is listed for resale.'),
+    resold: t('The season pass’s ticket for this event was resold.'),
+    exchanged: t('The season pass’s ticket for this event was exchanged for another date.'),
+    cancelled: t('The season pass’s ticket for this event was cancelled.'),
+    reissued: t('The season pass’s ticket for this event was reissued with a code of its own.'),
+  };
+  return { signal: 'stop', word: t('Not valid today'), detail: details[reason] };
+}
+
 export function refusalWords(refusal: Refusal, kit: Kit): Words {
   switch (refusal.why) {
     case 'duplicate':
@@ -50,6 +64,8 @@ export function refusalWords(refusal: Refusal, kit: Kit): Words {
       return { signal: 'stop', word: t('Not valid'), detail: t('The ticket was cancelled, returned or replaced by a newer one.') };
     case 'unlisted':
       return { signal: 'stop', word: t('Not valid'), detail: t('The ticket is not in the list. If it was changed after {time}, find the guest by name.', { time: formatTime(kit.listedAt ?? 0, kit.event.timezone) }) };
+    case 'pass':
+      return passWords(refusal.reason);
     case 'lost':
       return { signal: 'stop', word: t('Sale lost'), detail: t('The ticket is genuine, but it was lost when a backup was restored. Send the guest to the box office.') };
     case 'foreign':

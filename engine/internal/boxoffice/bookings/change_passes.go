@@ -1,0 +1,39 @@
+package bookings
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// PlanSeasonReissue works out a reissue for the booking of a package, without its key. The errors are those of PlanChange.
+func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string) (*boxoffice.ReissueSeason, error) {
+	cmd := &boxoffice.ReissueSeason{Event: first.No, Booking: booking, Scope: boxoffice.ReissuePasses}
+	if len(ticketIDs) > 0 {
+		cmd.Scope = boxoffice.ReissueNamed
+	} else if len(eventIDs) > 0 {
+		cmd.Scope = boxoffice.ReissueNights
+	}
+	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
+	cmd.Nights = make([]boxoffice.SeasonNight, len(parts))
+	for i := 0; i < len(parts) && err == nil; i++ {
+		cmd.Nights[i], err = txn.Get(ctx, parts[i].Event, func(v txn.View) (boxoffice.SeasonNight, error) { return planSeasonNight(v, parts[i], cmd.Scope) })
+	}
+	return cmd, err
+}
+
+func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
+	p, cmd, err := newPlanner(v, Reissue(part))
+	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking) // it may have no valid ticket
+	if err = cmp.Or(err, refuseNight(v, p.Change)); err == nil && !hasListed {
+		err = p.pick(&cmd)
+	}
+	if scope != boxoffice.ReissueNamed {
+		cmd.Changes = nil
+	}
+	return boxoffice.SeasonNight{Event: v.No, Booking: part.Booking, Hold: cmd.Hold, From: cmd.From, Changes: cmd.Changes}, err
+}

@@ -1,0 +1,263 @@
+package tickets
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file finds the night and the ticket that a season pass stands for. shard/boxoffice/passes.go explains passes.
+
+// PassAudience is Payload.EventID of a pass. It is no event's id, so a scanner that does not know passes rejects them.
+const PassAudience = "season"
+
+// Why a pass does not admit to one of its nights. The values are in the API.
+const (
+	PassListed    = "listed"
+	PassResold    = "resold"
+	PassExchanged = "exchanged"
+	PassCancelled = "cancelled"
+	PassReissued  = "reissued"
+	PassReplaced  = "replaced"
+)
+
+var errOtherNight = fmt.Errorf("%w: the season pass does not include this one", ErrForeign)
+
+// PassID is engine.PassID.
+func PassID(text string) (id string, ok bool) {
+	text, _ = keyboard.Recover(strings.TrimSpace(text))
+	if id = strings.ToLower(text); strings.Contains(text, ".") {
+		id, _ = signedTicketID(text)
+	}
+	if _, ok = publicid.ParsePass(id); !ok {
+		return "", false
+	}
+	return id, true
+}
+
+// PassHash is engine.PassHash.
+func PassHash(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:16])
+}
+
+// saleTerms returns the terms that a booking's record was sold on.
+func saleTerms(v txn.View, booking uint32) boxoffice.PriceTerms {
+	return v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, booking).SoldAs, v.Inventory().Booking(booking).Hold))
+}
+
+// PackageOf returns the name of the package that a booking was sold in, or "".
+func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (name string, _ error) {
+	err := txn.Read(ctx, first, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return inventory.ErrUnknownBooking
+		}
+		if p := saleTerms(v, booking).Package; p != nil {
+			name = p.Name
+		}
+		return nil
+	})
+	return name, err
+}
+
+// Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
+type Night struct {
+	List   boxoffice.TicketList
+	Places []int // for each boxoffice.Pass.Place, the index in List
+
+	v       txn.View
+	booking uint32
+}
+
+// NightOf reads a booking's record. The result has no places unless the record was sold in a package.
+func NightOf(v txn.View, booking uint32) (Night, error) {
+	terms := saleTerms(v, booking)
+	if terms.Package == nil {
+		return Night{}, nil
+	}
+	all, err := billing.Tickets(v, booking)
+	if err != nil {
+		return Night{}, err
+	}
+	sale, err := v.PricesAt(terms.Hold)
+	if err != nil {
+		return Night{}, err
+	}
+	n := Night{List: all.List, v: v, booking: booking}
+	for i, t := range n.List {
+		if !t.Arrived() {
+			n.Places = append(n.Places, i)
+		}
+	}
+	// Nights may number their seats differently, and rename them later. Only the ids at the time of the sale are the same on all.
+	soldAs := func(i int) (id string, ordinal uint32) {
+		if area, ordinal, ok := inventory.SplitCode(n.List[i].Key); ok {
+			return sale.Chart.Areas()[area].AreaID, ordinal
+		}
+		return sale.Chart.ID(n.List[i].Key), 0
+	}
+	slices.SortFunc(n.Places, func(i, j int) int {
+		a, nthA := soldAs(i)
+		b, nthB := soldAs(j)
+		return cmp.Or(strings.Compare(a, b), cmp.Compare(nthA, nthB))
+	})
+	return n, nil
+}
+
+// Ticket returns the ticket of a pass's place.
+func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Places[p.Place]] }
+
+// Refusal returns why a pass does not admit, or "".
+func (n *Night) Refusal(p boxoffice.Pass) string {
+	switch t := n.Ticket(p); {
+	case n.v.Inventory().Booking(n.booking).State != inventory.BookingBooked, n.v.Office.IsCancelled(n.v.No):
+		return PassCancelled
+	case p.Issue < t.Reissue && boxoffice.IsPassIssue(t.Reissue), p.Issue < t.Revoked && boxoffice.IsPassIssue(t.Revoked):
+		return PassReplaced
+	case t.Ended:
+		return n.whyEnded(n.Places[p.Place])
+	case p.Issue < t.Reissue:
+		return PassReissued
+	}
+	return ""
+}
+
+func (n *Night) whyEnded(index int) string {
+	for _, r := range n.v.Office.Resales(n.v.No, n.booking) {
+		switch {
+		case int(r.Ticket) != index+1:
+		case r.Status == boxoffice.ResaleOpen:
+			return PassListed
+		case r.Status == boxoffice.ResaleSold:
+			return PassResold
+		}
+	}
+	// Only the night records an exchange, so a ticket that was cancelled beside an exchanged one counts as exchanged too.
+	at := n.v.Seats().NightOf(n.v.No, n.booking)
+	exchanged := at.End == shard.NightExchanged
+	for e := range n.v.Office.Journal(at.Event, at.Booking) {
+		exchanged = exchanged || e.Kind == shard.JournalTransferOut && e.Night == at.Index
+	}
+	if exchanged {
+		return PassExchanged
+	}
+	return PassCancelled
+}
+
+// Passes yields the passes that the night's tickets know of, with their ids: the present ones, and those before the last reissue.
+func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
+	if len(n.Places) == 0 {
+		return
+	}
+	first := orderRecordOf(n.v, n.booking)
+	e := n.v.Seats().Event(first.Event)
+	ciphers, _ := publicid.NewCiphers(e.Secret(), e.Eras()) // the keys have a valid size
+	for place, i := range n.Places {
+		for _, issue := range slices.Compact([]uint32{n.List[i].Reissue, n.List[i].Revoked}) {
+			p := boxoffice.Pass{Place: place, Issue: issue}
+			if boxoffice.IsPassIssue(issue) && !yield(ciphers.Pass(n.v.Group, first.Event, first.Booking, p.Code()), p) {
+				return
+			}
+		}
+	}
+}
+
+// recordOfPass is recordOn for a result of FindPass.
+func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
+	if pass.Booking > v.Seats().Event(pass.Event).Bookings() {
+		return 0, boxoffice.ErrTicketEnded // this replica is behind
+	}
+	return recordOn(v, boxoffice.OrderAt{Event: pass.Event, Booking: pass.Booking}), nil
+}
+
+// ResolvePass returns the code that a result of FindPass stands for in the view's event, and its Night.Refusal. The log decides
+// even so: it accepts retries, exits and earlier scans of codes that no longer admit.
+func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
+	booking, err := recordOfPass(v, pass)
+	if booking == 0 {
+		return t, "", cmp.Or(err, errOtherNight)
+	}
+	n, err := NightOf(v, booking)
+	p := boxoffice.PassWith(pass.Code)
+	if p.Place >= len(n.Places) {
+		return t, "", cmp.Or(err, errOtherNight)
+	}
+	if refusal = n.Refusal(p); refusal == "" && p.Issue > n.Ticket(p).Reissue { // or this replica is behind, and will be asked again
+		return t, "", lostError{boxoffice.ErrTicketEnded}
+	}
+	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Places[p.Place], p)}, refusal, nil
+}
+
+// NightAt returns the event that a result of FindPass is scanned for. Without an eventID, that is the only event in the caller's
+// scope, or else the booking's night at the time of the scan.
+func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
+	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
+		eventID = caller.Events[0]
+	}
+	if eventID == "" {
+		return nightOfDay(ctx, first, pass, at)
+	}
+	ref, err := first.Catalog.Event(ctx, eventID)
+	if errors.Is(err, shard.ErrUnknownEvent) || err == nil && !first.SameSeries(ref) {
+		return nil, errOtherNight
+	}
+	return ref, err
+}
+
+// nightOfDay does not guess between two nights, since a wrong guess would use up the other night's ticket.
+func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
+	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
+	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
+	if err != nil {
+		return nil, err
+	}
+	for l := range near {
+		if !l.Active || l.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(l.ID) {
+			continue
+		}
+		ref, err := first.Catalog.Event(ctx, l.ID)
+		included := false
+		if err == nil && isDayOf(ref, at) {
+			err = txn.Read(ctx, ref, func(v txn.View) error {
+				booking, err := recordOfPass(v, pass)
+				included = booking != 0 && saleTerms(v, booking).Package != nil
+				return err
+			})
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case included && found != nil:
+			return nil, input.Invalid("event_id", "is required, because the season pass includes both %s and %s", found.ID, ref.ID)
+		case included:
+			found = ref
+		}
+	}
+	if found == nil {
+		return nil, fmt.Errorf("%w: the season pass includes none on %s", ErrForeign, day(0))
+	}
+	return found, nil
+}
+
+// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between.
+func isDayOf(ref *catalog.Event, at time.Time) bool {
+	s := &ref.Settings
+	since := at.Sub(s.StartsAt)
+	return s.Local(at).Format(time.DateOnly) == s.EventDate || s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
+}

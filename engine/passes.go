@@ -1,0 +1,223 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Pass is a season pass: one code for a place on all nights of a package. [Engine.CheckIn] takes it for that night's ticket.
+type Pass struct {
+	PassID string `json:"pass_id"` // unguessable
+	// Signed is the text for the pass's QR code. It changes only when the whole booking is reissued.
+	Signed    string   `json:"ticket"`
+	Package   string   `json:"package"`    // its name
+	EventIDs  []string `json:"event_ids"`  // the nights that the pass admits to
+	TicketIDs []string `json:"ticket_ids"` // its tickets on these nights
+
+	// These are as in SignedTicket. If the tickets differ, they describe the place on most of the nights that are still to come.
+	SeatID      string `json:"seat_id,omitempty"`
+	AreaID      string `json:"area_id,omitempty"`
+	Section     string `json:"section,omitempty"`
+	Row         string `json:"row,omitempty"`
+	Number      string `json:"number,omitempty"`
+	Category    string `json:"category,omitempty"`
+	TicketType  string `json:"ticket_type,omitempty"`
+	Name        string `json:"name,omitempty"`
+	BookingCode string `json:"booking_code,omitempty"`
+}
+
+// PassError says why a season pass does not admit to one of its nights.
+type PassError struct {
+	// Reason says what has become of the night's ticket: listed (for resale), resold, exchanged, cancelled or reissued. It is
+	// replaced if the booking has newer passes.
+	Reason string
+}
+
+var passRefusals = map[string]string{
+	tickets.PassListed:    "its ticket for this event is listed for resale",
+	tickets.PassResold:    "its ticket for this event was resold",
+	tickets.PassExchanged: "its ticket for this event was exchanged for another date",
+	tickets.PassCancelled: "its ticket for this event was cancelled",
+	tickets.PassReissued:  "its ticket for this event was reissued with a code of its own",
+	tickets.PassReplaced:  "a newer pass has replaced it",
+}
+
+func (e *PassError) Error() string {
+	return "usher: the season pass does not admit: " + passRefusals[e.Reason]
+}
+
+// Is makes errors.Is(err, ErrTicketEnded) true.
+func (e *PassError) Is(target error) bool { return target == ErrTicketEnded }
+
+// PassID returns the id in the scanned or typed text of a season pass, without verifying it. ok is false for any other text.
+func PassID(text string) (id string, ok bool) { return tickets.PassID(text) }
+
+// PassHash returns what door lists have in place of a pass's id, which would admit their readers to other nights: the first 16
+// bytes of its SHA-256, in hex.
+func PassHash(passID string) string { return tickets.PassHash(passID) }
+
+// DoorPass tells an offline scanner what a season pass stands for.
+type DoorPass struct {
+	PassHash string `json:"pass_hash"`           // see the function PassHash
+	TicketID string `json:"ticket_id,omitempty"` // empty: the pass does not admit
+	Reason   string `json:"reason,omitempty"`    // why not, as in PassError
+}
+
+func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
+	night, err := tickets.NightOf(v, booking)
+	for id, p := range night.Passes {
+		listed := DoorPass{PassHash: PassHash(id), Reason: night.Refusal(p)}
+		if listed.Reason == "" {
+			listed.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, night.Ticket(p).Code)
+		}
+		all = append(all, listed)
+	}
+	return all, err
+}
+
+// Passes returns the season passes of a booking that admit to some night; none unless it is of a package. Errors: as BookingByID.
+func (eng *Engine) Passes(ctx context.Context, bookingID string) ([]Pass, error) {
+	e := instanceOf(eng)
+	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return nil, err
+	}
+	return e.passes(ctx, ref, n, func(boxoffice.Pass) bool { return true })
+}
+
+// PassByText returns the season pass that a signed text or an id names. Errors: ErrTicketInvalid, ErrTicketEnded if it admits to
+// no night, read errors.
+func (eng *Engine) PassByText(ctx context.Context, text string) (found Pass, _ error) {
+	e := instanceOf(eng)
+	var pass boxoffice.TicketRef
+	ref, n, err := e.find(ctx, e.pass(text, &pass))
+	if err != nil {
+		return found, err
+	}
+	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
+		all, err := e.passes(ctx, ref, n, func(p boxoffice.Pass) bool { return p.Code() == pass.Code })
+		if len(all) == 0 {
+			return cmp.Or(err, ErrTicketEnded)
+		}
+		found = all[0]
+		return nil
+	})
+	return found, err
+}
+
+// pass is instance.ticket for a season pass.
+func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
+	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
+		if ref, *t, err = tickets.FindPass(ctx, c, e.access, text); err == nil {
+			ref.Preload()
+		}
+		return ref, t.Booking, err
+	}
+}
+
+// passTicket is a pass's ticket on one night.
+type passTicket struct {
+	Ticket
+	weight int // in the choice of the place that the pass shows
+}
+
+func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uint32, wanted func(boxoffice.Pass) bool) (all []Pass, _ error) {
+	name, err := tickets.PackageOf(ctx, first, booking)
+	if name == "" {
+		return nil, err
+	}
+	byCode := make(map[uint32][]passTicket)
+	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
+		night, err := tickets.NightOf(v, n)
+		for place, i := range night.Places {
+			t := &night.List[i]
+			if p := (boxoffice.Pass{Place: place, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && wanted(p) && night.Refusal(p) == "" {
+				weight := 0
+				if t.Seat == boxoffice.TicketPlace(t.Key) { // the place that was sold wins a tie
+					weight++
+				}
+				if !v.Inventory().SaleOver(v.Now) {
+					weight += MaxItems
+				}
+				byCode[p.Code()] = append(byCode[p.Code()], passTicket{ticketAtDoor(v, n, t), weight})
+			}
+		}
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	key, err := tickets.Key(ctx, e.access, first.ID)
+	if err != nil {
+		return nil, err
+	}
+	for _, code := range slices.Sorted(maps.Keys(byCode)) {
+		p := passFor(byCode[code])
+		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, code), name, first.BookingCode(booking)
+		if p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience}); err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// passFor returns a pass with what follows from its tickets.
+func passFor(nights []passTicket) (p Pass) {
+	weights, most := make(map[[3]string]int), 0
+	for _, t := range nights {
+		p.EventIDs, p.TicketIDs, p.Name = append(p.EventIDs, t.EventID), append(p.TicketIDs, t.TicketID), cmp.Or(p.Name, t.Name)
+		place := [...]string{t.SeatID, t.AreaID, t.TicketType}
+		if weights[place] += t.weight; weights[place] >= most {
+			most = weights[place]
+			p.SeatID, p.AreaID, p.Section, p.Row, p.Number, p.Category, p.TicketType = t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, t.TicketType
+		}
+	}
+	return p
+}
+
+// checkInPass is CheckIn for a season pass. cmd lacks its ticket.
+func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
+	var pass boxoffice.TicketRef
+	first, _, err := e.find(ctx, e.pass(r.Ticket, &pass), checkDoor(cmd.Door))
+	if err != nil {
+		return Checkin{}, err
+	}
+	at := r.ScannedAt
+	if at.IsZero() {
+		at = e.cfg.Clock.Wall()
+	}
+	ref, err := tickets.NightAt(ctx, first, pass, r.EventID, at)
+	if err != nil {
+		return Checkin{}, err
+	}
+	var refusal string
+	resolve := func(v txn.View) (err error) {
+		cmd.Ticket, refusal, err = tickets.ResolvePass(v, pass)
+		return err
+	}
+	if err := txn.Read(ctx, ref, resolve); err != nil {
+		return Checkin{}, err
+	}
+	for range txn.MaxTries { // a move gives the ticket another code, and this replica may not have known of it
+		in, err := e.checkIn(ctx, ref, r, cmd)
+		if !errors.Is(err, ErrTicketEnded) {
+			return in, err
+		}
+		if err := txn.Read(WithConsistency(ctx, Linearizable), ref, resolve); err != nil {
+			return Checkin{}, err
+		}
+		if refusal != "" {
+			return Checkin{}, &PassError{refusal}
+		}
+	}
+	return Checkin{}, ErrTicketEnded
+}

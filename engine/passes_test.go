@@ -1,0 +1,325 @@
+package engine_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+// turnstiles has a series of four nights. Ada has booked the first three as a package, and places in the pit.
+type turnstiles struct {
+	*engine.Engine
+	t       *testing.T
+	clock   *enginetest.Clock
+	nights  []string
+	booking string
+	passes  []engine.Pass
+	lists   map[string]*engine.DoorList // what each night's scanner has
+}
+
+func newTurnstiles(t *testing.T) *turnstiles {
+	s := &turnstiles{t: t, clock: enginetest.NewClock(firstNight), lists: map[string]*engine.DoorList{}}
+	s.Engine = enginetest.Open(t, enginetest.WithClock(s.clock))
+	for _, date := range []string{"2030-01-02", "2030-03-02", "2030-03-09", "2030-03-16"} {
+		s.addNight(date, "20:00")
+	}
+	s.offer(s.nights[:3]...)
+	s.sell(2, "A-1", "A-2")
+	for night := range s.nights {
+		s.sync(night)
+	}
+	t.Cleanup(func() { s.ok(nil, enginetest.Check(s.Engine)) })
+	return s
+}
+
+func (s *turnstiles) ok(_ any, err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *turnstiles) addNight(date, showTime string) {
+	s.nights = append(s.nights, enginetest.Hall(s.t, s.Engine, func(e *engine.EventSpec) { e.Series, e.EventDate, e.ShowTime = "league", date, showTime }))
+}
+
+func (s *turnstiles) offer(nights ...string) {
+	n := int64(len(nights)) // no discount, so that exchanges cost nothing
+	s.ok(s.PutPackage(s.t.Context(), engine.PackageChange{EventID: nights[0], Name: "season", PackageSpec: engine.PackageSpec{
+		EventIDs: nights, Prices: map[string]engine.Money{"seated": euros(6000 * n), "standing": euros(3000 * n)},
+	}}))
+}
+
+func (s *turnstiles) sell(standing int, seats ...string) {
+	ctx := s.t.Context()
+	h := must(s.Hold(ctx, engine.HoldRequest{EventID: s.nights[1], Package: "season", HolderID: "ada", SeatIDs: seats, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: standing}}}))(s.t)
+	s.booking = must(s.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{BuyerName: "Ada Lovelace"}}))(s.t).BookingID
+	enginetest.Drain(s.t, s.Engine)
+	s.passes = must(s.Passes(ctx, s.booking))(s.t)
+}
+
+// sync updates a scanner's list with the changes, and compares it with the other lists and the counts.
+func (s *turnstiles) sync(night int) []engine.DoorBooking {
+	s.t.Helper()
+	ctx, id := s.t.Context(), s.nights[night]
+	if s.lists[id] == nil {
+		s.lists[id] = new(engine.DoorList)
+	}
+	kept := s.lists[id]
+	page := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, After: kept.Next, Limit: 1000}))(s.t)
+	kept.Next, kept.Items = page.Next, append(slices.DeleteFunc(kept.Items, func(b engine.DoorBooking) bool {
+		return page.Reset || page.Cancelled || slices.ContainsFunc(page.Items, func(c engine.DoorBooking) bool { return c.BookingID == b.BookingID })
+	}), page.Items...)
+	synced, guests, adas := map[string]string{}, map[string]string{}, 0
+	for _, b := range kept.Items {
+		for _, t := range b.Tickets {
+			synced[t.TicketID] = t.Name
+		}
+		for _, p := range b.Passes {
+			synced[p.TicketID] += p.PassHash
+		}
+		if b.BuyerName != "" && len(b.Tickets) > 0 {
+			adas++
+		}
+	}
+	delete(synced, "")
+	for _, g := range must(s.Guests(ctx, engine.GuestQuery{EventID: id, Limit: 1000}))(s.t).Items {
+		guests[g.TicketID] = g.Name + g.PassHash
+	}
+	found, count := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items, must(s.Checkins(ctx, id))(s.t).Tickets
+	if !reflect.DeepEqual(synced, guests) || count != len(guests) || len(found) != adas {
+		s.t.Errorf("night %d: the scanner has %v, the guest list %v; %d are counted, and %d of %d found by name", night, synced, guests, count, len(found), adas)
+	}
+	return kept.Items
+}
+
+// want scans a pass on each night, and checks the place that it admits to, or why it does not. An offline door must agree.
+func (s *turnstiles) want(pass engine.Pass, want string) {
+	s.t.Helper()
+	for night, want := range strings.Fields(want) {
+		var offline engine.DoorPass
+		for _, b := range s.sync(night) {
+			if i := slices.IndexFunc(b.Passes, func(p engine.DoorPass) bool { return p.PassHash == engine.PassHash(pass.PassID) }); i >= 0 {
+				offline = b.Passes[i]
+			}
+		}
+		in, err := s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: s.nights[night]})
+		got, reason := in.SeatID+in.AreaID, ""
+		switch refused, is := errors.AsType[*engine.PassError](err); {
+		case is:
+			got, reason = refused.Reason, refused.Reason
+		case errors.Is(err, engine.ErrTicketForeign):
+			got = "foreign"
+		case errors.Is(err, engine.ErrTicketLost):
+			got = "lost"
+		case errors.Is(err, engine.ErrEventCancelled):
+			got, reason = "off", offline.Reason
+		case err == nil:
+			wantIs(s.t, "the night's ticket after its pass", errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: in.TicketID})), engine.ErrAlreadyCheckedIn)
+			s.ok(s.UndoCheckin(s.t.Context(), in.CheckinID))
+		}
+		if got != want || offline.TicketID != in.TicketID || offline.Reason != reason {
+			s.t.Errorf("night %d: got %q (%v), want %s; offline: %+v", night, got, err, want, offline)
+		}
+	}
+}
+
+func (s *turnstiles) replacePasses() []engine.Pass {
+	s.t.Helper()
+	s.ok(s.ReissueTickets(s.t.Context(), engine.ReissueRequest{BookingID: s.booking}))
+	return must(s.Passes(s.t.Context(), s.booking))(s.t)
+}
+
+func TestPassFollowsItsNights(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	list := func(s *turnstiles) {
+		s.ok(s.GiveBack(ctx, engine.ResaleRequest{BookingID: s.booking, EventIDs: s.nights[1:2], SeatIDs: []string{"A-1"}}))
+	}
+	for name, c := range map[string]struct {
+		change         func(s *turnstiles)
+		seat, standing string // the results of the first pass and the last
+	}{
+		"as sold": {func(*turnstiles) {}, "A-1 A-1 A-1 foreign", "pit pit pit foreign"},
+		"listed":  {list, "A-1 listed A-1", "pit pit pit"},
+		"resold": {func(s *turnstiles) {
+			list(s)
+			s.sync(1)
+			payInSandbox(s.t, s.Engine, hold(s.t, s.Engine, s.nights[1], "A-1").HoldID)
+		}, "A-1 resold A-1", "pit pit pit"},
+		"taken back after a lost card": {func(s *turnstiles) {
+			r, lost := engine.ResaleRequest{BookingID: s.booking, EventIDs: s.nights[1:2]}, s.passes[0]
+			s.ok(s.GiveBack(ctx, r))
+			s.passes = s.replacePasses()
+			s.want(s.passes[0], "A-1 listed A-1")
+			s.ok(s.TakeBack(ctx, r))
+			s.want(lost, "replaced replaced replaced foreign")
+		}, "A-1 A-1 A-1", "pit pit pit"},
+		"moved": {func(s *turnstiles) {
+			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[2:3], Seats: map[string]string{"A-1": "B-5"}}))
+			if p := must(s.PassByText(ctx, s.passes[0].PassID))(s.t); p.SeatID != "A-1" || p.Signed != s.passes[0].Signed {
+				s.t.Errorf("the pass has become %+v", p)
+			}
+		}, "A-1 A-1 B-5", "pit pit pit"},
+		"first night exchanged": {func(s *turnstiles) {
+			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[:1], EventID: s.nights[3]}))
+			s.sync(3)
+			s.ok(s.ChangeBooking(ctx, engine.BookingChange{BookingID: s.booking, Names: map[string]string{"A-1": "Tom"}}))
+			for night := 1; night < 4; night++ {
+				if b := s.sync(night)[0]; b.Tickets[0].Name != "Tom" || b.BuyerName == "" || b.BookingCode != s.passes[0].BookingCode {
+					s.t.Errorf("night %d lists %+v", night, b)
+				}
+			}
+		}, "exchanged A-1 A-1 foreign", "exchanged pit pit foreign"},
+		"one seat exchanged within the package": {func(s *turnstiles) {
+			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[1:2], EventID: s.nights[2], Seats: map[string]string{"A-1": "B-5"}}))
+		}, "A-1 exchanged A-1", "pit pit pit"},
+		"first night cancelled": {func(s *turnstiles) {
+			s.ok(s.CancelBooking(ctx, engine.CancelRequest{BookingID: s.booking, EventIDs: s.nights[:1]}))
+		}, "cancelled A-1 A-1", "cancelled pit pit"},
+		"another standing place cancelled": {func(s *turnstiles) {
+			s.ok(s.CancelBooking(ctx, engine.CancelRequest{BookingID: s.booking, TicketIDs: s.passes[2].TicketIDs[1:2]}))
+			s.want(s.passes[2], "pit cancelled pit")
+		}, "A-1 A-1 A-1", "pit pit pit"},
+		"first event cancelled": {func(s *turnstiles) {
+			s.ok(s.CancelEvent(ctx, engine.EventCancellation{EventID: s.nights[0], Reason: "snow"}))
+		}, "off A-1 A-1", "off pit pit"},
+		"night reissued": {func(s *turnstiles) {
+			s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, EventIDs: s.nights[:2]}))
+		}, "reissued reissued A-1", "reissued reissued pit"},
+		"moved ticket reissued": {func(s *turnstiles) {
+			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[1:2], Seats: map[string]string{"A-1": "B-5"}}))
+			s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, TicketIDs: must(s.Passes(ctx, s.booking))(s.t)[0].TicketIDs[1:2]}))
+		}, "A-1 reissued A-1", "pit pit pit"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newTurnstiles(t)
+			c.change(s)
+			enginetest.Drain(t, s.Engine)
+			s.want(s.passes[0], c.seat)
+			s.want(s.passes[3], c.standing)
+			if now := must(s.Passes(ctx, s.booking))(t); len(now) != 4 || len(now[0].TicketIDs) != strings.Count(c.seat, "-") {
+				t.Errorf("the passes are %+v", now)
+			}
+			s.ok(s.CheckIn(ctx, engine.CheckinRequest{Ticket: s.replacePasses()[0].PassID, EventID: s.nights[2]}))
+			wantIs(t, "the lost pass", errOf(s.CheckIn(ctx, engine.CheckinRequest{Ticket: s.passes[0].PassID, EventID: s.nights[2]})), engine.ErrTicketEnded)
+		})
+	}
+}
+
+func TestPassFindsItsNight(t *testing.T) {
+	t.Parallel()
+	s := newTurnstiles(t)
+	s.addNight("2030-03-09", "14:00")
+	other := enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) { e.VenueID = "rival" })
+	s.offer(s.nights[0], s.nights[1], s.nights[2], s.nights[4])
+	evenings := s.passes[0]
+	s.sell(1)
+	s.clock.Advance(5 * 24 * time.Hour)
+	s.clock.Advance(62 * 24 * time.Hour) // to noon on 9 March
+	if !s.IsArchived(s.nights[0]) {
+		t.Fatal("the first night is in memory")
+	}
+	s.sync(2)
+	if changed := must(s.DoorList(t.Context(), engine.DoorListQuery{EventID: s.nights[2], After: s.lists[s.nights[2]].Next}))(t); len(changed.Items) > 0 {
+		t.Errorf("changes without a cause: %+v", changed)
+	}
+	for name, c := range map[string]struct {
+		r     engine.CheckinRequest
+		key   access.Identity
+		night int
+		err   error
+	}{
+		"today":                 {r: engine.CheckinRequest{Ticket: strings.ToUpper(evenings.PassID)}, night: 2},
+		"the key's event":       {key: access.Identity{Events: s.nights[4:]}, night: 4},
+		"an exit past midnight": {r: engine.CheckinRequest{ScannedAt: time.Date(2030, 3, 3, 0, 30, 0, 0, time.UTC), Exit: true}, night: 1},
+		"a day off":             {r: engine.CheckinRequest{ScannedAt: s.clock.Now().Add(-24 * time.Hour)}, err: engine.ErrTicketForeign},
+		"not the key's event":   {r: engine.CheckinRequest{EventID: s.nights[2]}, key: access.Identity{Events: s.nights[4:]}, err: engine.ErrTicketForeign},
+		"another venue's key":   {key: access.Identity{Venues: []string{"rival"}}, err: engine.ErrTicketForeign},
+		"another venue's door":  {r: engine.CheckinRequest{EventID: other}, err: engine.ErrTicketForeign},
+		"another venue's exit":  {r: engine.CheckinRequest{Ticket: evenings.TicketIDs[1], Exit: true}, key: access.Identity{Venues: []string{"rival"}}, err: engine.ErrTicketForeign},
+		"made from a ticket":    {r: engine.CheckinRequest{Ticket: "pass_" + evenings.TicketIDs[0][4:]}, err: engine.ErrTicketInvalid},
+	} {
+		c.r.Ticket, c.key.Role = cmp.Or(c.r.Ticket, s.passes[0].Signed), access.Door
+		in, err := s.CheckIn(engine.WithCaller(t.Context(), engine.Caller{Identity: &c.key}), c.r)
+		if !errors.Is(err, c.err) || err == nil && in.EventID != s.nights[c.night] {
+			t.Errorf("%s: %s, %v", name, in.EventID, err)
+		}
+	}
+	if invalid, _ := errors.AsType[*engine.InvalidError](errOf(s.CheckIn(t.Context(), engine.CheckinRequest{Ticket: s.passes[0].Signed}))); invalid == nil || invalid.Field != "event_id" {
+		t.Errorf("with two nights today: %v", invalid)
+	}
+	if list := string(must(json.Marshal(s.sync(2)))(t)); strings.Contains(list, evenings.PassID[5:]) || !strings.Contains(list, "last_scan") {
+		t.Errorf("the list has a pass's id, or lacks its scan: %s", list)
+	}
+}
+
+func TestLostPass(t *testing.T) {
+	t.Parallel()
+	ctx, s := t.Context(), newTurnstiles(t)
+	file, before := backupOf(t, s.Engine), s.clock.Now()
+	s.clock.Advance(time.Minute)
+	var second []engine.Pass
+	for range 2 { // the retry changes nothing
+		s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, IdempotencyKey: "lost"}))
+		second = append(second, must(s.Passes(ctx, s.booking))(t)...)
+	}
+	s.want(second[0], "A-1 A-1 A-1")
+	wantIs(t, "the old QR code", errOf(s.PassByText(ctx, s.passes[0].Signed)), engine.ErrTicketEnded)
+	wantIs(t, "an old ticket", errOf(s.TicketByText(ctx, s.passes[0].TicketIDs[2])), engine.ErrTicketEnded)
+	scan := engine.CheckinRequest{Ticket: s.passes[0].Signed, EventID: s.nights[1], ScannedAt: s.clock.Now()}
+	wantIs(t, "an offline scan after the loss", errOf(s.CheckIn(ctx, scan)), engine.ErrTicketEnded)
+	scan.ScannedAt = before
+	s.ok(s.CheckIn(ctx, scan))
+
+	s.Engine, _ = restore(t, file, engine.RestoreOptions{Replace: true})
+	s.want(s.passes[0], "A-1 A-1 A-1")
+	s.want(second[0], "lost lost lost")
+	third := s.replacePasses()
+	s.want(third[0], "A-1 A-1 A-1")
+	wantIs(t, "the pass that the restore has lost", errOf(s.PassByText(ctx, second[0].PassID)), engine.ErrTicketEnded)
+	s.ok(s.CancelBooking(ctx, engine.CancelRequest{BookingID: s.booking}))
+	s.want(third[0], "cancelled cancelled cancelled")
+}
+
+func TestPassOnNightsWithOtherSeatNumbers(t *testing.T) {
+	t.Parallel()
+	s := newTurnstiles(t)
+	swap := func(night int) {
+		hall := enginetest.Chart(enginetest.Layout{Seats: 31, Areas: []chart.Area{{AreaID: "pit", Category: "standing", Capacity: 100}}})
+		_, _, err := s.PutChart(t.Context(), "larger", hall)
+		s.ok(nil, err)
+		s.ok(s.ChangeChart(t.Context(), engine.ChartChange{EventID: s.nights[night], ChartID: "larger", Renamed: map[string]string{"B-1": "B-2", "B-2": "B-1"}}))
+	}
+	swap(1)
+	s.sell(1, "B-1", "B-2")
+	s.want(s.passes[0], "B-1 B-1 B-1")
+}
+
+func TestReissueOfNightsWithoutAPackage(t *testing.T) {
+	t.Parallel()
+	ctx, s := t.Context(), newTurnstiles(t)
+	id := payInSandbox(t, s.Engine, hold(t, s.Engine, s.nights[0], "C-1", "C-2").HoldID).BookingID
+	for night, seat := range []string{"C-1", "C-2"} { // the first night ends
+		s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: id, EventID: s.nights[night+1], Seats: map[string]string{seat: seat}}))
+	}
+	for _, nights := range [][]string{nil, s.nights[:2]} {
+		old := must(s.BookingByID(ctx, id))(t).Tickets
+		now := must(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: id, EventIDs: nights}))(t).Tickets
+		if now[0].TicketID == old[0].TicketID || (now[1].TicketID == old[1].TicketID) != (nights != nil) {
+			t.Errorf("a reissue of %v has made %v of %v", nights, now, old)
+		}
+		s.sync(1)
+	}
+	wantIs(t, "only the ended night", errOf(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: id, EventIDs: s.nights[:1]})), engine.ErrNotOfBooking)
+}

@@ -1,0 +1,168 @@
+package boxoffice
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// A season pass is one code for a place on all nights of a package. It has no record. It names the place and an issue, and stands
+// for the place's ticket on each night where Ticket.Reissue is that issue, so a door reads no other night's tickets. Passes are
+// sold with issue 0. Replacing them gives all tickets one new even issue, and a ticket that is reissued alone gets an odd one.
+
+// Pass names a season pass within its booking.
+type Pass struct {
+	Place int // from 0, the same on all nights
+	Issue uint32
+}
+
+// Code returns the number that is in the pass's id.
+func (p Pass) Code() uint32 { return codeOf(p.Place, p.Issue) }
+
+// PassWith is the inverse of Pass.Code.
+func PassWith(code uint32) (p Pass) {
+	p.Place, p.Issue, _ = split(code)
+	return p
+}
+
+// IsPassIssue reports whether a pass has or had this Ticket.Reissue or Ticket.Revoked.
+func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
+
+// CodeFor returns the code of ticket i that a scan of its pass is recorded with. If the ticket has left the pass, that is a
+// revoked code, so that an earlier offline scan counts as it does for any reissued ticket.
+func (l TicketList) CodeFor(i int, p Pass) uint32 {
+	switch {
+	case p.Issue >= l[i].Reissue:
+		return l[i].Code
+	case p.Issue == 0:
+		return l[i].Key
+	}
+	return codeOf(i, p.Issue)
+}
+
+// ReissueScope says which tickets a ReissueSeason changes.
+type ReissueScope uint8
+
+// The scopes. The numbers are in the log and never change.
+const (
+	ReissueNamed  ReissueScope = 0 // those in SeasonNight.Changes
+	ReissueNights ReissueScope = 1 // the valid ones
+	ReissuePasses ReissueScope = 2 // the valid ones, and those for resale, which may return. The passes are replaced
+)
+
+// ReissueSeason reissues tickets of a package's booking on several nights, all or none.
+type ReissueSeason struct {
+	Event, Booking uint32 // the booking's first record
+	Scope          ReissueScope
+	Nights         []SeasonNight
+	Key            inventory.Key
+}
+
+// SeasonNight is one night of a ReissueSeason. The fields are as in ChangeTickets.
+type SeasonNight struct {
+	Event, Booking, Hold uint32
+	From                 Tickets
+	Changes              []TicketChange
+}
+
+var opReissueSeason = opcode.Define[ReissueSeason](opcode.Op{Number: 239, Since: shard.SeasonsVersion, Office: true})
+
+func (*ReissueSeason) Op() *opcode.Op { return opReissueSeason }
+
+// RequestKey implements [shard.Keyed].
+func (c *ReissueSeason) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+// Work implements [opcode.Costly].
+func (c *ReissueSeason) Work() int { return 8 * (1 + len(c.Nights)) }
+
+func (c *ReissueSeason) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	fields.Enum(f, &c.Scope, ReissuePasses)
+	fields.List(f, &c.Nights, shard.MaxItems, func(f *fields.Fields, n *SeasonNight) {
+		f.U32(&n.Event)
+		f.U32(&n.Booking)
+		f.U32(&n.Hold)
+		n.From.list(f)
+		listTicketChanges(f, &n.Changes)
+	})
+	key(f, &c.Key)
+}
+
+// apply has the result and the errors of ChangeTickets.
+func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		var before []Tickets
+		var issue uint32
+		if before, issue, out.Err = c.plan(o, now, e); out.Err != nil {
+			return
+		}
+		for i, n := range c.Nights {
+			after := slices.Clone(before[i].List)
+			for _, index := range c.pick(o, &n, after) {
+				t := &after[index]
+				t.Code, t.Revoked, t.Reissue, t.ReissuedAt = codeOf(index, issue), t.Reissue, issue, now
+			}
+			o.write(n.Event).paid.setTickets(o.gen, n.Booking, before[i].next(after))
+			o.seats.NoteSeats(now, n.Event, n.Booking, inventory.ChangeDetails)
+		}
+		e.AnswerBooking(c.Booking, &out.Outcome)
+	})
+}
+
+// plan checks the command, and returns the tickets of its nights with an issue that none of them has had.
+func (c *ReissueSeason) plan(o *Office, now int64, first *inventory.Event) (before []Tickets, issue uint32, _ error) {
+	if !hasBooking(first, c.Booking) {
+		return nil, 0, inventory.ErrUnknownBooking
+	}
+	for _, n := range c.Nights {
+		e := o.seats.Event(n.Event)
+		if e == nil || !hasBooking(e, n.Booking) {
+			return nil, 0, inventory.ErrUnknownBooking
+		}
+		one := ChangeTickets{Event: n.Event, Booking: n.Booking, Action: ActionReissue, Settings: o.SettingsVersion(n.Event), Hold: n.Hold, From: n.From}
+		if err := one.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
+			return nil, 0, err
+		}
+		tickets := one.before(o)
+		if err := one.refuseOutdated(o, e, tickets.List); err != nil || !tickets.List.Accepts(n.Changes) || tickets.List.Check() != nil {
+			return nil, 0, cmp.Or(err, inventory.ErrBadRequest)
+		}
+		for _, t := range tickets.List {
+			issue = max(issue, issueOf(t.Code)+uint32(issueStepFor(e.Salt())))
+		}
+		before = append(before, tickets)
+	}
+	if IsPassIssue(issue) != (c.Scope == ReissuePasses) {
+		issue++
+	}
+	if issue >= maxIssue {
+		return nil, 0, inventory.ErrTooManyHolds
+	}
+	return before, issue, nil
+}
+
+// pick returns the indexes of a night's tickets that get new codes.
+func (c *ReissueSeason) pick(o *Office, n *SeasonNight, tickets TicketList) (indexes []int) {
+	if c.Scope == ReissueNamed {
+		for _, change := range n.Changes {
+			indexes = append(indexes, int(change.Index))
+		}
+		return indexes
+	}
+	for i, t := range tickets {
+		if !t.Ended {
+			indexes = append(indexes, i)
+		}
+	}
+	for _, r := range o.Resales(n.Event, n.Booking) {
+		if c.Scope == ReissuePasses && r.Status == ResaleOpen && r.Ticket != 0 {
+			indexes = append(indexes, int(r.Ticket-1))
+		}
+	}
+	return indexes
+}
