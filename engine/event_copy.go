@@ -236,7 +236,7 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 			} else {
 				v.Voucher = ref.Settings.Vouchers[v.Code]
 			}
-			if v.Uses+v.Tickets > 0 {
+			if v.Uses+v.Tickets > 0 && (v.Scope != "series" || !ref.SameSeries(c.source)) {
 				renewed++
 			}
 		}

@@ -40,6 +40,7 @@ type rootCmd struct {
 	Demo     demo.Cmd             `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
 	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`
 	Event    commands.EventCmd    `cmd:"" help:"Events."`
+	Packages commands.PackagesCmd `cmd:"" help:"Season tickets, and their renewals."`
 	Holds    commands.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
 	Bookings commands.BookingsCmd `cmd:"" help:"Bookings."`
 	Till     commands.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`

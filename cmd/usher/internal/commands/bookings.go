@@ -22,9 +22,9 @@ type BookingsCmd struct {
 	Show           bookingsShowCmd           `cmd:"" help:"Show a booking: order, payment and tickets."`
 	Change         bookingsChangeCmd         `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
 	History        bookingsHistoryCmd        `cmd:"" help:"Show what has happened to a booking, by whom and why."`
-	Move           bookingsMoveCmd           `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
+	Move           bookingsMoveCmd           `cmd:"" help:"Give tickets other seats, types or another night, and charge or refund the difference."`
 	Reissue        bookingsReissueCmd        `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
-	Cancel         bookingsCancelCmd         `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Cancel         bookingsCancelCmd         `cmd:"" help:"Cancel a booking or some of its seats or nights, and refund them."`
 	Ledger         bookingsLedgerCmd         `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
 	PayOut         bookingsPayOutCmd         `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
 	RefundKept     bookingsRefundKeptCmd     `cmd:"" help:"Refund money that a cancellation has kept, such as its fee."`
@@ -261,6 +261,12 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Line("%s is %s", b.BookingID, b.Status)
 	t.Field("code", b.Code)
 	t.Field("event", t.Event(b.EventID))
+	t.Field("package", b.Package)
+	for _, night := range b.Items {
+		if night.Status != "" {
+			t.Field(string(night.Status), t.Event(night.EventID))
+		}
+	}
 	t.Field("holder", b.HolderID)
 	t.Field("booked", t.Time(b.EventID, b.BookedAt))
 	t.Field("order", b.OrderReference)

@@ -18,6 +18,8 @@ type bookingsMoveCmd struct {
 	BestFor    []string `env:"-" sep:"none" placeholder:"SEAT" help:"A seat, area or ticket of the booking that gets one of the best available seats. Repeatable: they are side by side."`
 	Category   string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	Channel    string   `env:"-" placeholder:"NAME" help:"A channel whose seats the tickets may take, at its prices. Default: the one that they are in."`
+	ToNight    string   `env:"-" placeholder:"ID" help:"Exchange the tickets for this event of the series. If none is named, all are exchanged, and keep their seats."`
+	nightFlag
 	overrideFlag
 	paymentFlags
 	dryRunFlag
@@ -34,11 +36,11 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	if len(seats)+len(types)+len(c.BestFor) == 0 {
-		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type")
+	if len(seats)+len(types)+len(c.BestFor) == 0 && c.ToNight == "" {
+		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night")
 	}
 	body := object{"seats": seats}
-	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel})
+	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night})
 	if len(c.BestFor) > 0 {
 		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
 	} else if c.Category != "" {
@@ -68,14 +70,15 @@ func printPreview(t *cli.Term, p *ledger.Preview) {
 }
 
 type bookingsReissueCmd struct {
-	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Without --ticket, all of its tickets are reissued."`
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Without --ticket and --night, all of its tickets are reissued."`
 	ticketFlag
+	nightFlag
 	client.WriteFlags
 }
 
 // Run gives the tickets new ids.
 func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
-	body := onlyGiven(object{"ticket_ids": c.Ticket})
+	body := onlyGiven(object{"ticket_ids": c.Ticket, "event_ids": c.Night})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
 }
 

@@ -3,7 +3,9 @@ package commands
 // EventCmd is usher event.
 type EventCmd struct {
 	Create           eventCreateCmd      `cmd:"" help:"Put an event on sale."`
+	Copy             eventCopyCmd        `cmd:"" help:"Copy an event to other dates, with its blocks and vouchers."`
 	List             eventListCmd        `cmd:"" help:"List events, and how much of each is sold."`
+	Calendar         eventCalendarCmd    `cmd:"" help:"List the nights of a series, with what is left and the lowest price."`
 	Show             eventShowCmd        `cmd:"" help:"Show an event: status, seats, prices, and the progress of refunds."`
 	Change           eventChangeCmd      `cmd:"" help:"Change an event's settings, such as prices or its date."`
 	Chart            eventChartCmd       `cmd:"" help:"Switch an event to another chart, to add, remove or rename seats."`

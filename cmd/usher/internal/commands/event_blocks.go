@@ -17,6 +17,7 @@ type seatsAndPlaces struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats []string `arg:"" optional:"" placeholder:"SEAT" help:"Seats, by their ids."`
 	Area  []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=20. Repeatable."`
+	seriesFlags
 	client.WriteFlags
 }
 
@@ -36,6 +37,7 @@ type eventBlockCmd struct {
 	Channel    string `env:"-" placeholder:"NAME" help:"Keep them for the buyers of this channel, in place of blocking them for everybody."`
 	ChannelKey string `env:"-" placeholder:"KEY" help:"The key that the channel's buyers must send. Required for a new channel."`
 	Until      string `env:"-" placeholder:"TIME" help:"When they go on general sale by themselves, at the venue, e.g. '2030-04-24 12:00'. Default: never."`
+	ShiftUntil bool   `env:"-" help:"With a choice of nights: --until is meant for this event, and each night's block ends as long before its start."`
 }
 
 // Run prints how many seats and places have left general sale.
@@ -48,7 +50,8 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d taken off general sale", res.Changed) })
+	r.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(r.Path)
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d taken off general sale", res.Changed) })
 }
 
 // eventUnblockCmd calls POST /v1/events/{event_id}/seats to unblock.
@@ -63,7 +66,7 @@ func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
 }
 
 // eventBlocksCmd prints GET /v1/events/{event_id}/blocks.

@@ -52,6 +52,9 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 func printCancellation(t *cli.Term, dryRun *struct{ Cancellation preview.Cancellation }) {
 	c := &dryRun.Cancellation
 	t.Line("would cancel %s with %s", cli.Counted(c.Bookings, "booking"), cli.Counted(c.Tickets, "ticket"))
+	if c.SeriesBookings > 0 {
+		t.Line("%s would lose only this night", cli.Counted(c.SeriesBookings, "booking"))
+	}
 	if c.MultiEventBookings > 0 {
 		t.Line("%s would lose the tickets for other events too", cli.Counted(c.MultiEventBookings, "booking"))
 	}

@@ -20,6 +20,7 @@ type eventChangeCmd struct {
 	Unpublish bool     `env:"-" xor:"published" help:"Hide the event from everybody without a key for it. Buyers keep their holds and bookings."`
 	Remove    []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
 	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	seriesFlags
 	client.WriteFlags
 }
 
@@ -30,7 +31,10 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
+	if c.several() {
+		printWarnings(t, new(engine.Event), c.Price)
+	}
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
 		if c.EventDate+c.ShowTime+c.Timezone != "" {
 			t.Printf("starts %s\n", cli.Time(e.Local(e.StartsAt)))

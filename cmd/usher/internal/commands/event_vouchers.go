@@ -77,8 +77,10 @@ type addVouchersCmd struct {
 	ValidUntil    string `env:"-" placeholder:"TIME" help:"The last day, such as 2030-05-01, or a time at the venue, unless the file specifies one. Default: no end."`
 	Tickets       int    `env:"-" placeholder:"N" help:"How many tickets each voucher may discount in all, unless the file specifies it. Default: any number."`
 	TicketsPerUse int    `env:"-" placeholder:"N" help:"How many tickets one hold with the voucher may have, unless the file specifies it. Default: any number."`
+	Scope         string `env:"-" enum:",event,series" default:"" placeholder:"event|series" help:"Whether uses and tickets count for each event, or for the whole series. Default: the series with a choice of nights, else the event."`
 	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
-	DryRun        bool   `env:"-" help:"Only show how the file is read, with its first vouchers, and store nothing."`
+	DryRun        bool   `env:"-" help:"Only show how the file is read, with its first vouchers, and store nothing. With a choice of nights: what would change on each."`
+	nightsFlags
 	cli.AmountFlags
 	cli.SheetFlags
 	client.WriteFlags
@@ -91,7 +93,7 @@ func (c *addVouchersCmd) Validate() error {
 		return errors.New("give either a file with codes, or --count for new ones")
 	case c.Count < 0 || c.Count > codesAtOnce:
 		return fmt.Errorf("--count %d: want 1 to %d", c.Count, codesAtOnce)
-	case c.Count > 0 && c.DryRun:
+	case c.Count > 0 && c.DryRun && !c.several():
 		return errors.New("--dry-run is for a file")
 	case c.Count > 0 && c.Percent == 0 && c.Amount == "":
 		return errors.New("--count needs --percent or --amount")
@@ -106,7 +108,7 @@ func (c *addVouchersCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	return explainFile(t, c.File, client.Show(ctx, t, c, r, c.print))
+	return explainFile(t, c.File, showChange(ctx, t, c, seriesFlags{c.nightsFlags, c.DryRun && c.several()}, c.Event, r, c.print))
 }
 
 type addedVouchers struct {
@@ -150,6 +152,9 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 			body[name], query[name] = n, strconv.Itoa(n)
 		}
 	}
+	if c.Scope != "" || c.several() { // a single-use code must not become one for each night by accident
+		body["scope"], query["scope"] = cmp.Or(c.Scope, "series"), cmp.Or(c.Scope, "series")
+	}
 	if c.ValidUntil != "" {
 		body["valid_until"], query["valid_until"] = c.ValidUntil, c.ValidUntil
 	}
@@ -177,6 +182,7 @@ type withdrawVouchersCmd struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event."`
 	Codes []string `arg:"" optional:"" sep:"none" placeholder:"CODE" help:"The codes."`
 	File  cli.File `env:"-" placeholder:"FILE" help:"Read the codes from the column code of a spreadsheet or CSV file instead; - for standard input."`
+	seriesFlags
 	cli.SheetFlags
 	client.WriteFlags
 }
@@ -205,7 +211,7 @@ func (c *withdrawVouchersCmd) Run(ctx context.Context, t *cli.Term) (err error) 
 		Withdrawn, Unknown int
 		Warnings           []chart.Problem
 	}
-	err = client.Show(ctx, t, c, client.Post(c.On(vouchersPath(c.Event)+"/withdraw"), body), func(t *cli.Term, got *withdrawn) {
+	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Post(c.On(vouchersPath(c.Event)+"/withdraw"), body), func(t *cli.Term, got *withdrawn) {
 		t.Printf("%s withdrawn, %d unknown\n", cli.Counted(got.Withdrawn, "voucher"), got.Unknown)
 		printFileWarnings(t, got.Warnings)
 	})

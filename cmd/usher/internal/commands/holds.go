@@ -33,6 +33,7 @@ type selectionFlags struct {
 	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or of the places in one area, are of a ticket type, e.g. child=1. Repeatable."`
 	Voucher    string   `placeholder:"CODE" help:"The code of a voucher."`
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for its seats."`
+	Package    string   `env:"-" placeholder:"NAME" help:"Take the places on all remaining nights of this package of the event's series."`
 }
 
 // counterFlags select the routes below /v1/counter, which are for sales by box office staff.
@@ -76,6 +77,7 @@ type bestRequest struct {
 type holdRequest struct {
 	EventID     string               `json:"event_id"`
 	HolderID    string               `json:"holder_id,omitempty"`
+	Package     string               `json:"package,omitempty"`
 	Seats       []seatRequest        `json:"seats,omitempty"`
 	Best        bestRequest          `json:"best,omitzero"`
 	Areas       []engine.AreaRequest `json:"areas,omitempty"`
@@ -116,7 +118,7 @@ func (c *selectionFlags) request() (r holdRequest, err error) {
 	case c.Category != "" && c.Best == 0:
 		return r, errors.New("--category needs --best")
 	}
-	r = holdRequest{EventID: c.Event, Seats: seatRequests(c.Seats), Best: bestRequest{Quantity: c.Best, Category: c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
+	r = holdRequest{EventID: c.Event, Package: c.Package, Seats: seatRequests(c.Seats), Best: bestRequest{Quantity: c.Best, Category: c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
 	if r.Areas, err = c.areas(); err != nil {
 		return r, err
 	}
@@ -148,12 +150,14 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 	body.WaiveFees = c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/quotes"), body), func(t *cli.Term, q *engine.Quote) {
 		t.Line("a quote for %s; nothing is held", placesText(q.SeatIDs, q.Areas))
+		printPackageOf(t, q.Package, len(q.EventIDs))
 		printBill(t, q.Price, q.Amount)
 	})
 }
 
 func printHold(t *cli.Term, h *engine.Hold) {
 	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), t.Time(h.EventID, h.ExpiresAt))
+	printPackageOf(t, h.Package, max(len(h.Items), 1))
 	t.Warn(h.Warnings)
 }
 

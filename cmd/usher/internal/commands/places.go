@@ -28,6 +28,11 @@ type ticketFlag struct {
 	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show --ids prints it. Repeatable."`
 }
 
+// nightFlag names nights of a booking.
+type nightFlag struct {
+	Night []string `env:"-" placeholder:"ID" help:"Only this event of a booking for several nights. Repeatable."`
+}
+
 type overrideFlag struct {
 	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule or a table that is sold whole."`
 }
@@ -35,15 +40,16 @@ type overrideFlag struct {
 // someSeats names seats and places of a booking.
 type someSeats struct {
 	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats, --area and --ticket: the whole booking."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats, --area, --ticket and --night: the whole booking."`
 	areaFlag
 	ticketFlag
+	nightFlag
 	overrideFlag
 }
 
 func (s *someSeats) body() (object, error) {
 	areas, err := s.areas()
-	return onlyGiven(object{"seat_ids": s.Seats, "areas": areas, "ticket_ids": s.Ticket, "override": s.Override}), err
+	return onlyGiven(object{"seat_ids": s.Seats, "areas": areas, "ticket_ids": s.Ticket, "event_ids": s.Night, "override": s.Override}), err
 }
 
 // placesText lists seats, and places in areas.

@@ -83,10 +83,19 @@ func printReport(t *cli.Term, r *report.Report) {
 	if taxed {
 		table.Header += "\tTAX_IN_NET"
 	}
+	exchanged := slices.ContainsFunc(all, func(s report.Sales) bool {
+		return s.Total.Transferred.Amount != 0 || slices.ContainsFunc(s.Items, func(it report.Item) bool { return it.Transferred.Amount != 0 })
+	})
+	if exchanged {
+		table.Header = strings.Replace(table.Header, "\tNET", "\tTRANSFERRED\tNET", 1)
+	}
 	for _, sales := range all {
 		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
 			it.Refunded.Amount -= it.Owed.Amount
 			row := []any{it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String()}
+			if exchanged {
+				row = slices.Insert(row, 5, any(inCurrency(it.Transferred.Amount, it.Net.Currency)))
+			}
 			if it.Tax != nil {
 				row = append(row, inCurrency(it.Tax.Amount, it.Net.Currency))
 			} else if taxed {

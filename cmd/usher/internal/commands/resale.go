@@ -45,13 +45,14 @@ type resaleTakeBackCmd struct {
 	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all unsold seats."`
 	Area    string `env:"-" placeholder:"AREA" help:"One place in this standing area."`
 	Ticket  string `env:"-" placeholder:"TICKET" help:"One ticket, by the id that it had (tkt_…)."`
+	Night   string `env:"-" placeholder:"ID" help:"Only this event of a booking for several nights."`
 	overrideFlag
 	client.WriteFlags
 }
 
 // Run takes the seats off sale.
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *cli.Term) error {
-	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket, "override": client.IfSet(c.Override)}
+	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket, "event_id": c.Night, "override": client.IfSet(c.Override)}
 	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
 }
 
@@ -68,7 +69,7 @@ func resalePrinter(ctx context.Context, server client.ServerFlag) func(*cli.Term
 func printResale(t *cli.Term, r *engine.Resale, eventID string) {
 	table := cli.Table{Empty: "This booking has no seats in resale.", Header: "SEAT\tSTATUS\tAMOUNT\tSINCE"}
 	for _, it := range r.Items {
-		table.Add(cmp.Or(it.SeatID, it.AreaID), it.Status, cli.MoneyText(it.Amount), t.Time(eventID, cmp.Or(it.EndedAt, it.GivenAt)))
+		table.Add(cli.Joined(it.EventID, cmp.Or(it.SeatID, it.AreaID)), it.Status, cli.MoneyText(it.Amount), t.Time(eventID, cmp.Or(it.EndedAt, it.GivenAt)))
 	}
 	table.Print(t)
 }

@@ -1,0 +1,141 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// nightsFlags apply a command about one event to several nights of its series.
+type nightsFlags struct {
+	AllNights bool     `env:"-" help:"Apply it to all nights of the event's series that are still to come."`
+	Night     []string `env:"-" placeholder:"ID" help:"Apply it to this night of the series. Repeatable."`
+	From      string   `env:"-" placeholder:"YYYY-MM-DD" help:"Apply it to the nights from this date on."`
+	To        string   `env:"-" placeholder:"YYYY-MM-DD" help:"Apply it to the nights up to this date."`
+	Weekday   []string `env:"-" placeholder:"DAY" help:"Apply it to the nights on these days, e.g. fri,sat."`
+	At        string   `env:"-" placeholder:"HH:MM" help:"Apply it to the shows at this time."`
+}
+
+func (f *nightsFlags) several() bool {
+	return f.AllNights || len(f.Night)+len(f.Weekday) > 0 || f.From+f.To+f.At != ""
+}
+
+// seriesFlags are nightsFlags for a command that has no dry run of its own.
+type seriesFlags struct {
+	nightsFlags
+	DryRun bool `env:"-" help:"With a choice of nights: only show what would change on each."`
+}
+
+type changedNights struct {
+	engine.SeriesResult
+	Items []struct {
+		engine.NightResult
+		Error struct{ Detail string }
+	} `json:"items"`
+	Warnings []chart.Problem
+}
+
+// showChange is client.Show for a request about the event. If the flags choose nights, it sends it for those instead.
+func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, f seriesFlags, event string, r client.Request, print func(*cli.Term, *T)) error {
+	if !f.several() {
+		if f.DryRun {
+			return errors.New("--dry-run needs --all-nights, or another choice of nights")
+		}
+		return client.Show(ctx, t, c, r, print)
+	}
+	rest, own, _ := strings.Cut(strings.TrimPrefix(r.Path, client.EventPath(event)), "?")
+	query, _ := url.ParseQuery(own) // it was just encoded
+	query["night"], query["weekday"] = f.Night, f.Weekday
+	for name, text := range map[string]string{"from": f.From, "to": f.To, "show_time": f.At, "dry_run": client.IfSet(f.DryRun)} {
+		if text != "" {
+			query.Set(name, text)
+		}
+	}
+	r.Path = strings.TrimSuffix(client.EventPath(event)+"/series"+rest+"?"+query.Encode(), "?")
+	res, err := client.ShowAndReturn(ctx, t, c, r, printChangedNights)
+	if err == nil && res.Rejected > 0 {
+		err = fmt.Errorf("%d of %s cannot take the change", res.Rejected, cli.Counted(len(res.Items), "night"))
+	}
+	return err
+}
+
+func printChangedNights(t *cli.Term, res *changedNights) {
+	for _, v := range res.Made {
+		t.Line("%s", v.Code)
+	}
+	table := cli.Table{Header: "NIGHT\tRESULT\tDETAILS"}
+	for _, n := range res.Items {
+		var details []string
+		for _, d := range n.Changes {
+			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(d.Path, "."), settingText(d.From), settingText(d.To)))
+		}
+		if n.Changed > len(details) {
+			details = append(details, fmt.Sprintf("%d in all", n.Changed))
+		}
+		text := cmp.Or(n.Error.Detail, n.Reason, strings.Join(details, "; "))
+		if table.Add(n.EventID, n.Status, text); len(res.Made) > 0 && n.Status != engine.ChangeApplied {
+			t.Notef("%s %s: %s", n.EventID, n.Status, text)
+		}
+		res.Warnings = withNewWarnings(res.Warnings, n.Warnings)
+	}
+	if len(res.Made) == 0 { // otherwise the output is a list of codes
+		table.Print(t)
+	}
+	t.Warn(res.Warnings)
+}
+
+// withNewWarnings leaves out repetitions, since most warnings are the same for all nights.
+func withNewWarnings(known, more []chart.Problem) []chart.Problem {
+	return append(known, slices.DeleteFunc(more, func(w chart.Problem) bool { return slices.Contains(known, w) })...)
+}
+
+func settingText(value json.RawMessage) string {
+	var amount engine.Money
+	if json.Unmarshal(value, &amount) == nil && amount.Currency != "" {
+		return amount.String()
+	}
+	return cmp.Or(string(value), "none")
+}
+
+// eventCalendarCmd prints GET /v1/events/{event_id}/series.
+type eventCalendarCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"Any event of the series."`
+	From  string `env:"-" placeholder:"YYYY-MM-DD" help:"The first date. Default: past nights are left out."`
+	To    string `env:"-" placeholder:"YYYY-MM-DD" help:"The last date."`
+	client.ListFlags
+}
+
+// Run prints a line for each night.
+func (c *eventCalendarCmd) Run(ctx context.Context, t *cli.Term) error {
+	r := c.Page(client.EventPath(c.Event)+"/series", client.Query{"from": c.From, "to": c.To, "unpublished": "true"})
+	return client.Show(ctx, t, c, r, func(t *cli.Term, page *engine.Calendar) {
+		table := cli.Table{Next: page.Next, Empty: "No nights found.", Header: "NIGHT\tWHEN\tSTATUS\tLEFT\tFROM"}
+		if page.Series == "" {
+			table.Empty = "This event is not in a series."
+		}
+		for _, n := range page.Items {
+			if n.Unpublished && n.Status != engine.CalendarCancelled {
+				n.Status = "unpublished"
+			}
+			table.Add(n.EventID, strings.TrimSpace(n.EventDate+" "+n.ShowTime), n.Status, n.Left, firstPriceText(n.Price, n.PlusTax))
+		}
+		table.Print(t)
+	})
+}
+
+func firstPriceText(price *engine.Money, plusTax bool) string {
+	if plusTax {
+		return cli.MoneyText(price) + " plus tax"
+	}
+	return cli.MoneyText(price)
+}

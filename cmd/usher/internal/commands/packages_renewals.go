@@ -1,0 +1,96 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/renewal"
+)
+
+type packagesRenewCmd struct {
+	packageArgs
+	From        string `env:"-" required:"" placeholder:"ID" help:"Any event of last season."`
+	FromPackage string `env:"-" placeholder:"NAME" help:"Last season's package. Default: the one with the same name."`
+	Deadline    string `env:"-" required:"" placeholder:"TIME" help:"The last day, such as 2030-06-30, or a time at the venue. At most 45 days ahead."`
+	Channel     string `env:"-" placeholder:"NAME" help:"The channel that has the seats for season tickets."`
+	Wait        bool   `env:"-" help:"Wait until all seats are held."`
+	DryRun      bool   `env:"-" help:"Only count the subscribers."`
+	client.WriteFlags
+}
+
+// renewalsEvery is how often --wait polls.
+const renewalsEvery = 500 * time.Millisecond
+
+// Run starts the renewals, which continue in the background.
+func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
+	var r renewal.Report
+	body := onlyGiven(object{"from_event_id": c.From, "from_package": c.FromPackage, "deadline": c.Deadline, "channel": c.Channel, "dry_run": c.DryRun})
+	raw, err := client.Send(ctx, c, client.Post(c.path()+"/renewals", body), &r)
+	for err == nil && c.Wait && r.Status == renewal.Running {
+		if !cli.Sleep(ctx, renewalsEvery) {
+			return ctx.Err()
+		}
+		raw, err = client.Send(ctx, c.ServerFlag, client.Get(c.path()+"/renewals?limit=1"), &r)
+	}
+	switch {
+	case err != nil:
+		return err
+	case c.JSON:
+		return t.RawJSON(raw)
+	case c.DryRun:
+		t.Line("would renew for %s", cli.Counted(r.Counts.Total, "subscriber"))
+	default:
+		printRenewalCounts(t, c.Event, &r)
+	}
+	return nil
+}
+
+func printRenewalCounts(t *cli.Term, eventID string, r *renewal.Report) {
+	n := r.Counts
+	t.Line("renewals of %s: %s, deadline %s", r.Package, r.Status, t.Time(eventID, r.Deadline))
+	t.Line("%s: %d held, %d renewed, %d declined, %d expired, %d not held; %d with missed places",
+		cli.Counted(n.Total, "subscriber"), n.Held, n.Renewed, n.Declined, n.Expired, n.NotHeld, n.Incomplete)
+}
+
+type packagesRenewalsCmd struct {
+	packageArgs
+	Status string `env:"-" placeholder:"STATUS" help:"Only those that are held, renewed, declined, expired or not_held; or incomplete, for those with missed places."`
+	CSV    bool   `name:"csv" env:"-" help:"Print all subscribers as CSV, with their links, in place of one page."`
+	client.ListFlags
+}
+
+// Run prints the counts, and a line for each subscriber.
+func (c *packagesRenewalsCmd) Run(ctx context.Context, t *cli.Term) error {
+	path := c.path() + "/renewals"
+	if c.CSV {
+		return client.Download(ctx, t, c, client.Query{"format": "csv", "status": c.Status}.On(path), "csv")
+	}
+	return client.Show(ctx, t, c, c.Page(path, client.Query{"status": c.Status}), c.print)
+}
+
+func (c *packagesRenewalsCmd) print(t *cli.Term, r *renewal.Report) {
+	if r.Status == renewal.None {
+		t.Line("No renewals were started for this package.")
+		return
+	}
+	printRenewalCounts(t, c.Event, r)
+	table := cli.Table{Next: r.Next, Empty: "No subscribers found.", Header: "SUBSCRIBER\tOLD CODE\tSTATUS\tHOLD OR BOOKING\tTO PAY\tSEATS\tMISSED"}
+	for _, it := range r.Items {
+		var areas []engine.AreaRequest
+		for _, a := range it.Areas {
+			areas = append(areas, engine.AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
+		}
+		var missed []string
+		for _, m := range it.Missed {
+			missed = append(missed, cmp.Or(m.SeatID, m.AreaID)+" ("+cli.Joined(string(m.Reason), m.EventID)+")")
+		}
+		table.Add(cmp.Or(it.BuyerName, it.Email, it.HolderID), it.FromCode, it.Status, cmp.Or(it.BookingID, it.HoldID), cli.MoneyText(it.Amount),
+			placesText(it.SeatIDs, areas), strings.Join(missed, ", "))
+	}
+	table.Print(t)
+}
