@@ -97,7 +97,8 @@ type planner struct {
 	to         txn.View // of the night that has the new seats
 }
 
-// ErrWholeBooking means that a cancellation names all events of a booking whose nights do not change alone.
+// ErrWholeBooking means that a cancellation names all nights of its booking. PlanChange returns it for a booking of one
+// event, and Preview for others: see PreviewWhole.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
 // PlanChange works out a change. Except for a reissue, v must be from txn.WithNights. The errors are those that the log would give,

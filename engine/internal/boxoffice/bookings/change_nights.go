@@ -222,24 +222,22 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 	return nil
 }
 
-// released returns how much money a cancellation refunds or keeps.
-func released(v txn.View, cmd *boxoffice.ChangeNights) (amount int64) {
+// cancelsAll reports whether a cancellation leaves its booking without a night.
+func cancelsAll(v txn.View, cmd *boxoffice.ChangeNights) bool {
 	b := v.Bundle(cmd.Booking)
-	left := b.NightsLeft()
-	for _, night := range cmd.Nights {
-		if amount += night.Refund + night.Keep; len(night.Changes) == 0 {
-			left--
-		}
-	}
-	if left == 0 && len(cmd.Nights) > 0 {
-		return v.Seats().Refundable(v.No, cmd.Booking)
-	}
-	return amount
+	return len(cmd.Nights) == b.NightsLeft() && !slices.ContainsFunc(cmd.Nights, func(c boxoffice.ChangeTickets) bool { return len(c.Changes) > 0 })
 }
 
 // divideKept takes what a cancellation keeps from the refunds of its nights, in their order.
 func (r *Change) divideKept(v txn.View, cmd *boxoffice.ChangeNights) (err error) {
-	cmd.Keep, err = billing.ToKeep(v, r.Booking, released(v, cmd), r.Keep, r.KeepAll)
+	refund := int64(0)
+	for _, night := range cmd.Nights {
+		refund += night.Refund
+	}
+	if cancelsAll(v, cmd) {
+		refund = billing.WholeBooking
+	}
+	cmd.Keep, err = billing.ToKeep(v, r.Booking, refund, r.Keep, r.KeepAll)
 	for i := range cmd.Nights {
 		night := &cmd.Nights[i]
 		night.Keep = min(cmd.Keep, night.Refund)

@@ -35,6 +35,9 @@ func Preview(v txn.View, plan *PlannedChange) (p ledger.Preview, err error) {
 // previewNights adds up the nights of a change. With a refund for some and a payment for others, Tax is that of the payment.
 func previewNights(v txn.View, plan *PlannedChange, p ledger.Preview) (ledger.Preview, error) {
 	cmd := plan.Nights
+	if plan.Action == boxoffice.ActionCancel && cancelsAll(v, cmd) {
+		return p, ErrWholeBooking
+	}
 	var bare int64
 	var taxes []*tax.Breakdown
 	changes := slices.Clone(cmd.Nights)
@@ -58,8 +61,6 @@ func previewNights(v txn.View, plan *PlannedChange, p ledger.Preview) (ledger.Pr
 		}
 	}
 	if plan.Action == boxoffice.ActionCancel {
-		p.Kept += cmd.Keep
-		p.Refund = released(v, cmd) - p.Kept
 		p.Fees = max(p.Refund+p.Kept-bare, 0)
 	}
 	offsetChargebacks(v, cmd.Booking, &p)
