@@ -172,7 +172,7 @@ func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *acces
 	check := func(s *shard.State) {
 		isLatest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
-	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest {
+	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal { // that is only for mail
 		return nil, err
 	}
 	item, err := describeChange(ctx, e, f)

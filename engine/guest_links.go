@@ -36,8 +36,9 @@ type linkTarget struct {
 	offerBooking string // the id of the booking that the offer has become
 }
 
-// OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking. That of
-// an offer or an admission is the guest's token for its events. Errors: guest.ErrLinkInvalid, read errors.
+// OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking, and that
+// of a renewal only its hold and booking. That of an offer or an admission is the guest's token for its events.
+// Errors: guest.ErrLinkInvalid, read errors.
 func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
 	e := instanceOf(eng)
 	link = strings.TrimSpace(link)
@@ -59,7 +60,7 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	if err == nil && (t.Ticket == "" || !hasConfirmed(secret, t.EventID, t.HolderID, t.email)) {
 		err = e.checkOwnOrders(ctx, &t)
 	}
-	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
+	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownHold) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
 		err = guest.ErrLinkInvalid
 	}
 	if err != nil {
@@ -81,6 +82,8 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 	target, read := catalog.BookingID(id), orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
 		target, read = partyID(id), e.offerLinkTarget
+	} else if _, isRenewal := publicid.Parse(publicid.Hold, id); isRenewal {
+		target, read = catalog.HoldID(id), e.renewalLinkTarget
 	}
 	ref, n, err := e.find(ctx, target)
 	if err != nil {

@@ -123,7 +123,7 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 
 // newMailing returns the service that sends the engine's mail.
 func (e *instance) newMailing() *mailing.Service {
-	s := &mailing.Service{Catalog: e.catalog, Bundles: e.bundles, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn}
+	s := &mailing.Service{Catalog: e.catalog, Bundles: e.bundles, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
 	if sender := e.cfg.Mail; sender != nil {
 		s.Send = func(ctx context.Context, m *mail.Message) error {
 			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
@@ -139,17 +139,25 @@ func (e *instance) newMailing() *mailing.Service {
 // mailOrder is mailing.Service.Order.
 func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (o mail.Order, _ error) {
 	b, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, false)
-	tickets := convert(b.Tickets, func(t Ticket) SignedTicket { return SignedTicket{Ticket: t} })
+	if err != nil {
+		return o, err
+	}
+	if o = (mail.Order{BookingID: b.BookingID, Code: b.Code, Package: mailPackage(ref.Event, b.Package)}); b.Ledger != nil {
+		mailing.SetReceipt(&o, b.Ledger)
+	}
+	onPass, err := e.addMailPasses(ctx, &o, ref)
+	codes := make(map[string]string)
 	if err == nil && signed {
-		tickets, err = e.sign(ctx, b.Tickets, b.Code)
+		var alone []SignedTicket
+		alone, err = e.sign(ctx, slices.DeleteFunc(slices.Clone(b.Tickets), func(t Ticket) bool { return onPass[t.TicketID] }), b.Code)
+		for _, t := range alone {
+			codes[t.TicketID] = t.Signed
+		}
 	}
 	if err != nil {
 		return o, err
 	}
-	if o = (mail.Order{BookingID: b.BookingID, Code: b.Code}); b.Ledger != nil {
-		mailing.SetReceipt(&o, b.Ledger)
-	}
-	for _, id := range slices.Compact(append([]string{b.EventID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
+	for _, id := range slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
 		event, err := e.catalog.Event(ctx, id)
 		if err != nil {
 			return o, err
@@ -158,19 +166,38 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		if err != nil {
 			return o, err
 		}
-		for i := range tickets {
-			if tickets[i].EventID == id && !ev.Cancelled {
-				ev.Tickets = append(ev.Tickets, mailTicket(event, &tickets[i]))
+		for _, t := range b.Tickets {
+			if t.EventID == id && !ev.Cancelled {
+				out := mailTicket(event, &SignedTicket{Ticket: t, Signed: codes[t.TicketID]})
+				out.OnPass = onPass[t.TicketID]
+				ev.Tickets = append(ev.Tickets, out)
 			}
 		}
 		o.Events = append(o.Events, ev)
 	}
-	if slices.ContainsFunc(o.Events, func(ev mail.Event) bool { return ev.Refunds }) { // the whole booking is about to be cancelled
-		for i := range o.Events {
-			o.Events[i].Tickets = nil
+	return o, nil
+}
+
+// addMailPasses adds a booking's season passes to its order, and returns the ids of the tickets that they stand for.
+func (e *instance) addMailPasses(ctx context.Context, o *mail.Order, ref records.Ref) (map[string]bool, error) {
+	if o.Package.Name == "" {
+		return nil, nil
+	}
+	onPass := make(map[string]bool)
+	passes, err := e.passes(ctx, ref.Event, ref.Number, func(boxoffice.Pass) bool { return true })
+	for _, p := range passes {
+		o.Passes = append(o.Passes, mailTicket(ref.Event, &SignedTicket{Signed: p.Signed, Ticket: Ticket{
+			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, Category: p.Category, TicketType: p.TicketType, Name: p.Name,
+		}}))
+		for _, id := range p.TicketIDs {
+			onPass[id] = true
 		}
 	}
-	return o, nil
+	return onPass, err
+}
+
+func mailPackage(ref *catalog.Event, name string) mail.Package {
+	return mail.Package{Name: name, DisplayName: cmp.Or(ref.Settings.Packages[name].DisplayName, name)}
 }
 
 func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {

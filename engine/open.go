@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
@@ -183,6 +184,7 @@ func (e *instance) startJobs() {
 		e.queues.StartPacing(term, g)
 		e.events.Watch(term, g.No())
 		e.erasures.ExpireContacts(term, g.No())
+		renewals.Start(term, e.catalog, g.No())
 		e.events.KeepReconciled(term, g.No())
 		e.outbox.Start(term, g)
 	})

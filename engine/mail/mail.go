@@ -48,6 +48,7 @@ const (
 	EventCancelled Kind = "event_cancelled" // an order for several events may still have tickets for the others
 	WaitlistOffer  Kind = "waitlist_offer"  // has Event, Quantity, Link and ExpiresAt
 	QueueAdmitted  Kind = "queue_admitted"  // has Event, Link and ExpiresAt; with a hold also Event.Tickets, Quantity and Amount
+	RenewalOffer   Kind = "renewal_offer"   // has Package, and the fields of an admission with a hold; Event is the first night
 	OrderLinks     Kind = "order_links"     // the response to "Find my tickets": has Orders, whose tickets lack QRCode
 	GuestCode      Kind = "guest_code"      // has Event, Code and ExpiresAt
 	StaffSignIn    Kind = "staff_sign_in"   // has Name, Link and ExpiresAt, and no Venue
@@ -79,6 +80,14 @@ type Message struct {
 	Amount *payment.Money
 	// NoHoldReason is the engine.NoHoldReason of an admission for whose request nothing fitted.
 	NoHoldReason string
+	Package      Package // of a renewal
+	Missed       int     // how many of last season's places a renewal could not hold
+}
+
+// Package is a season ticket's package.
+type Package struct {
+	Name        string // as in URLs; empty: there is none
+	DisplayName string // never empty if Name is set
 }
 
 // Order is a booking as its buyer sees it.
@@ -90,6 +99,8 @@ type Order struct {
 	ForResale int // tickets that were returned for resale, and are not sold yet. Events lacks them
 	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
 	Sequence int
+	Package  Package
+	Passes   []Ticket // the season passes of a package, with their ids in TicketID
 
 	Amount   *payment.Money // what was paid; nil: nothing
 	Refunded *payment.Money // what has been paid back, or is on its way through the payment provider; nil: nothing
@@ -110,12 +121,18 @@ type Event struct {
 	Cancelled    bool
 	CancelReason string
 	Refunds      bool // the cancellation refunds all orders
+
+	ForResale         int  // its share of Order.ForResale
+	Resold, Exchanged bool // why it has no tickets, if they were not cancelled
+	// Unchanged means that the message is about other nights of the order. Its passes have not changed either.
+	Unchanged bool
 }
 
 // Ticket admits one person.
 type Ticket struct {
 	TicketID string
 	QRCode   string // the text to encode
+	OnPass   bool   // one of Order.Passes admits in its place, so it has no QRCode
 	// A ticket has a seat or, for standing room, the name of an area. All names are those that buyers see.
 	Section, Row, Number, Area string
 	SeatID                     string

@@ -86,6 +86,29 @@ func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
 	}
 }
 
+type linkedNight struct{}
+
+func (linkedNight) IsLinked() bool { return true }
+
+func TestASeasonStaysParsedWhileItIsRead(t *testing.T) {
+	a, season := archiveIn(""), make([]frame.Stored, 2*19)
+	for i := range season {
+		season[i], _ = a.Store(make([]byte, cacheBytes))
+	}
+	for _, c := range []struct{ minutes, parses int }{{1, len(season)}, {0, 0}, {1, 0}, {2, len(season)}} {
+		for range c.minutes {
+			a.recent.forgetIdle()
+		}
+		parses := 0
+		for _, s := range season {
+			frame.Parsed(s, "", func([]byte) (linkedNight, error) { parses++; return linkedNight{}, nil })
+		}
+		if parses != c.parses {
+			t.Errorf("%+v: %d parses", c, parses)
+		}
+	}
+}
+
 // TestPackingInEachBubble: an engine in memory archives too, also in the tests of an application.
 func TestPackingInEachBubble(t *testing.T) {
 	reuse.Stop()

@@ -52,12 +52,25 @@ func (m *Mail) list(f *fields.Fields) {
 	f.I64(&m.At)
 }
 
+// MailedNight has hashes of what a buyer was told about one night of a booking. Only the first night has Passes.
+type MailedNight struct{ Tickets, Date, Event, Passes uint32 }
+
+func listMailedNights(f *fields.Fields, nights *[]MailedNight) {
+	fields.List(f, nights, math.MaxUint8, func(f *fields.Fields, n *MailedNight) {
+		f.U32(&n.Tickets)
+		f.U32(&n.Date)
+		f.U32(&n.Event)
+		f.U32(&n.Passes)
+	})
+}
+
 // MailLog has the messages about one booking.
 type MailLog struct {
 	Booking  uint32
-	Resends  uint32 // how often staff have asked for the tickets to be sent again
-	Accepted uint32 // how many messages were accepted, including those that Mails no longer has
-	Mails    []Mail // oldest first, never with two rejections in a row; replaced, never changed in place
+	Resends  uint32        // how often staff have asked for the tickets to be sent again
+	Accepted uint32        // how many messages were accepted, including those that Mails no longer has
+	Mails    []Mail        // oldest first, never with two rejections in a row; replaced, never changed in place
+	Nights   []MailedNight // of the last message that was accepted
 }
 
 // Fields lists the fields of the record.
@@ -66,6 +79,7 @@ func (r *MailLog) Fields(f *fields.Fields) {
 	f.U32(&r.Resends)
 	f.U32(&r.Accepted)
 	fields.List(f, &r.Mails, MaxMailLog, func(f *fields.Fields, m *Mail) { m.list(f) })
+	listMailedNights(f, &r.Nights)
 }
 
 func (r *MailLog) keptUntil() int64 { return never }
@@ -95,6 +109,7 @@ func (r *MailLog) Rejected() *Mail {
 type NoteMail struct {
 	Event, Booking uint32
 	Mail           Mail
+	Nights         []MailedNight
 }
 
 var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})
@@ -105,6 +120,7 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
 	c.Mail.list(f)
+	listMailedNights(f, &c.Nights)
 }
 
 // apply stores nothing for an order without an address: it may have been erased while the message was on its way.
@@ -118,7 +134,7 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			r.Mails = r.Mails[:len(r.Mails)-1]
 		}
 		if m.At = now; m.Reply == 0 {
-			r.Accepted++
+			r.Accepted, r.Nights = r.Accepted+1, c.Nights
 		}
 		r.Mails = slices.Concat(r.Mails[max(len(r.Mails)-MaxMailLog+1, 0):], []Mail{m})
 		o.write(c.Event).mail.store(o.gen, r)

@@ -210,9 +210,6 @@ func (o *Office) FindCampaign(name string, nights []uint32) (uint32, *Campaign) 
 	return 0, nil
 }
 
-// LastRenewal returns the number of the newest renewal.
-func (o *Office) LastRenewal() uint32 { return o.renewals.last() }
-
 // Renewal returns renewal n, or nil.
 func (o *Office) Renewal(n uint32) *Renewal { return o.renewals.get(n) }
 
@@ -226,12 +223,24 @@ func (o *Office) RenewalFor(campaign uint32, from Subscription) *Renewal {
 
 // RenewalOfHold returns the renewal that has a hold, or had it before a ChangeHold; nil: there is none.
 func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
-	for ; hold != 0; hold = o.ReplacedBy(event, hold) {
+	for ; hold != 0; event, hold = o.ReplacementOf(event, hold) {
 		if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
 			return o.Renewal(n)
 		}
 	}
 	return nil
+}
+
+// HoldsOfRenewal returns the events and numbers of the holds that a renewal is still known to have had, on their first nights.
+func (o *Office) HoldsOfRenewal(r *Renewal) iter.Seq2[uint32, uint32] {
+	return func(yield func(event, hold uint32) bool) {
+		for event, n := r.FirstEvent, r.FirstHold; n != 0 && (event != r.Event || n != r.Hold); event, n = o.ReplacementOf(event, n) {
+			if !yield(event, n) {
+				return
+			}
+		}
+		yield(r.Event, r.Hold)
+	}
 }
 
 // RenewalOfBooking returns the renewal that has become a booking, or nil.
@@ -269,8 +278,8 @@ func (w renewalWatcher) HoldEnded(event, hold uint32) {
 func (o *Office) followRenewals() {
 	for _, n := range o.renewals.ended {
 		r := *o.Renewal(n)
-		if next := o.ReplacedBy(r.Event, r.Hold); next != 0 {
-			r.Hold = next
+		if event, next := o.ReplacementOf(r.Event, r.Hold); next != 0 {
+			r.Event, r.Hold = event, next
 		}
 		switch h, _ := o.seats.Event(r.Event).HoldInfo(r.Hold); h.State {
 		case inventory.HoldHeld:

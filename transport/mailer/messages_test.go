@@ -30,7 +30,7 @@ const orderURL = "https://tickets.example/base/?event=riverside:2030-05-01:19:30
 
 var kinds = []mail.Kind{
 	mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled,
-	mail.WaitlistOffer, mail.OrderLinks, mail.GuestCode, mail.StaffSignIn, mail.QueueAdmitted,
+	mail.WaitlistOffer, mail.OrderLinks, mail.GuestCode, mail.StaffSignIn, mail.QueueAdmitted, mail.RenewalOffer,
 }
 
 func must[T any](v T, err error) T {
@@ -73,6 +73,9 @@ func sample(kind mail.Kind) *mail.Message {
 	case mail.WaitlistOffer:
 		m.Event, m.Quantity, m.Link = &ev, 2, "OFFER"
 		return m
+	case mail.RenewalOffer:
+		m.Package, m.Missed = mail.Package{Name: "all", DisplayName: "Season 2030"}, 1
+		fallthrough
 	case mail.QueueAdmitted:
 		ev.Tickets = []mail.Ticket{{Section: "Stalls", Row: "F", Number: "117", Category: "Premium"}, {Section: "Stalls", Row: "F", Number: "118", Category: "Premium"}}
 		m.Event, m.Quantity, m.Link, m.Name, m.Amount = &ev, 2, "TURN", "", &payment.Money{Amount: 246_00, Currency: "EUR"}
@@ -321,5 +324,37 @@ func TestPreviewIncludesTheImages(t *testing.T) {
 	_, page, err := Preview(sample(mail.Tickets), "https://tickets.example/base")
 	if err != nil || strings.Count(page, `src="data:image/png;base64,`) != 3 || !strings.Contains(page, orderURL) {
 		t.Errorf("%v: %s", err, page)
+	}
+}
+
+func TestMessagesAboutASeason(t *testing.T) {
+	for kind, c := range map[mail.Kind]struct {
+		night func(*mail.Event) // changes the one that the message is about
+		codes int
+		says  string
+	}{
+		mail.Tickets:        {nil, 2, "season pass"},
+		mail.OrderChanged:   {func(ev *mail.Event) { ev.Tickets[0].Number = "99" }, 0, "Seat\u00a099"},
+		mail.EventPostponed: {func(*mail.Event) {}, 0, "moved to Wednesday, 8 May"},
+		mail.EventCancelled: {func(ev *mail.Event) { ev.Tickets, ev.Cancelled = nil, true }, 0, "the others stay valid"},
+	} {
+		m := sample(mail.Tickets)
+		o, topic := &m.Orders[0], "Season 2030"
+		m.Kind, m.Logo, o.Package.DisplayName, o.Passes, o.Events = kind, venue.Logo{}, topic, tickets(2), slices.Repeat(o.Events, 19)
+		for i := range o.Events {
+			ev := &o.Events[i]
+			ev.Name, ev.StartsAt, ev.Tickets, ev.Unchanged = fmt.Sprint("Match ", i), ev.StartsAt.AddDate(0, 0, i), tickets(2), c.night != nil && i != 7
+			ev.Tickets[0].OnPass, ev.Tickets[1].OnPass = true, true
+		}
+		if c.night != nil {
+			c.night(&o.Events[7])
+			topic = "Match 7"
+		}
+		if p := written(m); len(p.images) != c.codes || !strings.HasSuffix(p.subject, topic) || !strings.Contains(p.text, c.says) || strings.Contains(p.text, "Match 8") != (c.night == nil) {
+			t.Errorf("%s, with %d codes:\n%s", p.subject, len(p.images), p.text)
+		}
+	}
+	if p := written(sample(mail.RenewalOffer)); !strings.Contains(p.text, "19:30&package=all#offer=TURN") {
+		t.Error(p.text)
 	}
 }

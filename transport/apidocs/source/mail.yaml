@@ -28,10 +28,14 @@ tags:
     | `event_cancelled` | An event is cancelled |
     | `waitlist_offer` | Seats are held for a party of the waiting list |
     | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
+    | `renewal_offer` | A [renewal](/docs/reference/renewals) is held, or gets another deadline. Unless `mail_to` is `nobody`, every subscriber gets it, and the mail of the booking that follows |
 
     A message is written when it is sent, and has all tickets that are valid then. So several changes in quick succession, or during
     an outage, make one message. Once an event has ended, only cancellations are sent. The language is the booking's `language`, or
     else the venue's, or else English.
+
+    If a booking's events are in one series, a message about a change shows only the nights that have changed. A night that was
+    cancelled, resold or exchanged gets no further notices. A season ticket has its passes instead of a QR code for each night.
 
     ## Delivery
 
@@ -191,7 +195,7 @@ components:
       required: [event_id, status, at]
       properties:
         event_id: {type: string}
-        booking_id: {type: string, description: 'Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read.'}
+        booking_id: {type: string, description: 'Absent for an offer from the waiting list, for a turn in a ballot, for a renewal, and for news of an event that could not be read.'}
         status: {type: string, enum: [deferred, rejected]}
         reply_code: {type: integer, description: 'The SMTP reply code. Absent if there was no reply.'}
         at: {type: string, format: date-time, description: 'The last attempt.'}

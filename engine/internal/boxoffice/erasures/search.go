@@ -1,6 +1,7 @@
 package erasures
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -94,6 +95,9 @@ func (f *findings) commitAll(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := f.eraseRenewals(ctx); err != nil {
+		return err
+	}
 	if err := f.eraseReasonsOfBookings(ctx); err != nil {
 		return err
 	}
@@ -121,7 +125,7 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 }
 
 func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
-	if f.linkedBookings[n] {
+	if f.linkedBookings[n] || f.inRunningSeason(o, o.Seats().Event(f.at.event).Booking(cmp.Or(o.PaidFor(f.at.event, n), n)).Bundle) {
 		return
 	}
 	if !f.ownsBooking(o, n) {
@@ -173,7 +177,7 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
-	if ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()] ||
+	if ok && !f.inRunningSeason(o, h.Bundle()) && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()] ||
 		f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "")) {
 		f.addHold(h, n)
 	}

@@ -41,45 +41,52 @@ type booking struct {
 	stored  boxoffice.OrderInfo
 	log     boxoffice.MailLog
 	order   mail.Order
-	content boxoffice.MailContent // of a message that is written now
-	over    bool                  // all its events have ended
-	first   mail.Kind             // of its first message, if it has valid tickets then
+	content boxoffice.MailContent   // of a message that is written now
+	over    bool                    // all its events have ended
+	first   mail.Kind               // of its first message, if it has valid tickets then
+	nights  []boxoffice.MailedNight // as content, for each event; nil unless they are in one series
+	news    *nightNews              // nil: the nights cannot be compared
 }
 
-// isFollowed reports whether the buyer of booking n gets mail. One who has had some is kept informed, unless nobody is.
+// isFollowed reports whether the buyer of booking n gets mail. One who has had some, or has renewed, is kept informed, unless nobody is.
 func isFollowed(v txn.View, n uint32) bool {
 	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
 	}
 	log := v.Office.MailLog(v.No, n)
 	told, _ := log.Told()
-	return log.Resends > told.Resends || !log.IsZero() && v.Settings.MailTo != eventspec.MailToNobody ||
+	return log.Resends > told.Resends || (!log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil) && v.Settings.MailTo != eventspec.MailToNobody ||
 		getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
 }
 
 // read returns nil if the buyer gets no mail. Only for the others does it wait until the replicas are as fresh as ctx asks.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
-	b, followed, forResale := &booking{Ref: ref}, false, 0
+	b, followed := &booking{Ref: ref}, false
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
 		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
 			followed, b.stored, b.log = isFollowed(v, ref.Number), v.Office.Order(v.No, ref.Number), v.Office.MailLog(v.No, ref.Number)
 			b.over = settings.HasEnded(v.Settings.StartsAt, v.Offsale, s.Wall())
 			if followed {
-				b.first, forResale = firstKind(v, ref.Number), countForResale(v, ref.Number)
+				b.first = firstKind(v, ref.Number)
 			}
 			return nil
 		}); err != nil || !followed {
 			return nil, err
 		}
 	}
-	if b.order, err = s.Order(ctx, ref, signed); errors.Is(err, inventory.ErrUnknownBooking) {
+	parts, err := readParts(ctx, ref)
+	if err == nil {
+		b.order, err = s.Order(ctx, ref, signed)
+	}
+	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	b.order.ForResale = forResale
+	b.addParts(parts)
 	b.order.Sequence, b.content = int(b.log.Accepted), contentOf(&b.order, b.stored.Email, b.log.Resends)
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
+	b.compareNights(s.Wall())
 	return b, nil
 }
 
@@ -97,15 +104,6 @@ func firstKind(v txn.View, n uint32) mail.Kind {
 	return baseline
 }
 
-func countForResale(v txn.View, n uint32) (open int) {
-	for _, r := range v.Office.Resales(v.No, n) {
-		if r.Status == boxoffice.ResaleOpen && !v.Office.IsCancelled(v.No) {
-			open++
-		}
-	}
-	return open
-}
-
 // contentOf hashes what a buyer needs to know. The hashes are stored, so what goes into them never changes. Tickets and Dates are 0
 // for an order that has no valid tickets and none for resale.
 func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailContent {
@@ -115,7 +113,7 @@ func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailConten
 		tickets = append(tickets, fmt.Sprint(o.ForResale))
 	}
 	for _, ev := range o.Events {
-		if len(ev.Tickets) > 0 || o.ForResale > 0 {
+		if len(ev.Tickets) > 0 || ev.ForResale > 0 {
 			dates = append(dates, ev.EventID, fmt.Sprint(ev.StartsAt.Unix()))
 		}
 		for _, t := range ev.Tickets {
@@ -139,6 +137,9 @@ func hash(texts ...string) uint64 {
 // isDue reports whether the buyer has yet to be told something. After the event, only a cancellation is news.
 func (b *booking) isDue() bool {
 	told, _ := b.log.Told()
+	if b.news != nil && *b.news == (nightNews{}) {
+		return false
+	}
 	return b.content != told && (!b.over || b.content.Resends > told.Resends || b.content.Tickets == 0 && told.Tickets != 0)
 }
 
@@ -160,6 +161,9 @@ func (b *booking) kind() mail.Kind {
 	now := b.content
 	told, before := b.log.Told()
 	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })
+	if b.news != nil {
+		return b.news.kind(now.Tickets != 0)
+	}
 	switch {
 	case now.Tickets == 0 && cancelled:
 		return mail.EventCancelled

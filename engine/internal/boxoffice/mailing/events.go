@@ -63,7 +63,7 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 	m.TypesDropped = p.TypesLost
 	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
 		ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
-		m.Link, err = s.link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), m.To)
+		m.Link, err = s.Link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), m.To)
 	}
 	if err != nil {
 		return nil, err
@@ -91,11 +91,19 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entr
 		return nil, err
 	}
 	if guests.IsHolder(t.Holder) {
-		if t.Message.Link, err = s.link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To); err != nil {
+		if t.Message.Link, err = s.Link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To); err != nil {
 			return nil, err
 		}
 	}
 	return s.unlogged(f, t.Message), nil
+}
+
+func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
+	m, err := s.Renewal(ctx, ref, f.About-boxoffice.RenewalSubject)
+	if m == nil || err != nil {
+		return nil, err
+	}
+	return s.unlogged(f, m), nil
 }
 
 // unlogged prepares a message that belongs to no booking's mail log.
@@ -113,7 +121,7 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 			e := v.Inventory()
 			for end := min(n+boxoffice.MaxQueuedMail-1, e.Bookings()); n <= end; n++ {
 				// A booking with a later change gets its turn anyway. The order of a bundle may be with another event.
-				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 || b.Seq < seq && isFollowed(v, n)) {
+				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 && !knowsNight(v, n) || b.Bundle == 0 && b.Seq < seq && isFollowed(v, n)) {
 					candidates = append(candidates, n)
 				}
 			}

@@ -48,6 +48,8 @@ type Service struct {
 	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
 	// Turn returns the admission that an entry of the feed is about, or nil if it has ended.
 	Turn func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
+	// Renewal returns the message for renewal n, without ID, or nil if none is due.
+	Renewal func(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error)
 
 	direct directQueue
 }
@@ -62,7 +64,7 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 			relevant = true
 		case seats.BookingIsShown(f.Event, f.Booking):
 			relevant = o.Order(f.Event, f.Booking).Email != ""
-		default: // a part of a multi-event booking changes alone only if its tickets are reissued or checked in
+		default: // its first record is in the feed too, unless another group has reissued or checked in its tickets
 			laterPart = seats.Event(f.Event).Booking(f.Booking).Bundle != 0
 			relevant = laterPart && (f.Kind == inventory.ChangeDetails || f.Kind == inventory.ChangeCheckedIn)
 		}
@@ -81,6 +83,8 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 		return s.offer(ctx, ref, f)
 	case f.Kind == inventory.NewsAdmitted:
 		return s.turn(ctx, ref, f)
+	case f.Kind == inventory.NewsRenewal:
+		return s.renewal(ctx, ref, f)
 	case f.Kind.IsNews():
 		return nil, s.queueAffected(ctx, ref, f.Seq)
 	case laterPart:
@@ -108,7 +112,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		return nil, s.note(ctx, b, kind, 0)
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
-	if m.Orders[0].Link, err = s.link(ctx, b.order.BookingID, m.To); err != nil {
+	if m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, m.To); err != nil {
 		return nil, err
 	}
 	if m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, ref.Event.Settings.VenueID); err != nil {
@@ -153,7 +157,7 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 // note adds a message to a booking's mail log. It retries until ctx ends, and tries once even then, because the message would
 // otherwise be sent again.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
-	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
+	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
 		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)
@@ -169,7 +173,8 @@ func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply in
 	}
 }
 
-func (s *Service) link(ctx context.Context, id, email string) (string, error) {
+// Link returns the token that opens id for an address.
+func (s *Service) Link(ctx context.Context, id, email string) (string, error) {
 	secret, err := guests.EnsureSecret(ctx, s.Catalog.Replicas, s.Wall())
 	if err != nil {
 		return "", err

@@ -143,8 +143,8 @@ func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntr
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	// Only the position records that these were mailed. Admissions are sent a page at a time, so one write covers them.
-	unlogged := f.Kind == inventory.NewsOffered || f.Kind == inventory.NewsAdmitted && f.Seq == d.buf[len(d.buf)-1].Seq
+	// Only the position records that these were mailed. Bulk news is sent a page at a time, so one write covers it.
+	unlogged := f.Kind == inventory.NewsOffered || isBulkNews(f.Kind) && f.Seq == d.buf[len(d.buf)-1].Seq
 	if d.to.isMail() && unlogged || d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
 		d.storeProgress(ctx)
 	}

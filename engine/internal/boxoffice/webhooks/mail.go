@@ -123,6 +123,11 @@ func (d *delivery) laterOffers() (offers []inventory.FeedEntry) {
 	return offers
 }
 
+// isBulkNews reports whether thousands of such notifications come at once, each with one message.
+func isBulkNews(k inventory.ChangeKind) bool {
+	return k == inventory.NewsAdmitted || k == inventory.NewsRenewal
+}
+
 // sendMailAhead sends later offers, and then the mail for the bookings and admissions in buf. A message that fails is left to
 // deliver, which tries it again at its turn.
 func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
@@ -134,7 +139,7 @@ func (d *delivery) sendMailAhead(ctx context.Context, feed Feed) {
 	}
 	var changes []inventory.FeedEntry
 	for _, f := range d.buf {
-		if (!f.Kind.IsNews() || f.Kind == inventory.NewsAdmitted) && !d.probed[f.Seq] {
+		if (!f.Kind.IsNews() || isBulkNews(f.Kind)) && !d.probed[f.Seq] {
 			changes = append(changes, f)
 		}
 	}

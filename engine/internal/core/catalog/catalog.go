@@ -287,6 +287,7 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 
 // readFromGroup reads the event's settings and constants from its group. It sets secret and eras, which make the event's ciphers.
 func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
+	ref.preloadByID()
 	found, deleted := false, false
 	var meta []byte
 	if err := ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {

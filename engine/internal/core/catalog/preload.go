@@ -17,3 +17,11 @@ func (c *Catalog) Preload(group int, no uint32) {
 		}
 	}
 }
+
+// preloadByID is Preload for an event that is being loaded.
+func (ref *Event) preloadByID() {
+	no, found := uint32(0), false
+	if ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { no, found = o.Seats().Find(ref.ID) }) == nil && found {
+		ref.Catalog.Preload(ref.Group, no)
+	}
+}

@@ -48,7 +48,7 @@ type eventCard struct {
 	Note              string
 	Link              *link
 	Tickets           []ticketCard
-	Held              []string // places that are not booked yet
+	Held              []string // places without a QR code of their own
 }
 
 // writer fills in the content of one message.
@@ -59,8 +59,9 @@ type writer struct {
 	site Site
 	now  time.Time
 
-	ticketsLeft int // that may still be shown
-	images      []*Image
+	ticketsLeft  int // that may still be shown
+	ticketsShown int
+	images       []*Image
 }
 
 func (w *writer) write() error {
@@ -78,6 +79,8 @@ func (w *writer) write() error {
 		w.offer()
 	case m.Kind == mail.QueueAdmitted && m.Event != nil:
 		w.turn()
+	case m.Kind == mail.RenewalOffer && m.Event != nil:
+		w.renewal()
 	case m.Kind == mail.GuestCode && m.Event != nil:
 		w.code()
 	case m.Kind == mail.StaffSignIn:
@@ -118,7 +121,7 @@ func (w *writer) begin(title, topic, intro string) {
 
 func (w *writer) offer() {
 	w.begin(w.t.Offer, eventName(w.m.Event), w.t.OfferIntro)
-	w.held()
+	w.held(w.t.OfferEnds, w.t.TypesDropped)
 	w.leadBack(w.t.BookNow, w.t.OfferInShop)
 }
 
@@ -126,7 +129,7 @@ func (w *writer) turn() {
 	m := w.m
 	if m.Quantity > 0 {
 		w.begin(w.t.Turn, eventName(m.Event), w.t.TurnHeld)
-		w.held()
+		w.held(w.t.OfferEnds, w.t.TypesDropped)
 		w.leadBack(w.t.BookNow, w.t.TurnInShop)
 		return
 	}
@@ -136,12 +139,23 @@ func (w *writer) turn() {
 	w.leadBack(w.t.Choose, w.t.TurnInShop)
 }
 
+func (w *writer) renewal() {
+	m := w.m
+	w.begin(w.t.Renew, Line(m.Package.DisplayName), w.t.RenewIntro)
+	if w.held(w.t.RenewEnds, w.t.RenewTypes); m.Missed > 0 {
+		w.Notices = append(w.Notices, w.t.RenewMissed)
+	}
+	w.Events[0].Name, w.Events[0].When = Line(m.Package.DisplayName), w.fill(w.t.FirstDate, w.when(m.Event))
+	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
+	w.Button, w.Notes = &link{w.t.RenewNow, address}, []string{w.t.KeepPrivate}
+}
+
 // held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets.
-func (w *writer) held() {
+func (w *writer) held(ends, typesDropped string) {
 	m, card := w.m, w.event(w.m.Event)
-	w.Notices = []string{w.fill(w.t.OfferEnds, w.deadline())}
+	w.Notices = []string{w.fill(ends, w.deadline())}
 	if m.TypesDropped {
-		w.Notices = append(w.Notices, w.t.TypesDropped)
+		w.Notices = append(w.Notices, typesDropped)
 	}
 	for _, t := range slices.Compact(slices.Clone(m.Event.Tickets)) { // the places of an area are alike
 		card.Held = append(card.Held, strings.Join(nonEmpty(w.place(&t), w.facts(Line(t.Category))), " · "))
@@ -167,7 +181,7 @@ func (w *writer) orderLinks() {
 		o := &w.m.Orders[i]
 		ev := mainEvent(o)
 		w.Events = append(w.Events, eventCard{
-			Name: eventName(ev) + others(len(o.Events)), When: w.when(ev), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o),
+			Name: topicOf(o), When: w.when(ev), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o),
 		})
 	}
 	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}

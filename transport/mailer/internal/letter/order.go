@@ -23,55 +23,126 @@ var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelle
 
 func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
 
-func (w *writer) order(o *mail.Order) error {
-	total := 0
-	for i := range o.Events {
-		total += len(o.Events[i].Tickets)
-	}
-	w.introduce(o, total)
+func (w *writer) order(whole *mail.Order) error {
+	o := newsOf(whole)
+	valid, codes := countTickets(o)
+	all, _ := countTickets(whole)
+	w.introduce(o, valid, all+whole.ForResale > valid+o.ForResale)
 	w.account(o)
-	if total > w.ticketsLeft {
-		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(total)))
+	if codes > w.ticketsLeft {
+		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(codes)))
 	}
-	if o.ForResale > 0 && total > 0 {
+	if o.ForResale > 0 && valid > 0 {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
-	if total+o.ForResale > 0 {
-		w.Button, w.Notes = w.orderLink(o), append(w.Notes, w.t.KeepPrivate)
+	if all+whole.ForResale > 0 {
+		w.Button, w.Notes = w.orderLink(whole), append(w.Notes, w.t.KeepPrivate)
 	}
-	number := 0
+	var err error
+	if len(o.Passes) > 0 {
+		err = w.addCard(eventCard{Name: Line(o.Package.DisplayName), When: w.t.Pass, Where: where(mainEvent(o))}, o.Passes, codes)
+	}
+	for i := 0; err == nil && i < len(o.Events); i++ {
+		err = w.addCard(w.night(o, &o.Events[i]), o.Events[i].Tickets, codes)
+	}
+	return err
+}
+
+// newsOf returns an order with only the nights that its message is about.
+func newsOf(whole *mail.Order) *mail.Order {
+	o := *whole
+	o.Events = slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return ev.Unchanged })
+	if len(o.Events) == 0 || len(o.Events) == len(whole.Events) {
+		return whole
+	}
+	o.Package, o.Passes, o.ForResale = mail.Package{}, nil, 0
 	for i := range o.Events {
-		ev := &o.Events[i]
-		card := w.event(ev)
-		if ev.Cancelled {
-			card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
-		} else if len(ev.Tickets) == 0 && o.ForResale > 0 {
-			card.Status = w.t.ForResale
-		} else if len(ev.Tickets) == 0 {
-			card.Status = w.t.TicketsAreVoid
-		}
-		for j := range min(len(ev.Tickets), w.ticketsLeft) {
-			number++
-			t, err := w.ticket(&ev.Tickets[j], number, total)
-			if err != nil {
-				return err
-			}
-			card.Tickets = append(card.Tickets, t)
-		}
-		w.Events, w.ticketsLeft = append(w.Events, card), w.ticketsLeft-len(card.Tickets)
+		o.ForResale += o.Events[i].ForResale
 	}
+	return &o
+}
+
+// countTickets counts an order's valid tickets, and the QR codes that admit with them.
+func countTickets(o *mail.Order) (valid, codes int) {
+	for i := range o.Events {
+		for _, t := range o.Events[i].Tickets {
+			if valid++; !t.OnPass {
+				codes++
+			}
+		}
+	}
+	return valid, codes + len(o.Passes)
+}
+
+// night returns the card of one of an order's events, without QR codes.
+func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
+	card := w.event(ev)
+	if len(o.Passes) > 0 && card.Where == where(mainEvent(o)) {
+		card.Where = ""
+	}
+	switch {
+	case ev.Cancelled:
+		card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
+	case len(ev.Tickets) > 0:
+	case ev.ForResale > 0, len(o.Events) == 1 && o.ForResale > 0:
+		card.Status = w.t.ForResale
+	case ev.Exchanged:
+		card.Status = w.t.Exchanged
+	case ev.Resold:
+		card.Status = w.t.Resold
+	default:
+		card.Status = w.t.TicketsAreVoid
+	}
+	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
+		card.Note, card.Held = w.t.OnPass, places
+	}
+	return card
+}
+
+func (w *writer) places(tickets []mail.Ticket, onPass bool) (all []string) {
+	for _, t := range tickets {
+		if t.OnPass == onPass {
+			all = append(all, w.place(&t))
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// addCard adds a card with as many of its QR codes as the message has room for.
+func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error {
+	for i := range tickets {
+		if tickets[i].OnPass || w.ticketsLeft == 0 {
+			continue
+		}
+		w.ticketsShown++
+		t, err := w.ticket(&tickets[i], w.ticketsShown, total)
+		if err != nil {
+			return err
+		}
+		card.Tickets, w.ticketsLeft = append(card.Tickets, t), w.ticketsLeft-1
+	}
+	w.Events = append(w.Events, card)
 	return nil
 }
 
-func (w *writer) introduce(o *mail.Order, tickets int) {
-	topic := eventName(mainEvent(o)) + others(len(o.Events))
-	if tickets == 0 && o.ForResale > 0 && w.m.Kind != mail.EventPostponed {
+func topicOf(o *mail.Order) string {
+	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(o.Events)))
+}
+
+// introduce begins a message about some nights of an order. hasOthers says whether it has tickets for more.
+func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
+	topic, changed := topicOf(o), w.t.ChangedIntro
+	if hasOthers && w.m.Kind != mail.EventCancelled {
+		w.Notices, changed = append(w.Notices, w.t.OthersStay), w.t.NightsIntro
+	}
+	if tickets == 0 && o.ForResale > 0 && w.m.Kind != mail.EventPostponed && w.m.Kind != mail.EventCancelled {
 		w.begin(w.t.Changed, topic, w.forResale(o))
 		return
 	}
 	switch w.m.Kind {
 	case mail.OrderChanged:
-		w.begin(w.t.Changed, topic, w.t.ChangedIntro)
+		w.begin(w.t.Changed, topic, changed)
 	case mail.OrderCancelled:
 		w.begin(w.t.Cancelled, topic, w.t.CancelledIntro)
 	case mail.EventPostponed:
@@ -84,13 +155,17 @@ func (w *writer) introduce(o *mail.Order, tickets int) {
 		if off := cancelledEvents(o); len(off) > 0 {
 			topic = eventName(&off[0]) + others(len(off))
 		}
-		if tickets > 0 {
+		if tickets > 0 || hasOthers {
 			w.begin(w.t.CalledOff, topic, w.t.CalledOffOneOf)
 		} else {
 			w.begin(w.t.CalledOff, topic, w.t.CalledOffIntro)
 		}
 	default:
-		w.begin(w.t.Tickets, topic, w.t.TicketsIntro)
+		intro := w.t.TicketsIntro
+		if len(o.Passes) > 0 {
+			intro = w.t.PassIntro
+		}
+		w.begin(w.t.Tickets, topic, intro)
 	}
 }
 

@@ -27,6 +27,8 @@ type texts struct {
 	Offer, OfferIntro, OfferEnds, OfferInShop, TypesDropped, Quantity, BookNow string
 	Turn, TurnHeld, TurnChoose, TurnEnds, TurnInShop, Choose, Total            string
 	NoSeats, TooExpensive, OverLimit, NotOnSale                                string
+	Pass, PassIntro, OnPass, NightsIntro, OthersStay, Exchanged, Resold        string
+	FirstDate, Renew, RenewIntro, RenewEnds, RenewMissed, RenewTypes, RenewNow string
 	Links, LinksIntro                                                          string
 	Code, CodeIntro, CodePrivate                                               string
 	SignIn, SignInIntro, SignInButton, SignInPrivate                           string

@@ -78,6 +78,21 @@ var german = texts{
 	OverLimit:    "Die Ticketlimits dieser Veranstaltung ließen Ihren Wunsch nicht zu.",
 	NotOnSale:    "Die gewünschten Tickets waren nicht im Verkauf.",
 
+	Pass:        "Dauerkarte",
+	PassIntro:   "Vielen Dank für Ihre Buchung. Zeigen Sie an jedem Termin am Einlass den QR-Code Ihrer Dauerkarte, auf dem Handy oder ausgedruckt.",
+	OnPass:      "Für diese Plätze gilt Ihre Dauerkarte.",
+	NightsIntro: "Ihre Tickets für die folgenden Termine haben sich geändert.",
+	OthersStay:  "Ihre übrigen Termine sind nicht betroffen.",
+	Exchanged:   "Gegen einen anderen Termin getauscht",
+	Resold:      "Weiterverkauft",
+	FirstDate:   "Erster Termin: %s",
+	Renew:       "Verlängern Sie Ihre Plätze",
+	RenewIntro:  "Wir haben Ihre Plätze für die neue Saison reserviert. Sie können verlängern, andere Plätze wählen oder ablehnen.",
+	RenewEnds:   "Verlängern Sie bis %s. Danach gehen Ihre Plätze in den Verkauf.",
+	RenewMissed: "Wir konnten nicht alle Ihre Plätze reservieren. Sie können stattdessen andere wählen.",
+	RenewTypes:  "Eine Ihrer bisherigen Ticketarten ist nicht verfügbar. Für einige oder alle Plätze gilt daher der Normalpreis.",
+	RenewNow:    "Jetzt verlängern",
+
 	Links:      "Ihre Buchungen",
 	LinksIntro: "Hier sind Ihre Buchungen für kommende Veranstaltungen. Jeder Link öffnet die Tickets auf einem beliebigen Gerät.",
 

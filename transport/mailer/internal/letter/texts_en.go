@@ -77,6 +77,21 @@ var english = texts{
 	OverLimit:    "The ticket limits for this event did not allow your request.",
 	NotOnSale:    "The tickets that you asked for were not on sale.",
 
+	Pass:        "Season pass",
+	PassIntro:   "Thank you for your booking. Show your season pass’s QR code at the entrance on each date, on your phone or on paper.",
+	OnPass:      "Use your season pass for these places.",
+	NightsIntro: "Your tickets for the dates below have changed.",
+	OthersStay:  "Your other dates are not affected.",
+	Exchanged:   "Exchanged for another date",
+	Resold:      "Resold",
+	FirstDate:   "First date: %s",
+	Renew:       "Renew your seats",
+	RenewIntro:  "We are holding your seats for the new season. You can renew them, choose other seats, or decline.",
+	RenewEnds:   "Renew before %s. After that, your seats go on sale.",
+	RenewMissed: "We could not hold all of your seats. You can choose others in their place.",
+	RenewTypes:  "A ticket type that you had is not available, so some or all of these seats have the standard price.",
+	RenewNow:    "Renew now",
+
 	Links:      "Your bookings",
 	LinksIntro: "Here are your bookings for upcoming events. Each link opens the tickets on any device.",
 

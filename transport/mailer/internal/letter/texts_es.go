@@ -78,6 +78,21 @@ var spanish = texts{
 	OverLimit:    "Los límites de entradas de este evento no permitían su solicitud.",
 	NotOnSale:    "Las entradas que pidió no estaban a la venta.",
 
+	Pass:        "Abono",
+	PassIntro:   "Gracias por su compra. Muestre el código QR de su abono en el acceso en cada fecha, en el móvil o en papel.",
+	OnPass:      "Use su abono para estas localidades.",
+	NightsIntro: "Sus entradas para las fechas siguientes han cambiado.",
+	OthersStay:  "Sus demás fechas no se ven afectadas.",
+	Exchanged:   "Cambiadas por otra fecha",
+	Resold:      "Revendidas",
+	FirstDate:   "Primera fecha: %s",
+	Renew:       "Renueve sus localidades",
+	RenewIntro:  "Hemos reservado sus localidades para la nueva temporada. Puede renovarlas, elegir otras o renunciar a ellas.",
+	RenewEnds:   "Renueve antes del %s. Después, sus localidades saldrán a la venta.",
+	RenewMissed: "No hemos podido reservar todas sus localidades. Puede elegir otras en su lugar.",
+	RenewTypes:  "Un tipo de entrada que tenía no está disponible, por lo que algunas o todas las localidades tienen el precio general.",
+	RenewNow:    "Renovar ahora",
+
 	Links:      "Sus compras",
 	LinksIntro: "Estas son sus compras para los próximos eventos. Cada enlace abre las entradas en cualquier dispositivo.",
 

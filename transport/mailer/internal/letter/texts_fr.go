@@ -78,6 +78,21 @@ var french = texts{
 	OverLimit:    "Les limites d’achat de cet événement ne permettaient pas votre demande.",
 	NotOnSale:    "Les billets demandés n’étaient pas en vente.",
 
+	Pass:        "Abonnement",
+	PassIntro:   "Merci pour votre commande. À chaque date, présentez le code QR de votre abonnement à l’entrée, sur votre téléphone ou sur papier.",
+	OnPass:      "Utilisez votre abonnement pour ces places.",
+	NightsIntro: "Vos billets pour les dates ci-dessous ont changé.",
+	OthersStay:  "Vos autres dates ne sont pas concernées.",
+	Exchanged:   "Échangés contre une autre date",
+	Resold:      "Revendus",
+	FirstDate:   "Première date\u00a0: %s",
+	Renew:       "Renouvelez vos places",
+	RenewIntro:  "Nous vous réservons vos places pour la nouvelle saison. Vous pouvez les renouveler, en choisir d’autres ou y renoncer.",
+	RenewEnds:   "Renouvelez avant le %s. Vos places seront ensuite mises en vente.",
+	RenewMissed: "Nous n’avons pas pu réserver toutes vos places. Vous pouvez en choisir d’autres.",
+	RenewTypes:  "Un de vos anciens tarifs n’est pas disponible. Tout ou partie de ces places est donc au plein tarif.",
+	RenewNow:    "Renouveler",
+
 	Links:      "Vos commandes",
 	LinksIntro: "Voici vos commandes pour les événements à venir. Chaque lien ouvre les billets sur n’importe quel appareil.",
 

@@ -1,0 +1,64 @@
+package erasures
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// inRunningSeason reports whether the erasure of an event spares a bundle: that of a package with a night that is still on sale. Its
+// buyer is erased with that night.
+func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
+	b, _ := o.Seats().Bundle(bundle)
+	if f.Kind != directory.OfEvent || !b.InOneGroup() {
+		return false
+	}
+	first := b.Parts[0]
+	if first.Booking != 0 {
+		first.Hold = o.SoldAs(first.Event, first.Booking)
+	}
+	return o.PriceTerms(first.Event, first.Hold).Package != nil && slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
+		return p.Event != f.at.event && f.isOnSale(o, eventRef{f.at.group, p.Event})
+	})
+}
+
+// eraseRenewals erases the unpaid holds that were made for the bookings that a search has found. They have the bookings' holders,
+// but no address by which a search could find them.
+func (f *findings) eraseRenewals(ctx context.Context) error {
+	for g := 1; f.Kind == directory.OfEmail && f.shown > 0 && g < len(f.Until); g++ {
+		var holds []*findings
+		_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group must not stop the erasure in this one
+			for campaign := range o.Campaigns() {
+				for _, b := range f.bookings {
+					holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: b.Number}))
+				}
+			}
+		})
+		for _, h := range holds {
+			if err := h.commitAll(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *boxoffice.Renewal) []*findings {
+	if of == nil {
+		return holds
+	}
+	for event, n := range o.HoldsOfRenewal(of) {
+		if h, ok := o.Seats().Event(event).Hold(n); ok && h.State() != inventory.HoldBooked && r.events[eventRef{g, event}] != "" {
+			f := r.newFindings(eventRef{g, event})
+			if f.addHold(h, n); h.Bundle() != 0 {
+				f.bundles = append(f.bundles, h.Bundle())
+			}
+			holds = append(holds, f)
+		}
+	}
+	return holds
+}

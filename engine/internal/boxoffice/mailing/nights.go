@@ -1,0 +1,123 @@
+package mailing
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// The nights of a booking in one series change alone. So its mail log also has hashes for each night, and a message is about
+// those that differ.
+
+// part is what a booking has in one event, besides its tickets.
+type part struct {
+	forResale                            int
+	resold, exchanged, endsAll, inSeries bool
+	stamp                                uint32
+}
+
+// readParts returns the parts of a booking by event id.
+func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) {
+	parts := make(map[string]part)
+	return parts, records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
+		bundle, end := v.Seats().BundleOf(v.No, n), v.Seats().NightOf(v.No, n).End
+		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
+		for _, r := range v.Office.Resales(v.No, n) {
+			if r.Status == boxoffice.ResaleOpen && !v.Office.IsCancelled(v.No) {
+				p.forResale++
+			}
+			p.resold = p.resold || r.Status == boxoffice.ResaleSold && end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
+		}
+		parts[v.ID] = p
+		return nil
+	})
+}
+
+// stampOf hashes all of an event that can make a message due.
+func stampOf(v txn.View) uint32 {
+	return uint32(hash(v.ChartSHA, fmt.Sprint(v.Settings.StartsAt.Unix(), v.Office.IsCancelled(v.No))))
+}
+
+// knowsNight reports whether an event is as it was at the last message about its booking record n. That spares reading each season
+// ticket with all its nights whenever a price changes.
+func knowsNight(v txn.View, n uint32) bool {
+	at := v.Seats().NightOf(v.No, n)
+	told := v.Office.MailLog(at.Event, at.Booking).Nights
+	return int(at.Index) < len(told) && told[at.Index].Event == stampOf(v)
+}
+
+// addParts completes the order, and sets b.nights.
+func (b *booking) addParts(parts map[string]part) {
+	endsAll, inSeries := false, true
+	for _, p := range parts {
+		endsAll, inSeries = endsAll || p.endsAll, inSeries && p.inSeries
+	}
+	var passes []string
+	for _, p := range b.order.Passes {
+		passes = append(passes, p.TicketID)
+	}
+	for i := range b.order.Events {
+		ev := &b.order.Events[i]
+		p := parts[ev.EventID]
+		if ev.ForResale, ev.Resold, ev.Exchanged = p.forResale, p.resold, p.exchanged; endsAll { // the whole booking is about to be cancelled
+			ev.Tickets = nil
+		}
+		if b.order.ForResale += ev.ForResale; inSeries {
+			c := contentOf(&mail.Order{Events: []mail.Event{*ev}, ForResale: ev.ForResale}, "", 0)
+			b.nights = append(b.nights, boxoffice.MailedNight{Tickets: uint32(c.Tickets), Date: uint32(c.Dates), Event: p.stamp})
+		}
+	}
+	if inSeries {
+		b.nights[0].Passes = uint32(hash(passes...))
+	}
+}
+
+// nightNews says what has changed in some night.
+type nightNews struct{ calledOff, tickets, date bool }
+
+func (n *nightNews) kind(hasTickets bool) mail.Kind {
+	switch {
+	case n.calledOff:
+		return mail.EventCancelled
+	case !hasTickets:
+		return mail.OrderCancelled
+	case n.tickets:
+		return mail.OrderChanged
+	}
+	return mail.EventPostponed
+}
+
+// compareNights sets b.news, and marks the nights without any. After a night, only its cancellation is news.
+func (b *booking) compareNights(now time.Time) {
+	told, _ := b.log.Told()
+	if len(b.nights) < 2 || len(b.log.Nights) == 0 || told.Address != b.content.Address || told.Resends != b.content.Resends {
+		return
+	}
+	b.news = new(nightNews)
+	newPasses := len(b.order.Passes) > 0 && b.nights[0].Passes != b.log.Nights[0].Passes
+	for i, is := range b.nights {
+		var was boxoffice.MailedNight // an exchange may have added the night
+		if i < len(b.log.Nights) {
+			was = b.log.Nights[i]
+		}
+		ev := &b.order.Events[i]
+		switch over := now.After(ev.StartsAt.Add(settings.EndsAfter)); {
+		case is.Tickets == was.Tickets && is.Date == was.Date, over && is.Tickets != 0:
+			ev.Unchanged = !newPasses
+		case ev.Cancelled:
+			b.news.calledOff = true
+		case is.Tickets != was.Tickets:
+			b.news.tickets = true
+		default:
+			b.news.date = true
+		}
+	}
+}

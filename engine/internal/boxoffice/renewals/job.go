@@ -1,0 +1,207 @@
+package renewals
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+const (
+	pollInterval = 250 * time.Millisecond
+	retryBackoff = 5 * time.Second
+	// seatsAtOnce is how many seats one command holds, over all nights. Applying it takes about a millisecond.
+	seatsAtOnce = 512
+	// bytesAtOnce leaves room in a command for one more subscriber, and for the terms.
+	bytesAtOnce = boxoffice.MaxCommand / 4
+)
+
+// errStopped means that a round cannot be completed.
+var errStopped = errors.New("the deadline has passed, or the package is no longer on offer")
+
+// round is one attempt to complete a round of a campaign. It needs no cursor: the log knows who is settled.
+type round struct {
+	boxoffice.Campaign
+	catalog *catalog.Catalog
+	group   int
+	number  uint32 // of the campaign
+}
+
+// Start starts the job that works on a group's campaigns during one term of its leader.
+func Start(term *jobs.Runner, c *catalog.Catalog, g int) {
+	retryAt := make(map[uint32]time.Duration)
+	term.Poll(pollInterval, func() (next time.Duration) {
+		var open []round
+		_ = c.Replicas.Reader(g).ViewOffice(func(o *boxoffice.Office) { // a halted replica has none
+			for n, campaign := range o.Campaigns() {
+				if campaign.Status == boxoffice.CampaignRunning && term.Now() >= retryAt[n] {
+					open = append(open, round{*campaign, c, g, n})
+				}
+			}
+		})
+		next = jobs.Never
+		for _, r := range open {
+			if err := r.run(term.Context()); err == nil || errors.Is(err, boxoffice.ErrSettingsChanged) {
+				next = 0
+			} else if term.Context().Err() == nil {
+				retryAt[r.number] = term.Now() + retryBackoff
+				c.Logger.Warn("usher: could not complete renewals; retrying", "group", g, "package", r.Package, "err", err)
+			}
+		}
+		return next
+	})
+}
+
+func (r *round) run(ctx context.Context) error {
+	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
+	end := &boxoffice.Renew{Status: boxoffice.CampaignDone}
+	switch err := r.holdAll(ctx); {
+	case errors.Is(err, catalog.ErrPackageIncomplete) && r.now() < r.Deadline:
+		return err
+	case errors.Is(err, errStopped), errors.Is(err, inventory.ErrNotOnSale), errors.Is(err, shard.ErrUnknownEvent), errors.Is(err, catalog.ErrUnknownPackage):
+		end.Status = boxoffice.CampaignStopped
+	case err != nil:
+		return err
+	}
+	return r.commit(ctx, end)
+}
+
+func (r *round) commit(ctx context.Context, cmd *boxoffice.Renew) error {
+	cmd.Campaign, cmd.Round = r.number, r.Round
+	_, err := r.catalog.Replicas.Commit(ctx, r.group, cmd)
+	return err
+}
+
+func (r *round) holdAll(ctx context.Context) error {
+	p, err := r.findPackage(ctx)
+	if err != nil {
+		return err
+	}
+	from, err := r.catalog.ByNumber(ctx, int(r.FromGroup), r.FromEvent)
+	if err = cmp.Or(err, r.catalog.Replicas.AwaitFreshness(ctx, int(r.FromGroup))); err != nil {
+		return err
+	}
+	season, err := SeasonOf(ctx, from, r.FromPackage)
+	if err != nil {
+		return err
+	}
+	left, err := season.Subscribers(ctx)
+	for err == nil && len(left) > 0 {
+		left, err = r.step(ctx, p, left)
+	}
+	return err
+}
+
+func (r *round) findPackage(ctx context.Context) (*catalog.Package, error) {
+	for _, no := range r.Nights {
+		ref, err := r.catalog.ByNumber(ctx, r.group, no)
+		if errors.Is(err, shard.ErrUnknownEvent) { // deleted
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		p, err := r.catalog.Package(ctx, ref.ID, r.Package)
+		if err == nil && r.Deadline <= r.now() {
+			err = errStopped
+		}
+		return p, err
+	}
+	return nil, errStopped
+}
+
+func (r *round) now() int64 { return r.catalog.Replicas.Reader(r.group).Now() }
+
+// step commits one command for the first subscribers, and returns the others. Other sales get their turn between two steps.
+func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber) ([]*Subscriber, error) {
+	cmd := new(boxoffice.Renew)
+	for seats, bytes := 0, 0; len(left) > 0 && seats < seatsAtOnce && bytes < bytesAtOnce && len(cmd.Subscribers) < boxoffice.MaxRenew; left = left[1:] {
+		settled := false
+		if err := r.catalog.Replicas.Reader(r.group).ViewOffice(func(o *boxoffice.Office) {
+			settled = o.RenewalFor(r.number, left[0].from).IsSettled(r.Round)
+		}); err != nil {
+			return nil, err
+		} else if settled {
+			continue
+		}
+		s, err := r.plan(ctx, p, left[0])
+		if err != nil {
+			return nil, err
+		}
+		cmd.Subscribers, seats = append(cmd.Subscribers, s), seats+len(s.Places)*len(p.Nights)
+		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{s}}))
+	}
+	for i, ref := range p.Nights {
+		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Package: p.Share(i)}})
+	}
+	return left, r.commit(ctx, cmd)
+}
+
+// plan checks what the settings and the charts decide. The log checks which seats are free.
+func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
+	person, err := PersonOf(ctx, r.catalog, sub.from)
+	s := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
+	for i, had := range sub.places() {
+		w := resolve(p, had.place)
+		switch {
+		case person.Erased:
+			w.Reason = boxoffice.MissErased
+		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
+			w.Reason = boxoffice.MissTooMany
+		}
+		if w.Reason != 0 {
+			w.Codes = nil
+		} else if had.ticketType == "" || offersType(p, had.ticketType, r.now()) {
+			w.Type = had.ticketType
+		} else {
+			s.TypesDropped = true
+		}
+		s.Places = append(s.Places, w)
+	}
+	return s, err
+}
+
+func resolve(p *catalog.Package, had place) (w boxoffice.WantedPlace) {
+	w.ID, w.InArea = had.id, had.inArea
+	for _, ref := range p.Nights {
+		code, found := ref.Chart.Find(had.id)
+		if had.inArea {
+			area, ok := ref.Chart.FindArea(had.id)
+			code, found = inventory.AreaCode(uint32(area), 1), ok
+		}
+		if w.Codes = append(w.Codes, code); !found {
+			w.Reason, w.Event = boxoffice.MissNotInChart, ref.No
+			return w
+		}
+	}
+	if !p.Sells(idsOf(&w.MissedPlace)) {
+		w.Reason = boxoffice.MissUnpriced
+	}
+	return w
+}
+
+func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
+	if m.InArea {
+		return "", m.ID
+	}
+	return m.ID, ""
+}
+
+// offersType ignores when a type's sale begins, since renewals precede the sale.
+func offersType(p *catalog.Package, name string, now int64) bool {
+	return !slices.ContainsFunc(p.Nights, func(ref *catalog.Event) bool {
+		_, known := ref.Settings.TicketTypes[name]
+		limits := ref.Prices.TypeLimits
+		i := limits.Index(name)
+		return !known || i >= 0 && !limits[i].OnSale(max(now, limits[i].From))
+	})
+}

@@ -1,0 +1,89 @@
+package renewals
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/renewal"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Statuses has the names of the states of a renewal.
+var Statuses = [...]renewal.Status{
+	boxoffice.RenewalNotHeld: renewal.NotHeld, boxoffice.RenewalHeld: renewal.Held, boxoffice.RenewalPaid: renewal.Renewed,
+	boxoffice.RenewalDeclined: renewal.Declined, boxoffice.RenewalExpired: renewal.Expired,
+}
+
+var progress = [...]renewal.Progress{boxoffice.CampaignRunning: renewal.Running, boxoffice.CampaignDone: renewal.Done, boxoffice.CampaignStopped: renewal.Stopped}
+
+var reasons = [...]renewal.Reason{
+	boxoffice.MissNotInChart: renewal.Missing, boxoffice.MissUnpriced: renewal.Unpriced, boxoffice.MissErased: renewal.Erased, boxoffice.MissTooMany: renewal.TooMany,
+	boxoffice.MissBlocked: renewal.Blocked, boxoffice.MissChannel: renewal.InChannel, boxoffice.MissTaken: renewal.Taken, boxoffice.MissWhole: renewal.Whole,
+}
+
+// Read returns a report without items, and the records for them.
+func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []boxoffice.Renewal, err error) {
+	list, start := []string{"renewals", q.EventID, q.Package, string(q.Status)}, 0
+	if at, ok := publicid.OpenPosition(q.After, list...); ok && len(at) == 4 {
+		start = int(binary.BigEndian.Uint32(at))
+	} else if q.After != "" {
+		return out, nil, input.Invalid("after", "is not a cursor of this list")
+	}
+	out = renewal.Report{Package: q.Package, Status: renewal.None, Items: []renewal.Item{}}
+	var c boxoffice.Campaign
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		number, found := v.Office.FindCampaign(q.Package, nights)
+		c = *cmp.Or(found, &c)
+		for i, n := range v.Office.RenewalsOf(number) {
+			r := v.Office.Renewal(n)
+			switch count(&out.Counts, r); {
+			case i < start || !selects(q.Status, r):
+			case len(page) < q.Limit:
+				page = append(page, *r)
+			case out.Next == "" && q.Limit > 0:
+				out.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, uint32(i)), list...)
+			}
+		}
+		return nil
+	}); err != nil || c.Round == 0 {
+		return out, nil, err
+	}
+	out.Status, out.FromPackage, out.Channel, out.Deadline = progress[c.Status], c.FromPackage, c.Channel, time.UnixMilli(c.Deadline).UTC()
+	out.FromEventID, _, err = ref.Catalog.IDOf(ctx, int(c.FromGroup), c.FromEvent)
+	return out, page, err
+}
+
+func selects(s renewal.Status, r *boxoffice.Renewal) bool {
+	return s == "" || s == Statuses[r.Status] || s == renewal.Incomplete && len(r.Missed) > 0
+}
+
+func count(c *renewal.Counts, r *boxoffice.Renewal) {
+	byStatus := [...]*int{
+		boxoffice.RenewalNotHeld: &c.NotHeld, boxoffice.RenewalHeld: &c.Held, boxoffice.RenewalPaid: &c.Renewed,
+		boxoffice.RenewalDeclined: &c.Declined, boxoffice.RenewalExpired: &c.Expired,
+	}
+	*byStatus[r.Status]++
+	if c.Total++; len(r.Missed) > 0 {
+		c.Incomplete++
+	}
+}
+
+// Missed describes the places that a renewal in group g could not hold.
+func Missed(ctx context.Context, c *catalog.Catalog, g int, r *boxoffice.Renewal) (all []renewal.Missed, err error) {
+	for _, m := range r.Missed {
+		out := renewal.Missed{Reason: reasons[m.Reason]}
+		if out.SeatID, out.AreaID = idsOf(&m); m.Reason != boxoffice.MissUnpriced && m.Reason != boxoffice.MissErased && m.Reason != boxoffice.MissTooMany {
+			if out.EventID, _, err = c.IDOf(ctx, g, m.Event); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, out)
+	}
+	return all, nil
+}

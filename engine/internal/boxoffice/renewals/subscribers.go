@@ -1,0 +1,206 @@
+// Package renewals holds last season's seats for its subscribers. subscribers.go finds them and their seats, job.go makes the holds
+// in small steps, and report.go reads what has become of them.
+package renewals
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// scanAtOnce is how many of last season's bookings are read under one lock. That takes about a millisecond.
+const scanAtOnce = 256
+
+// place is a seat or a place in an area, by id, since the new season may have another chart.
+type place struct {
+	id, ticketType string
+	inArea         bool
+}
+
+// stay counts the nights on which a ticket had one place.
+type stay struct {
+	place
+	nights, last int // last is an index into the season's nights
+}
+
+// Subscriber is one of last season's bookings.
+type Subscriber struct {
+	from    boxoffice.Subscription
+	tickets [][]stay // by their index, which is the same on all nights
+	last    int      // the last night on which it had all its places
+}
+
+func (s *Subscriber) note(ticket, night int, p place) {
+	for len(s.tickets) <= ticket {
+		s.tickets = append(s.tickets, nil)
+	}
+	stays := &s.tickets[ticket]
+	if i := slices.IndexFunc(*stays, func(t stay) bool { return t.place == p }); i >= 0 {
+		(*stays)[i] = stay{p, (*stays)[i].nights + 1, night}
+	} else {
+		*stays = append(*stays, stay{p, 1, night})
+	}
+}
+
+// places returns for each ticket the place that it had on most nights. The later one wins a tie.
+func (s *Subscriber) places() (all []stay) {
+	for _, stays := range s.tickets {
+		if len(stays) == 0 {
+			continue
+		}
+		most := slices.MaxFunc(stays, func(a, b stay) int { return cmp.Or(a.nights-b.nights, a.last-b.last) })
+		if most.inArea || !slices.ContainsFunc(all, func(t stay) bool { return t.id == most.id && !t.inArea }) {
+			all = append(all, most)
+		}
+	}
+	return all
+}
+
+// Season is last season.
+type Season struct {
+	From    *catalog.Event
+	Nights  []*catalog.Event // of its series by date, or only From
+	Package string           // empty: the subscribers are the multi-event bookings that include From
+}
+
+// SeasonOf returns the season that an event belongs to.
+func SeasonOf(ctx context.Context, from *catalog.Event, name string) (*Season, error) {
+	nights, err := from.SeriesEvents(ctx)
+	if len(nights) == 0 {
+		nights = append(nights, from)
+	}
+	return &Season{from, nights, name}, err
+}
+
+// Offers reports whether the season has a package.
+func (s *Season) Offers(name string) bool {
+	return slices.ContainsFunc(s.Nights, func(ref *catalog.Event) bool {
+		_, has := ref.Settings.Packages[name]
+		return has
+	})
+}
+
+// Subscribers reads the season night by night, since most are evicted. Those who had their seats last come first, so a seat that
+// has changed hands in mid-season goes to its new owner.
+func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
+	known := make(map[boxoffice.Subscription]*Subscriber)
+	of := func(from boxoffice.Subscription) *Subscriber {
+		if known[from] == nil {
+			known[from] = &Subscriber{from: from}
+			all = append(all, known[from])
+		}
+		return known[from]
+	}
+	for night, ref := range s.Nights {
+		for n, more := uint32(1), true; more; {
+			ref.Preload()
+			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
+				last := v.Inventory().Bookings()
+				for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
+					err = s.visit(v, night, n, of)
+				}
+				more = n <= last
+				return err
+			}), replicas.Use(ctx, 0), ctx.Err()); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return s.complete(ctx, all)
+}
+
+// visit notes the places of booking record n, if it is a subscriber's. A ticket that was offered for resale still counts.
+func (s *Season) visit(v txn.View, night int, n uint32, of func(boxoffice.Subscription) *Subscriber) error {
+	first, ok := s.firstRecord(v, n)
+	if !ok {
+		return nil
+	}
+	tickets, err := billing.Tickets(v, n)
+	for i, t := range tickets.List {
+		isResale := func(r boxoffice.Listing) bool { return boxoffice.TicketPlace(r.Seat) == t.Seat }
+		if !t.Arrived() && (!t.Ended || slices.ContainsFunc(v.Office.Resales(v.No, n), isResale)) {
+			of(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking}).note(i, night, place{v.PlaceID(t.Seat), t.Type, t.InArea()})
+		}
+	}
+	return err
+}
+
+// firstRecord returns the first record that a booking has in this group, and whether the booking is a subscriber's.
+func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
+	b := v.Seats().BundleOf(v.No, n).AsSold()
+	if first = (shard.Part{Event: v.No, Booking: n}); len(b.Parts) > 0 {
+		first = b.Parts[0]
+	}
+	switch {
+	case v.Inventory().Booking(n).State != inventory.BookingBooked:
+		return first, false
+	case s.Package != "":
+		sold := v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Package
+		return first, sold != nil && sold.Name == s.Package
+	}
+	return first, (len(b.Parts) > 1 || b.Home != 0) && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
+}
+
+// complete finds the first records that are in other groups, and sorts. It leaves out the orders that are stored with another venue.
+func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subscriber, _ error) {
+	for _, sub := range found {
+		sub.last = slices.MinFunc(sub.places(), func(a, b stay) int { return a.last - b.last }).last
+		whole, err := recordOf(ctx, s.From.Catalog, sub.from)
+		if err == nil && s.Package == "" {
+			whole, err = records.WholeBooking(ctx, whole)
+		}
+		if err != nil && !errors.Is(err, inventory.ErrUnknownBooking) {
+			return nil, err
+		}
+		if ref := whole.Event; err == nil && (ref.SameSeries(s.From) || ref.Settings.VenueID == s.From.Settings.VenueID) {
+			sub.from, all = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}, append(all, sub)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Subscriber) int { return b.last - a.last })
+	return all, nil
+}
+
+func recordOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (records.Ref, error) {
+	c.Preload(int(from.Group), from.Event)
+	ref, err := c.ByNumber(ctx, int(from.Group), from.Event)
+	return records.Ref{Event: ref, Number: from.Booking}, err
+}
+
+// Person is a subscriber as last season's booking has them now.
+type Person struct {
+	records.Ref
+	boxoffice.Order
+	Holder string
+	Erased bool
+}
+
+// PersonOf reads last season's booking.
+func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (p Person, err error) {
+	if p.Ref, err = recordOf(ctx, c, from); err != nil {
+		return p, err
+	}
+	err = txn.Read(ctx, p.Event, func(v txn.View) error {
+		b, ok := v.Inventory().BookingInfo(p.Number)
+		if !ok {
+			return inventory.ErrUnknownBooking
+		}
+		p.Holder, p.Order = b.Holder, v.Office.Order(v.No, p.Number).Order
+		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
+		return nil
+	})
+	return p, err
+}
+
+// LinkSubject returns what the person's link depends on, so that it stops working when the address is corrected or erased.
+func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }

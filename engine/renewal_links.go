@@ -1,0 +1,103 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/renewal"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// renewalLink returns a subscriber's link. It names the first hold, so it survives changes of seats and of the deadline.
+func (e *instance) renewalLink(ctx context.Context, g int, r *boxoffice.Renewal, p *renewals.Person) (string, error) {
+	first, err := e.catalog.ByNumber(ctx, g, r.FirstEvent)
+	if err != nil {
+		return "", err
+	}
+	return e.mail.Link(ctx, first.HoldID(r.FirstHold), p.LinkSubject())
+}
+
+// readRenewal returns copies of the renewal that find returns and of its campaign, or guest.ErrLinkInvalid.
+func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.Office) *boxoffice.Renewal) (r boxoffice.Renewal, c boxoffice.Campaign, err error) {
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		found := find(v.Office)
+		if found == nil {
+			return guest.ErrLinkInvalid
+		}
+		r, c = *found, *v.Office.Campaign(found.Campaign)
+		return nil
+	})
+	return r, c, err
+}
+
+func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (t linkTarget, _ error) {
+	ctx = WithCaller(ctx, Caller{}) // the browser may still have the token of another link
+	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
+	if err != nil {
+		return t, err
+	}
+	it, p, err := e.renewalItem(ctx, ref.Group, &r)
+	if err == nil && it.BookingID != "" {
+		err = e.checkStillOwn(ctx, it.BookingID, &p)
+	}
+	if err != nil {
+		return t, err
+	}
+	t.LinkToken = guest.LinkToken{HolderID: p.Holder, EventID: cmp.Or(it.EventID, ref.ID), Email: p.Email, Renewal: &renewal.Offer{
+		Status: it.Status, Package: c.Package, Deadline: cmp.Or(it.ExpiresAt, unixMilli(r.Deadline)), Places: int(r.Places),
+		HoldID: it.HoldID, BookingID: it.BookingID, BuyerName: p.BuyerName,
+	}}
+	t.email, t.scope = p.LinkSubject(), guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
+	if c.Channel != "" && it.Status == renewal.Held {
+		t.scope.Channels = []string{c.Channel}
+	}
+	series, err := ref.SeriesListings(ctx)
+	for _, night := range series {
+		if venue := access.VenueOf(night.ID); !slices.Contains(t.scope.Venues, venue) {
+			t.scope.Venues = append(t.scope.Venues, venue)
+		}
+	}
+	return t, err
+}
+
+// checkStillOwn ends the link of a renewal whose booking was erased, or has another address than the link was sent to.
+func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renewals.Person) error {
+	b, err := e.BookingByID(ctx, bookingID)
+	moved := b.Email != "" && mail.Mailbox(b.Email) != mail.Mailbox(p.Email) && e.cfg.Clock.Wall().After(b.BookedAt.Add(bookedOfferLife))
+	if err == nil && (moved || b.HolderID != p.Holder) {
+		return guest.ErrLinkInvalid
+	}
+	return err
+}
+
+// mailRenewal is mailing.Service.Renewal.
+func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error) {
+	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
+	if err != nil || r.Status != boxoffice.RenewalHeld {
+		return nil, err
+	}
+	it, p, err := e.renewalItem(ctx, ref.Group, &r)
+	if err == nil {
+		ref, err = e.catalog.ByNumber(ctx, ref.Group, r.Event)
+	}
+	if err != nil || p.Email == "" || it.Link == "" || ref.Settings.MailTo == MailToNobody {
+		return nil, err
+	}
+	m, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
+	m.To, m.Name, m.Language, m.Link = p.Email, p.BuyerName, p.Language, it.Link
+	if err = cmp.Or(err, addHeldPlaces(ctx, m, ref, &announcedAdmission{hold: r.Hold})); m.Quantity == 0 { // it is being paid, or has just ended
+		return nil, err
+	}
+	m.Package, m.TypesDropped, m.Missed = mailPackage(ref, c.Package), r.TypesDropped, min(len(r.Missed), int(r.Places)-m.Quantity)
+	m.ExpiresAt = m.ExpiresAt.In(m.Event.StartsAt.Location())
+	return m, err
+}

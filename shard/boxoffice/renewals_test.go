@@ -1,0 +1,38 @@
+package boxoffice
+
+import (
+	"testing"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+func TestRenewalsResumeAndExpireInSteps(t *testing.T) {
+	w := newWorld(t)
+	apply := func(c shard.Command) (out shard.Result) {
+		w.s.Apply(w.s.Advance(w.now), c, &out)
+		w.o.After(w.now)
+		w.check()
+		w.s, w.o = w.restore(nil)
+		return out
+	}
+	apply(&shard.CreateEvent{ID: "scala:2030-06-02", Chart: [32]byte{1}, Epoch: [16]byte{2}})
+	deadline := w.now + inventory.Retention
+	w.do(&StartRenewals{Campaign: Campaign{Nights: []uint32{0, 1}, Deadline: deadline}})
+	step := &Renew{Campaign: 1, Round: 1, Terms: Terms{[]EventTerms{{Event: 0, Settings: 1}, {Event: 1, Settings: 1}}}}
+	for seat := range uint32(3) { // each step repeats the earlier subscribers, as a new leader may
+		step.Subscribers = append(step.Subscribers, Subscriber{From: Subscription{Booking: seat}, Holder: []byte("ann"), Places: []WantedPlace{{Codes: []uint32{seat, seat}}}})
+		w.do(step)
+		w.s, w.o = w.restore(nil)
+	}
+	w.now = deadline
+	if out := apply(&shard.Hold{Event: 1, Seats: []uint32{0}, TTL: 1000, Holder: []byte("bob"), Buyer: true}); out.Err != inventory.ErrSeatsUnavailable {
+		t.Errorf("a claim has ended renewals: %v", out.Err)
+	}
+	for n := uint32(1); n <= 3; n++ {
+		out := apply(&shard.Expire{Limit: 2})
+		if held := w.s.Event(1).Counts().Held; held != 3-n || n < 3 && !out.More || w.o.Renewal(n).Status != RenewalExpired {
+			t.Fatalf("step %d leaves %d seats held: %+v", n, held, w.o.Renewal(n))
+		}
+	}
+}
