@@ -62,7 +62,7 @@ func (c *renewalClub) plan(change func(*engine.EventSpec)) {
 	enginetest.Drain(c, c.e)
 	c.clock.Advance(60 * renewalDay)
 	c.next = renewalSeason(c, c.e, "next", c.clock.Now().Add(90*renewalDay), 3, func(s *engine.EventSpec) {
-		if s.OnsaleAt, s.WaitingRoom = new(c.clock.Now().Add(60*renewalDay)), &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 10}; change != nil {
+		if s.OnsaleAt, s.WaitingRoom = new(c.clock.Now().Add(60*renewalDay)), new(engine.WaitingRoom{MaxActive: 10, NewPerMinute: 10}); change != nil {
 			change(s)
 		}
 	})
