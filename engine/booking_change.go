@@ -214,7 +214,7 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 		return Booking{}, err
 	}
 	b, err := readBooking(ctx, ref, r.Booking, txn.Fresh, false)
-	if b.Version = version; err == nil {
+	if setVersion(&b, version); err == nil {
 		b.Warnings, err = overriddenRules(ctx, ref, r)
 	}
 	return b, err

@@ -230,3 +230,29 @@ func TestNightsChangeAfterTheFirstIsEvicted(t *testing.T) {
 		t.Errorf("the provider has refunded %v", h.b.Refunded)
 	}
 }
+
+func TestExchangeOfAnImportedBooking(t *testing.T) {
+	t.Parallel()
+	h := newNightsHouse(t, engine.Config{Groups: 1}, 1, "A-1")
+	item := engine.ImportItem{EventID: h.ids[1], SeatIDs: []string{"B-1", "B-2"}, OrderDetails: engine.OrderDetails{OrderReference: "old"}, Amount: new(euros(800))}
+	must(h.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
+	h.b = must(h.e.Bookings(t.Context(), engine.BookingQuery{OrderReference: "old"}))(t).Items[0]
+	must(h.move(engine.MoveRequest{EventID: h.ids[2]}))(t)
+	h.cancel(engine.CancelRequest{SeatIDs: []string{"B-1"}, Keep: new(euros(100))})
+	l := must(h.e.RefundKept(t.Context(), ledger.KeptRefund{BookingID: h.b.BookingID}))(t).Ledger
+	if noError(t, enginetest.Check(h.e)); l.Owed != 400 || l.OfEvent(h.ids[2]).Net != 400 {
+		t.Errorf("the ledger is %+v", l)
+	}
+}
+
+func TestDisputeOfASurchargeFollowsTheNewNight(t *testing.T) {
+	t.Parallel()
+	h := newNightsHouse(t, engine.Config{Groups: 1}, 1, "A-1")
+	must(change(t, h.e, h.ids[1], func(s *engine.EventSpec) { s.CancelOnDispute = payment.DisputeLost }))(t)
+	surcharge := must(h.move(engine.MoveRequest{EventID: h.ids[1], PaymentMethod: "sandbox"}))(t).Ledger.Entries[1]
+	must(h.e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: h.b.BookingID, PaymentID: surcharge.PaymentID, DisputeID: "d", Status: "lost"}))(t)
+	h.want("0:exchanged=0 1:A-1=0")
+	if all := must(h.e.Disputes(t.Context(), ledger.DisputeQuery{EventID: h.ids[1]}))(t); len(all.Items) != 1 {
+		t.Errorf("the new night's disputes are %+v", all)
+	}
+}

@@ -96,8 +96,16 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Result) (Booking, error) {
 	return func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 		b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-		b.Version = res.Version
+		setVersion(&b, res.Version)
 		return b, err
+	}
+}
+
+// setVersion sets the version of a booking's EventID after a change. first is that of its first event.
+func setVersion(b *Booking, first uint64) {
+	b.Version = first
+	if i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID }); i > 0 {
+		b.Version = b.Items[i].Version
 	}
 }
 

@@ -55,7 +55,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 		return Booking{}, err
 	}
 	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-	b.Version = version
+	setVersion(&b, version)
 	return b, replicas.Applied(err)
 }
 

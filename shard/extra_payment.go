@@ -180,7 +180,7 @@ func (s *State) Kept(event, payment uint32) int64 {
 func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 	s.beginFeed()
 	e := s.own(event)
-	if b := e.Booking(payment); b.Bundle != 0 && s.checkouts.Get(b.Checkout) == nil {
+	if b := e.Booking(payment); b.Bundle != 0 && s.splitOf(b) == nil && s.checkouts.Get(b.Checkout) == nil {
 		n := s.reviveCheckout(now, e, payment, 0)
 		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
 	}

@@ -59,7 +59,8 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	if e.MustSweepFirst(seats) {
 		e = s.endAllExpired(t.now, e)
 	}
-	if err := e.RefuseAgain(t.now, seats, &again); err != nil {
+	forChange := len(seats) == 0 && s.version >= SeasonsVersion // its seats may be of a later night: see HoldAside
+	if err := e.RefuseAgain(t.now, seats, &again); err != nil && (!forChange || e.HoldsUsedUp()) {
 		return 0, whyNotGranted[err]
 	}
 	if s.office.VoucherIsGone(e.No(), t.r.hold) {

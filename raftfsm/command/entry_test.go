@@ -46,6 +46,7 @@ func everyCommand() []Envelope {
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
 	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: waitroom.Nights{Low: 0x00210005}, Request: waitroom.PackedRequest{1, 2, 9: 3}}
+	wide := waitroom.Entrant{Nights: waitroom.Nights{Low: 15 << 16, High: 1<<63 | 3}, Request: asking.Request}
 	footprint := directory.EventFootprint{ID: "a:1", Placement: [16]byte{1}, Footprint: directory.Footprint{
 		Version: 2, Seats: 3, Settings: 4, Charts: []directory.ChartUse{{ChartID: "a", Sum: [32]byte{5}, Plan: [32]byte{6}, Changed: true}}, Archived: true,
 	}}
@@ -209,6 +210,8 @@ func everyCommand() []Envelope {
 		{Cmd: &group.IndexHolders{Room: 1}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), ByLine: true}},
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 1}}}},
+		{Cmd: &waitroom.Join{Room: 1, Wide: true, Entrants: []waitroom.Entrant{wide}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Wide: true, Guests: []waitroom.Guest{{Entrant: wide, Code: "season17", Holder: "ada"}}}},
 	}
 }
 

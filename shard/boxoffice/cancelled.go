@@ -180,6 +180,9 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	r := f.header.cancellation
 	// A long hold, such as a renewal, keeps the seats of its other nights. cancelToo refunds this one if the hold is paid.
 	stays := func(h inventory.Hold) bool {
+		if len(r.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
+			return true // it may pay for a change of another night
+		}
 		b, _ := o.seats.Bundle(h.Bundle())
 		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(r.Series, &b)
 	}

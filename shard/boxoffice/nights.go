@@ -210,6 +210,9 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 	if f.cancelled() {
 		end = shard.NightCalledOff
 	}
+	if e := o.seats.Event(event); o.Tickets(event, booking).Revision == 0 && f.terms.of(e.Booking(booking).Hold) == nil { // nothing else has its seats
+		f.terms.add(o.gen, termsRecord{Hold: e.Booking(booking).Hold, Booking: booking, rest: &moreTerms{Seats: slices.Clone(e.BookingSeats(booking))}})
+	}
 	o.seats.Refund(now, event, booking, o.seats.RefundableFor(event, booking), shard.RefundForCancellation)
 	o.seats.Shrink(now, event, booking, nil, inventory.ChangeTrimmed)
 	o.seats.SetNightEnd(event, booking, end)

@@ -68,16 +68,19 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 // completeNights is completeMove for a ChangeNights.
 func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
 	wanted := r.State == MovePaying && o.seats.Event(r.Event).Booking(r.Booking).State == inventory.BookingBooked
+	c := r.Nights.clone()
+	for _, night := range c.all() { // prices, dates and the holder's limit count as they were when the payment began
+		night.Settings, night.Override = o.SettingsVersion(night.Event), true
+		e := o.seats.Live(night.Event)
+		wanted = wanted && e != nil && (night.Booking == 0 || night.refuseOutdated(o, e, night.before(o).List) == nil)
+	}
 	if wanted && paid.State == shard.CheckoutBooked { // the capture may take longer than the buyer had to pay
 		o.keepAsideUntil(now, r, now+inventory.MaxLongTTL)
 		return
 	}
 	o.keepAsideUntil(now, r, now)
-	c := r.Nights.clone()
-	for _, night := range c.all() { // prices, dates and the holder's limit count as they were when the payment began
-		if night.Settings, night.Override = o.SettingsVersion(night.Event), true; o.seats.Live(night.Event) != nil {
-			o.seats.EndExpired(now, night.Event)
-		}
+	for _, night := range c.all() {
+		o.seats.EndExpired(now, night.Event)
 	}
 	if r.EndedAt = now; !wanted || c.refuse(o, now, false, new(shard.Result)) != nil {
 		r.State = MoveNotNeeded

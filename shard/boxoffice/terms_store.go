@@ -181,7 +181,11 @@ func (u *Usage) add(more Usage) { u.Uses, u.Tickets = u.Uses+more.Uses, u.Ticket
 func (f *file) usageOf(e *inventory.Event, r *termsRecord) (_ Usage, bundle uint32) {
 	if r.Booking != 0 {
 		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
-			return Usage{1, inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))}, b.Bundle
+			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
+			if b.Bundle != 0 { // tickets from other nights only take the place of those that have left
+				tickets = min(tickets, inventory.People(r.more().Seats))
+			}
+			return Usage{1, tickets}, b.Bundle
 		}
 	} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld {
 		return Usage{1, inventory.People(h.Seats())}, h.Bundle()

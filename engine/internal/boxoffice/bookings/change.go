@@ -97,8 +97,8 @@ type planner struct {
 	to         txn.View // of the night that has the new seats
 }
 
-// ErrWholeBooking means that a cancellation names all nights of its booking. PlanChange returns it for a booking of one
-// event, and Preview for others: see PreviewWhole.
+// ErrWholeBooking means that a cancellation names all nights of its booking. PlanChange returns it for an event without a
+// series, and Preview for others: see PreviewWhole.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
 // PlanChange works out a change. Except for a reissue, v must be from txn.WithNights. The errors are those that the log would give,
@@ -106,7 +106,7 @@ var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	r.Night = v.Event
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
-		if b := v.Bundle(r.Booking); v.InOneSeries(&b) || b.Number == 0 && r.To != nil && r.To.No != v.No {
+		if b := v.Bundle(r.Booking); v.InOneSeries(&b) || b.Number == 0 && v.Settings.Series != "" && (r.cancelsNights() || r.To != nil && r.To.No != v.No) {
 			return planNights(v, r, key)
 		} else if err := r.checkOnlyNight(v, &b); err != nil {
 			return nil, err

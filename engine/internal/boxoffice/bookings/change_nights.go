@@ -225,7 +225,7 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 // cancelsAll reports whether a cancellation leaves its booking without a night.
 func cancelsAll(v txn.View, cmd *boxoffice.ChangeNights) bool {
 	b := v.Bundle(cmd.Booking)
-	return len(cmd.Nights) == b.NightsLeft() && !slices.ContainsFunc(cmd.Nights, func(c boxoffice.ChangeTickets) bool { return len(c.Changes) > 0 })
+	return len(cmd.Nights) == max(b.NightsLeft(), 1) && !slices.ContainsFunc(cmd.Nights, func(c boxoffice.ChangeTickets) bool { return len(c.Changes) > 0 })
 }
 
 // divideKept takes what a cancellation keeps from the refunds of its nights, in their order.

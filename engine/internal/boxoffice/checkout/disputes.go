@@ -34,7 +34,7 @@ var disputeStatuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOp
 var disputeStatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
 // DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
-// once one of them has begun: a buyer who was there would get a refund if the dispute is won.
+// once one of them has begun: a buyer who was there would get a refund if the dispute is won. Nights that have ended do not count.
 func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dispute.Report) (*shard.RecordDispute, error) {
 	cmd := &shard.RecordDispute{Report: *r}
 	if r.Booking == 0 || r.Status == dispute.Won {
@@ -44,7 +44,8 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dis
 		if r.Booking > v.Inventory().Bookings() {
 			return b, inventory.ErrUnknownBooking
 		}
-		b, _ = v.Seats().Bundle(v.Inventory().Booking(r.Booking).Bundle)
+		b = v.Bundle(cmp.Or(v.Seats().PaidFor(v.No, r.Booking), r.Booking))
+		b.Parts = slices.DeleteFunc(slices.Clone(b.Parts), func(p shard.Part) bool { return p.End != 0 })
 		return b, nil
 	})
 	if err != nil {
@@ -56,7 +57,9 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dis
 		when := p.Event.Settings.CancelOnDispute
 		return when == payment.DisputeOpen || when == disputeStatusNames[r.Status]
 	}
-	parts = append(parts, records.Part{Event: ref})
+	if len(parts) == 0 {
+		parts = append(parts, records.Part{Event: ref})
+	}
 	cmd.Cancel = slices.ContainsFunc(parts, cancels) && !slices.ContainsFunc(parts, hasBegun)
 	return cmd, err
 }
@@ -208,7 +211,7 @@ func hasPartIn(st *shard.State, group int, r *dispute.Record, event *catalog.Eve
 	if event == nil || r.Booking == 0 {
 		return false
 	}
-	b, _ := st.Bundle(st.Event(r.Event).Booking(r.Booking).Bundle)
+	b := st.BundleOf(r.Event, cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking))
 	return slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return cmp.Or(int(p.Group), group) == event.Group && p.Event == event.No })
 }
 
