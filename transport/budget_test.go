@@ -32,7 +32,7 @@ func subjectsOf(h *testServer) *strings.Replacer {
 	place := must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: queued.EventID, HolderID: "ada"}))
 	return strings.NewReplacer("{event_id}", testEventID, "{hold_id}", h.hold("s1"), "{booking_id}", strings.TrimPrefix(h.book("s2"), "/v1/bookings/"),
 		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
-		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"), "{ticket}", place.Ticket)
+		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"), "{ticket}", place.Ticket, "{name}", "season")
 }
 
 // waitingParty returns the entry of a party who waits for another event of the venue hall, which has the voucher SUMMER.

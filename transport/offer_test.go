@@ -168,8 +168,8 @@ func TestOnlyClaimsTakeGuessableSecrets(t *testing.T) {
 		}
 	}
 	slices.Sort(found)
-	if !slices.Equal(found, []string{"patch /v1/reservations/{hold_id}", "post /v1/events/{event_id}/channel", "post /v1/events/{event_id}/queue",
-		"post /v1/events/{event_id}/waitlist", "post /v1/quotes", "post /v1/reservations", "put /v1/waitlist/{entry_id}/tickets"}) {
+	if !slices.Equal(found, []string{"patch /v1/reservations/{hold_id}", "post /v1/events/{event_id}/channel", "post /v1/events/{event_id}/packages/{name}/seats",
+		"post /v1/events/{event_id}/queue", "post /v1/events/{event_id}/waitlist", "post /v1/quotes", "post /v1/reservations", "put /v1/waitlist/{entry_id}/tickets"}) {
 		t.Errorf("buyers can send a voucher or a channel key to %q", found)
 	}
 }

@@ -28,12 +28,12 @@ func TestReadableSheets(t *testing.T) {
 	code, orders := sold.str("code"), "/v1/bookings?event_id="+testEventID+"&"
 	h.post(sold.location()+"/cancel", `{"seat_ids":["s2"]}`).is(200)
 
-	const owed, paidOut = ",EUR,155.45,0.00,51.15,0.00,104.30,0.00,4.30,", ",EUR,155.45,51.15,0.00,0.00,104.30,0.00,4.30,"
+	const owed, paidOut = ",EUR,155.45,0.00,51.15,0.00,0.00,104.30,0.00,4.30,", ",EUR,155.45,51.15,0.00,0.00,0.00,104.30,0.00,4.30,"
 	h.settled(orders+readableCSV).is(200).hasHeader("Content-Disposition", `attachment; filename="orders.csv"`).lacks("counter-").lacks("book_").has(
-		"\ufeffOrder,Buyer,E-mail,Status,Event,Event date,Section,Row,Seat,Category,Ticket type,Name on ticket,Price,Currency,Paid,Refunded,To pay out,Charged back,Net,Of which kept,Of which fees,",
+		"\ufeffOrder,Buyer,E-mail,Status,Event,Event date,Section,Row,Seat,Category,Ticket type,Name on ticket,Price,Currency,Paid,Refunded,To pay out,Charged back,Exchanged,Net,Of which kept,Of which fees,",
 		"\n"+code+`,'=1+1,,"Partly cancelled, to pay out",Hamlet,2030-05-01 20:00,`, ",gold,Standard,,51.15"+owed,
-		",Pit,,,gold,Standard,,51.15,EUR,,,,,,,,,Cash,Olga,2030-04-01 01:30,,,Asia/Tokyo,,'@a: b ,0.00,51.15,,,,\n")
-	h.get(orders + "ledger=true&" + readableCSV).has("\n2030-04-01 01:30," + code + ",'=1+1,Hamlet,2030-05-01 20:00,Refund,To pay out,Cash,,51.15,EUR,0.00,0.00,51.15,0.00,-51.15,")
+		",Pit,,,gold,Standard,,51.15,EUR,,,,,,,,,,Cash,Olga,2030-04-01 01:30,,,Asia/Tokyo,,'@a: b ,0.00,51.15,,,,\n")
+	h.get(orders + "ledger=true&" + readableCSV).has("\n2030-04-01 01:30," + code + ",'=1+1,Hamlet,2030-05-01 20:00,Refund,To pay out,Cash,,51.15,EUR,0.00,0.00,51.15,0.00,0.00,-51.15,")
 	h.get(testEvent+"/report?by=ticket_type&"+readableCSV).has("Ticket type,Tickets,", "\nStandard,2,,0,1"+owed)
 	h.get(testEvent + "/attendance?by=section&" + readableCSV).has("\nPit,1,0,100\n")
 	h.get(orders + "readable=true").invalid("readable")
@@ -60,8 +60,8 @@ func TestReadableOrderOverTwoEvents(t *testing.T) {
 		VenueID: "hall", EventDate: "2030-06-01", ChartID: "hall", Prices: map[string]engine.Money{"gold": {Amount: 700, Currency: "EUR"}},
 	})).EventID
 	h.pay(h.post("/v1/reservations", fmt.Sprintf(`{"holder_id":"ada","items":[{"event_id":%q,"seat_ids":["s0"]},{"event_id":%q,"seat_ids":["s0"]}]}`, testEventID, other)).is(201).str("hold_id")).is(201)
-	const second = ",7.00,EUR,7.00,0.00,0.00,0.00,7.00,0.00,0.00,,Test payment,,2030-03-31 16:30,,,UTC,"
-	h.settled("/v1/bookings?holder_id=ada&"+readableCSV).has(",51.15,EUR,53.15,0.00,0.00,0.00,53.15,0.00,3.15,", second)
+	const second = ",7.00,EUR,7.00,0.00,0.00,0.00,0.00,7.00,0.00,0.00,,Test payment,,2030-03-31 16:30,,,UTC,"
+	h.settled("/v1/bookings?holder_id=ada&"+readableCSV).has(",51.15,EUR,53.15,0.00,0.00,0.00,0.00,53.15,0.00,3.15,", second)
 	h.get("/v1/bookings?event_id=" + other + "&" + readableCSV).has(second).lacks("Hamlet")
 	h.get("/v1/events/" + other + "/onsale/summary").fields(fields{"tickets": 1, "revenue.0.amount": 700})
 }

@@ -34,7 +34,7 @@ func (h *testServer) closeOlgasTill() reply {
 // The tax cells of the booking of sellWithTwoRates.
 const (
 	ratesCell        = `"[{""name"":""=VAT"",""percent"":25,""included"":true,""base"":4000,""amount"":1000}]"`
-	taxCells         = ",1000,9000," + ratesCell + "\n"
+	taxCells         = ",1000,9000," + ratesCell
 	readableTaxCells = ",10.00,90.00,'=VAT 25% included: 10.00 on 40.00"
 )
 
@@ -43,11 +43,11 @@ func TestReportsShowTax(t *testing.T) {
 	h, _ := sellWithTwoRates(t)
 	for _, path := range []string{testEvent + "/report?", "/v1/venues/hall/report?"} {
 		h.get(path + "by=tax&top=1").is(200).fields(fields{"total.tax.net": 9000, "items.0.key": "=VAT 25% included", "items.0.tax.amount": 1000, "rest.tax.untaxed": 5000})
-		h.get(path+"by=day&format=csv").has(",discounts,tax,without_tax,tax_rates\n", taxCells)
+		h.get(path+"by=day&format=csv").has(",discounts,tax,without_tax,tax_rates,", taxCells)
 		h.get(path+"by=day&"+readableCSV).has(
 			",Discounts,Tax in Net,Net without tax,Tax rates in Net,'=VAT 25% included: base,'=VAT 25% included: tax\n", readableTaxCells+",40.00,10.00\n")
-		h.get(path+"by=tax&"+readableCSV).has("\n'=VAT 25% included,1,", "\nNo tax,1,,0,0,EUR,50.00,0.00,0.00,0.00,50.00,0.00,,0.00,0.00,50.00,,,\n")
-		h.get(path + "by=category&format=csv").has(",10000,0,0,0,0,,,\n")
+		h.get(path+"by=tax&"+readableCSV).has("\n'=VAT 25% included,1,", "\nNo tax,1,,0,0,EUR,50.00,0.00,0.00,0.00,0.00,50.00,0.00,,0.00,0.00,50.00,,,\n")
+		h.get(path + "by=category&format=csv").has(",10000,0,0,0,0,,,,0\n")
 		h.get(path + "by=category&" + readableCSV).has(",Discounts\n")
 	}
 }
@@ -56,7 +56,7 @@ func TestOrderSheetsShowTax(t *testing.T) {
 	t.Parallel()
 	h, booking := sellWithTwoRates(t)
 	orders := "/v1/bookings?event_id=" + testEventID + "&"
-	file := h.get(orders+"format=csv").has(",1000,4000,"+ratesCell+taxCells, ",0,5000,,,,\n")
+	file := h.get(orders+"format=csv").has(",1000,4000,"+ratesCell+taxCells, ",0,5000,,,,,,\n")
 	h.get(orders+readableCSV).has(readableTaxCells+"\n", ",0.00,50.00,,,,\n")
 
 	other := h.event("2030-06-01", "")

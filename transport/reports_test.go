@@ -23,8 +23,8 @@ func TestReportOfAnEvent(t *testing.T) {
 	h.get(testEvent+"/report?top=1&format=csv").fails(400, "bad_request")
 	h.get(testEvent+"/report?by=payment_method&format=csv").is(200).
 		hasHeader("Content-Disposition", `attachment; filename="report-hall-2030-05-01-20-00-payment_method.csv"`).
-		equals("key,name,tickets,checked_in,capacity,bookings,currency,paid,refunded,charged_back,net,owed,kept,fees,discounts,tax,without_tax,tax_rates\n" +
-			"sandbox,sandbox,2,1,,1,EUR,15000,5000,0,10000,0,0,0,0,,,\n")
+		equals("key,name,tickets,checked_in,capacity,bookings,currency,paid,refunded,charged_back,net,owed,kept,fees,discounts,tax,without_tax,tax_rates,transferred\n" +
+			"sandbox,sandbox,2,1,,1,EUR,15000,5000,0,10000,0,0,0,0,,,,0\n")
 	h.get(testEvent+"/report?bom=true", "Accept: text/csv").is(200).has("\ufeffkey,").has("\n,,2,1,20,1,EUR,15000,")
 
 	h.get(testEvent + "/attendance?by=category&consistency=leader").is(200).

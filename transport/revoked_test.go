@@ -38,7 +38,8 @@ func (w *rightsWorld) changesNothing(stale engine.Caller) {
 
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
-		onlyReads := method == "GET" || strings.HasSuffix(row.call, "/quotes") || strings.HasSuffix(row.call, "/preview") || strings.HasSuffix(row.call, "/channel")
+		onlyReads := method == "GET" || strings.HasSuffix(row.call, "/quotes") || strings.HasSuffix(row.call, "/preview") || strings.HasSuffix(row.call, "/channel") ||
+			strings.HasSuffix(row.call, "{name}/seats")
 		isPublic := strings.HasPrefix(row.want, "20")
 		if onlyReads || isPublic || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/webhooks/{method}", row.call) || strings.Contains(row.call, "/v1/sign-in") {
 			continue

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 )
@@ -34,23 +35,19 @@ func (h *testServer) season(year int, venues ...string) (nights []string, path s
 
 func seasonSeat(seat string) string { return `"package":"season","seat_ids":["` + seat + `"]` }
 
-// csvColumns returns these columns of a CSV response, with a line for each row.
-func (a reply) csvColumns(names ...string) (lines []string) {
+// hasColumns checks some columns of a CSV response. names, and each row in want, are separated by commas.
+func (a reply) hasColumns(names string, want ...string) {
+	a.t.Helper()
+	var lines []string
 	rows := must(csv.NewReader(bytes.NewReader(bytes.TrimPrefix(a.is(200).body, []byte("\ufeff")))).ReadAll())
 	for _, row := range rows[1:] {
 		var cells []string
-		for _, name := range names {
+		for name := range strings.SplitSeq(names, ",") {
 			cells = append(cells, row[slices.Index(rows[0], name)])
 		}
 		lines = append(lines, strings.Join(cells, ","))
 	}
-	return lines
-}
-
-func (a reply) hasColumns(names string, want ...string) {
-	a.t.Helper()
-	got := a.csvColumns(strings.Split(names, ",")...)
-	a.require(slices.Equal(got, want), "%s are %q, want %q", names, got, want)
+	a.require(slices.Equal(lines, want), "%s are %q, want %q", names, lines, want)
 }
 
 func TestPackageIsDefinedAndSold(t *testing.T) {
@@ -163,7 +160,7 @@ func TestOtherNightsStayOutOfScope(t *testing.T) {
 	held := h.claim(nights[0], "ann", seasonSeat("s6")).is(201).location()
 	_, admin, _ := h.key(`{"name":"root","role":"admin"}`)
 	id, shop, signing := h.key(`{"name":"web","role":"shop","venues":["hall"]}`, admin)
-	guest := h.post("/v1/guests", fmt.Sprintf(`{"event_id":%q}`, nights[0])).auth()
+	guest := h.guest(nights[0], "").auth()
 	before := h.get("/v1/events/" + nights[1]).is(200)
 
 	claim := fmt.Sprintf(`{"event_id":%q,%s}`, nights[0], seasonSeat("s0"))
@@ -186,6 +183,10 @@ func TestOtherNightsStayOutOfScope(t *testing.T) {
 	for _, route := range []string{"/cancel", "/resale"} {
 		h.post(single+route, fmt.Sprintf(`{"event_ids":[%q]}`, nights[1]), shop).fails(400, "bad_request")
 	}
+	for _, r := range []struct{ to, from string }{{ownSeason, nights[1]}, {ownSeason, nights[0]}, {season, own[0]}} {
+		h.post(r.to+"/renewals", renewalBody(r.from, time.Now().Add(time.Hour), ""), shop).fails(404, "unknown_event")
+	}
+	h.get(season+"/renewals", shop).fails(404, "unknown_event")
 	h.get("/v1/events/" + nights[1]).sameAs(before)
 	h.get(season + "/seats").is(200)
 
@@ -211,16 +212,16 @@ func TestPackageObeysEveryNight(t *testing.T) {
 		nights, season := h.season(2040, "hall", "hall")
 		h.patch("/v1/events/"+nights[1], settings).is(200)
 		_, admin, _ := h.key(`{"name":"root","role":"admin"}`)
-		guest := h.post("/v1/guests", fmt.Sprintf(`{"event_id":%q}`, nights[0])).auth()
+		guest := h.guest(nights[0], "").auth()
 		claim := fmt.Sprintf(`{"event_id":%q,"package":"season","seats":[{"seat_id":"s0"},{"seat_id":"s2","ticket_type":"child"}]}`, nights[0])
 		h.post("/v1/reservations", claim, guest).field("code", code)
 		h.inBatch("POST", "/v1/reservations", claim, guest).field("code", code)
 		switch code {
 		case "unknown_package":
 			list := strings.TrimSuffix(season, "/season")
-			h.get(list, admin).count("items", 1).hasHeader("Cache-Control", "private, no-store, stale-if-error=0")
+			h.get(list, admin).count("items", 1).hasHeader("Cache-Control", neverStored)
 			h.get(list).count("items", 0)
-			h.get(season+"/seats", admin).is(200).hasHeader("Cache-Control", "private, no-store, stale-if-error=0")
+			h.get(season+"/seats", admin).is(200).hasHeader("Cache-Control", neverStored)
 			h.get(season+"/seats").fails(404, code)
 		case "bad_request":
 			h.inBatch("POST", "/v1/reservations", claim, admin, "Usher-Holder: ann").is(201)
@@ -231,9 +232,10 @@ func TestPackageObeysEveryNight(t *testing.T) {
 
 func TestPackageOfAChannel(t *testing.T) {
 	t.Parallel()
-	h := newServer(t, seats(1), withAreas, config(func(c *Config) { c.People = PeopleCheck{Hold: true} }))
+	h := newServer(t, seats(1), withAreas, config(func(c *Config) { c.People.Hold, c.Limits.Callers.HolderGuesses = true, 1 }))
 	nights, season := h.season(2040, "hall", "hall")
 	h.patch("/v1/events/"+nights[0]+"/series", `{"channels":{"club":{"key":"club-key","seat_ids":["s0"]}}}`).is(200)
+	hidden := h.event("2040-07-01", `,"series":"y2040","unpublished":true`)
 	id, shop, signing := h.key(`{"name":"web","role":"shop"}`)
 	ann, member := bearer(id, signing, "ann", nil), bearer(id, signing, "bob", jwt.MapClaims{"channels": "club"})
 	const free, taken = "AA==", "Ag=="
@@ -243,7 +245,9 @@ func TestPackageOfAChannel(t *testing.T) {
 	h.post(season+"/seats", `{"channel":"club"}`, shop).field("packed", free)
 	h.post(season+"/seats", `{"channel":"club"}`, ann).fails(403, "forbidden")
 	h.claim(nights[1], "bob", seasonSeat("s0"), member).fails(403, "check_required")
+	h.claim(hidden, "bob", seasonSeat("s0"), member).fails(404, "unknown_event") // such a night has no bot check
 	solved := solve(h.post(season+"/seats", clubKey, ann))
 	h.post(season+"/seats", clubKey, ann, solved).field("packed", free)
 	h.post(season+"/seats", `{"channel_key":"wrong"}`, ann, solved).fails(403, "channel_key_refused")
+	h.post(season+"/seats", clubKey, ann, solved).fails(429, "rate_limited")
 }

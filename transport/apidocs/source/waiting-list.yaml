@@ -274,7 +274,7 @@ paths:
       - {name: seat_id, in: query, description: Withdraw only this seat., schema: {type: string}}
       - {name: area_id, in: query, description: Withdraw only one place in this area., schema: {type: string}}
       - {name: ticket_id, in: query, description: 'Withdraw only the ticket that had this ID.', schema: {type: string}}
-      - {name: event_id, in: query, description: 'Withdraw only tickets of these nights.', schema: {type: array, items: {type: string}, maxItems: 64}}
+      - {name: event_id, in: query, description: Withdraw only tickets of this night., schema: {type: string}}
       - {name: override, in: query, description: 'For staff: allows a withdrawal that breaks a rule of the event.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}

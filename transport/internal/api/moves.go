@@ -84,7 +84,7 @@ func readTexts(body *request.Fields, name string, read func(*request.Fields, str
 func readReissue(c *Request) engine.ReissueRequest {
 	holder := c.Query().Text("holder_id")
 	r := engine.ReissueRequest{BookingID: c.Path("booking_id"), TicketIDs: nonEmptyTexts(c.Body(), "ticket_ids"), IdempotencyKey: c.IdempotencyKey()}
-	r.EventIDs = nonEmptyTexts(c.Body(), "event_ids")
+	r.EventIDs = readNights(c.Body())
 	c.ActFor(holder)
 	return r
 }

@@ -54,7 +54,7 @@ func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
 	want := req.wanted(fmt.Sprintf("package %q %q", q.EventID, q.Name))
 	want.Now = func(ctx context.Context) (response.State, error) {
-		_, at, err := a.packageSeats(engine.WithConsistency(ctx, req.level), engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name})
+		_, at, err := a.packageSeats(engine.WithConsistency(ctx, req.level), engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name, VersionOnly: true})
 		return at, err
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
@@ -78,6 +78,7 @@ func (a *API) packageSeats(ctx context.Context, q engine.PackageSeatsQuery) (*en
 		return nil, response.State{}, err
 	}
 	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
+		q.VersionOnly = true
 		_, err = a.Backend.PackageSeats(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), q)
 	}
 	return m, response.State{Name: m.Epoch, Version: m.Version, Stale: m.Stale, Private: err != nil}, nil

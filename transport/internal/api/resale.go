@@ -26,7 +26,10 @@ func readGiveBack(c *Request) engine.ResaleRequest {
 // all.
 func readTakeBack(c *Request) engine.ResaleRequest {
 	q := c.Query()
-	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), EventIDs: q.Texts("event_id")}
+	r := engine.ResaleRequest{BookingID: c.Path("booking_id")}
+	if night := q.Text("event_id"); night != "" {
+		r.EventIDs = []string{night}
+	}
 	if seat := q.Text("seat_id"); seat != "" {
 		r.SeatIDs = []string{seat}
 	}
