@@ -50,6 +50,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	plan, x, next := move.plan, move.index, move.next
 	cmd.Chart = move.sum
 	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
+	cmd.Priced = cmd.Priced || len(to.Renamed) > 0 && ref.Settings.Series != "" // season passes go by the seat ids of their sale
 	if cmd.Meta, err = next.Encode(); err != nil {
 		return nil, nil, err
 	}
