@@ -323,3 +323,20 @@ func TestReissueOfNightsWithoutAPackage(t *testing.T) {
 	}
 	wantIs(t, "only the ended night", errOf(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: id, EventIDs: s.nights[:1]})), engine.ErrNotOfBooking)
 }
+
+func TestPassIsScannedDuringMoves(t *testing.T) {
+	t.Parallel()
+	ctx, s := t.Context(), newTurnstiles(t)
+	moved := make(chan error, 1)
+	go func() {
+		var err error
+		for i, seats := 0, [...]string{"A-1", "B-1"}; i < 12 && err == nil; i++ {
+			_, err = s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[:1], Seats: map[string]string{seats[i%2]: seats[1-i%2]}})
+		}
+		moved <- err
+	}()
+	for len(moved) == 0 {
+		s.ok(s.CheckIn(ctx, engine.CheckinRequest{Ticket: s.passes[0].PassID, EventID: s.nights[0], Exit: true}))
+	}
+	s.ok(nil, <-moved)
+}

@@ -36,7 +36,7 @@ func TestSeasonPasses(t *testing.T) {
 	h.get("/v1/events/"+nights[1]+"/tickets").is(200).field("items.0.pass_hash", engine.PassHash(pass))
 	h.get("/v1/events/"+nights[1]+"/door-list").is(200).field("items.0.passes.0.ticket_id", ticket)
 
-	h.post(booking+"/reissue", `{"event_ids":["`+testEventID+`"]}`).fails(409, "not_of_booking")
+	h.post(booking+"/reissue", `{"event_ids":["`+testEventID+`"]}`).fails(400, "bad_request").field("field", "event_ids")
 	h.post(booking+"/reissue", `{"event_ids":[]}`).fails(400, "bad_request")
 	h.post(booking+"/reissue", `{"event_ids":["`+nights[0]+`"]}`).is(200)
 	scan(0).fails(409, "ticket_ended").field("reason", "reissued")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -52,7 +53,7 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, i
 	}
 	for _, id := range eventIDs {
 		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Event.ID == id }) {
-			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+			return nil, input.Invalid("event_ids", "has %s, which is not an event of the booking", id)
 		}
 	}
 	parts = slices.DeleteFunc(parts, func(p Part) bool { return len(eventIDs) > 0 && !slices.Contains(eventIDs, p.Event.ID) })

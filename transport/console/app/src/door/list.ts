@@ -75,7 +75,8 @@ export class TicketList {
   /** Returns a valid ticket; 'ended' if it has left the list, and undefined if it never was in it. */
   find(ticketId: string): Guest | 'ended' | undefined {
     const party = this.#partyWith(ticketId);
-    return party && (party.guests.find(({ id }) => id === ticketId) ?? 'ended');
+    if (!party) return undefined;
+    return party.guests.find(({ id }) => id === ticketId) ?? 'ended';
   }
 
   findPass(hash: string): Api['DoorPass'] | undefined {
