@@ -1,6 +1,6 @@
 // Package demo is usher demo: a stadium and a theatre on sale in this process, a crowd of simulated buyers, and messages about both.
 // Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit, and soldout.go the sold-out night.
-// chart_*.go draw the venues, and inbox.go shows the mail.
+// chart_*.go draw the venues, run.go has the theatre's season, and inbox.go shows the mail.
 package demo
 
 import (

@@ -121,7 +121,7 @@ func sampleTheatre() *demoHall {
 		prices:   map[string]engine.Money{categoryBox: euros(76), categoryFrontStalls: euros(56), categoryRearStalls: euros(40), categoryBalcony: euros(24)},
 		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
 		programme: []showSpec{
-			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3},
+			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3, run: &chekhovSeason},
 			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
 		},
 	}

@@ -33,6 +33,10 @@ ticket types, an idempotency key, a per-holder limit and the orphan rule; some a
 {{- range .Shows}}
              {{.}}
 {{- end}}
+{{- if .Run}}
+  Season   {{.URL}}?event={{.Run}}
+             Click the date for the theatre's calendar, and buy one seat for three plays.
+{{- end}}
 {{- if .SoldOut}}
   Sold out {{.URL}}?event={{.SoldOut}}
              Join the waiting list.{{if .Buyers}} Simulated buyers give tickets back, so you get an offer within about {{.OfferIn}} seconds.{{end}}
@@ -83,7 +87,7 @@ func (v *messages) welcome(d *demo) {
 	data := map[string]any{
 		"Halls": hallsAre(d.halls), "URL": server.URLOf(d.site.Listener), "Event": main.id, "A": main.spare[0], "B": main.spare[1],
 		"Dir": d.dir, "Kept": d.cmd.Data != "", "PID": os.Getpid(), "Usher": os.Args[0], "Metrics": "", "Buyers": "", "Opens": "",
-		"Declined": 100 * declineShare, "Slow": 100 * slowShare, "SoldOut": "", "OfferIn": ((fansWaiting + 1) * returnEvery).Seconds(),
+		"Declined": 100 * declineShare, "Slow": 100 * slowShare, "SoldOut": "", "Run": "", "OfferIn": ((fansWaiting + 1) * returnEvery).Seconds(),
 	}
 	if d.site.Operators != nil {
 		data["Metrics"] = server.URLOf(d.site.Operators)
@@ -94,6 +98,9 @@ func (v *messages) welcome(d *demo) {
 	var shows []string
 	for _, s := range d.shows {
 		shows = append(shows, fmt.Sprintf("%s  %s", s.id, s.name))
+		if s.run != nil {
+			data["Run"] = s.id
+		}
 		if s.soldOut() {
 			data["SoldOut"] = s.id
 		}

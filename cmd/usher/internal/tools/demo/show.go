@@ -29,9 +29,10 @@ type showSpec struct {
 	tab     string // its name in the page's banner
 	days    int    // from today
 	time    string
-	share   float64 // of the buyers
-	gated   bool    // it has a waiting room, with a crowd of its own
-	presold float64 // share of the seats that are sold at the start
+	share   float64  // of the buyers
+	gated   bool     // it has a waiting room, with a crowd of its own
+	presold float64  // share of the seats that are sold at the start
+	run     *runSpec // the nights that follow it; nil for a single show
 }
 
 // soldOut reports whether the show sells only through its waiting list.
@@ -67,7 +68,7 @@ func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*sho
 }
 
 // openShows stores the hall's chart and profile, and puts those events on sale that are not on sale yet.
-func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, error) {
+func openShows(ctx context.Context, e *engine.Engine, h *demoHall) (_ []*show, err error) {
 	if _, _, err := e.PutChart(ctx, h.venue, h.chart); err != nil {
 		return nil, err
 	}
@@ -75,10 +76,15 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 		return nil, err
 	}
 	var shows []*show
+	var runs errgroup.Group
+	defer func() { err = errors.Join(err, runs.Wait()) }()
 	for _, b := range h.programme {
 		ev, err := h.openNight(ctx, e, &b)
 		if err != nil {
 			return nil, err
+		}
+		if b.run != nil && ev.Series == b.run.series { // the data of an earlier release has no series
+			runs.Go(func() error { return h.openRun(ctx, e, b.run, ev) })
 		}
 		s := &show{showSpec: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
 		if ev.OnsaleAt != nil {
@@ -103,31 +109,40 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec) (engine.Event, error) {
 	first := time.Now().AddDate(0, 0, b.days)
 	for i := range maxNights {
-		spec := engine.EventSpec{
-			VenueID: h.venue, EventDate: first.AddDate(0, 0, i).Format(time.DateOnly), ShowTime: b.time,
-			Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
-			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout, MailTo: engine.MailToEveryone,
-		}
-		if h.checkout != nil {
-			spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
-		}
-		end := first.AddDate(1, 0, 0) // a demo may be left running beyond its nights
-		spec.OffsaleAt = &end
-		if b.gated {
-			opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
-			spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
-			spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
-		}
-		ev, err := e.CreateEvent(ctx, spec)
-		if errors.Is(err, engine.ErrEventExists) {
-			id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
-			ev, err = e.Event(ctx, id)
-		}
+		ev, err := h.nightOn(ctx, e, b, first.AddDate(0, 0, i))
 		if err != nil || b.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
 			return ev, err
 		}
 	}
 	return engine.Event{}, fmt.Errorf("%d nights are sold out: use a new --data directory", maxNights)
+}
+
+// nightOn returns a show's event on a date, and creates it if necessary.
+func (h *demoHall) nightOn(ctx context.Context, e *engine.Engine, b *showSpec, date time.Time) (engine.Event, error) {
+	spec := engine.EventSpec{
+		VenueID: h.venue, EventDate: date.Format(time.DateOnly), ShowTime: b.time,
+		Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
+		PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout, MailTo: engine.MailToEveryone,
+	}
+	if h.checkout != nil {
+		spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
+	}
+	end := date.AddDate(1, 0, 0) // a demo may be left running beyond its nights
+	spec.OffsaleAt = &end
+	if b.run != nil {
+		spec.Series = b.run.series
+	}
+	if b.gated {
+		opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
+		spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
+		spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
+	}
+	ev, err := e.CreateEvent(ctx, spec)
+	if errors.Is(err, engine.ErrEventExists) {
+		id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
+		ev, err = e.Event(ctx, id)
+	}
+	return ev, err
 }
 
 // spareSeats returns two free neighbours in the last row, where buyers do not go. If there

@@ -1,0 +1,65 @@
+package demo
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// runSpec is the rest of a show's series. Simulated buyers leave those nights to visitors.
+type runSpec struct {
+	series string     // also the name of its package, which has the first night of each play
+	title  string     // of the package
+	nights []showSpec // their days count from the show's date
+}
+
+// The other plays begin at another time, so that a demo with kept data never takes one of them for the show.
+var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
+	{name: "The Cherry Orchard", days: 1, time: "19:30"},
+	{name: "The Cherry Orchard", days: 2, time: "14:30"},
+	{name: "The Cherry Orchard", days: 2, time: "19:30"},
+	{name: "Uncle Vanya", days: 14, time: "20:00"},
+	{name: "Three Sisters", days: 28, time: "20:15"},
+}}
+
+// packagePercent is what a package costs, of the price of its nights.
+const packagePercent = 80
+
+// openRun puts the nights after the first on sale, and their package.
+func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, first engine.Event) error {
+	date, err := time.Parse(time.DateOnly, first.EventDate)
+	if err != nil {
+		return err
+	}
+	nights := make([]engine.Event, len(run.nights))
+	var opening errgroup.Group
+	for i, b := range run.nights {
+		b.run = run
+		opening.Go(func() (err error) {
+			nights[i], err = h.nightOn(ctx, e, &b, date.AddDate(0, 0, b.days))
+			return err
+		})
+	}
+	if err := opening.Wait(); err != nil {
+		return err
+	}
+	ids := []string{first.EventID}
+	for i, b := range run.nights {
+		if b.name != run.nights[0].name {
+			ids = append(ids, nights[i].EventID)
+		}
+	}
+	// A visitor of an earlier run may have changed the package or its nights.
+	if stored, err := e.Packages(ctx, first.EventID); err != nil || len(stored.Items) > 0 {
+		return err
+	}
+	percent := int64(len(ids)) * packagePercent
+	_, err = e.PutPackage(ctx, engine.PackageChange{EventID: first.EventID, Name: run.series, PackageSpec: engine.PackageSpec{
+		DisplayName: run.title, EventIDs: ids, Prices: h.pricesAt(percent),
+		TicketTypes: map[string]map[string]engine.Money{childTicket: h.pricesAt(percent / 2)},
+	}})
+	return err
+}
