@@ -117,7 +117,7 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // shared matches the files that pages of other origins may load.
-var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|onsale\.js|client/.+|texts/.+)$`)
+var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|onsale\.js|season\.js|client/.+|texts/.+)$`)
 
 // load reads the files. It can fail only if the build is broken. It then panics, because a binary without its page must
 // not start serving.

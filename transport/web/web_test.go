@@ -101,7 +101,7 @@ func TestSecurityHeadersOnEveryAnswer(t *testing.T) {
 // not be open to them.
 func TestClientIsShared(t *testing.T) {
 	imports := regexp.MustCompile(`from ?['"](\.[^'"]+)['"]`)
-	open := []string{"/usher.js", "/elements.js", "/onsale.js", "/texts/ar.js"}
+	open := []string{"/usher.js", "/elements.js", "/onsale.js", "/season.js", "/texts/ar.js"}
 	for url := range pageFiles() {
 		if strings.HasPrefix(url, "/client/") {
 			open = append(open, url)
@@ -127,12 +127,14 @@ func TestClientIsShared(t *testing.T) {
 	}
 }
 
-func TestOnsaleIsImportedByVersion(t *testing.T) {
+func TestLazyFilesAreImportedByVersion(t *testing.T) {
 	files := pageFiles()
-	want := `import("./onsale.js?v=` + files["/onsale.js"].Version + `")`
-	for _, url := range []string{"/app.js", "/elements.js"} {
-		if !bytes.Contains(files[url].Plain, []byte(want)) {
-			t.Errorf("%s lacks %s", url, want)
+	for _, lazy := range []string{"/onsale.js", "/season.js"} {
+		want := `import(".` + lazy + `?v=` + files[lazy].Version + `")`
+		for _, url := range []string{"/app.js", "/elements.js"} {
+			if !bytes.Contains(files[url].Plain, []byte(want)) {
+				t.Errorf("%s lacks %s", url, want)
+			}
 		}
 	}
 }

@@ -26,26 +26,30 @@ func components(sources string) (map[string][]byte, error) {
 		name, source, banner string
 		plugins              []api.Plugin
 	}
-	onsale, err := build(api.BuildOptions{EntryPoints: []string{sources + "/onsale/onsale.js"}})
-	if err != nil {
-		return nil, err
+	files, versions := map[string][]byte{}, map[string]string{}
+	for _, folder := range []string{"onsale", "season"} {
+		name := folder + ".js"
+		made, err := build(api.BuildOptions{EntryPoints: []string{filepath.Join(sources, folder, name)}, Plugins: []api.Plugin{stylesAsText}})
+		if err != nil {
+			return nil, err
+		}
+		// The version is that of content.File, so that browsers keep the file, and never pair it with another release's.
+		sum := sha256.Sum256(made[0].Contents)
+		files[name], versions[name] = made[0].Contents, "?v="+base64.RawURLEncoding.EncodeToString(sum[:16])
 	}
-	// The version is that of content.File, so that browsers keep the file, and never pair it with another release's.
-	sum := sha256.Sum256(onsale[0].Contents)
-	whole := []api.Plugin{stylesAsText, onDemand("./", "?v="+base64.RawURLEncoding.EncodeToString(sum[:16]))}
+	whole := []api.Plugin{stylesAsText, onDemand("./", versions)}
 	bundles := []bundle{
 		{"style.css", "style.css", "", nil},
 		{"app.js", "app.js", "", whole},
 		{"tickets-worker.js", "page/worker.js", "", nil},
 		{"elements.js", "elements.js", elementsBanner, whole},
-		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, onDemand("../", ""), clientApart(sources)}},
+		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, onDemand("../", nil), clientApart(sources)}},
 		{"package/react.js", "react.js", `"use client";`, []api.Plugin{importsApart}},
 	}
 	for _, path := range languages {
 		name := "texts/" + filepath.Base(path)
 		bundles = append(bundles, bundle{name: name, source: name})
 	}
-	files := map[string][]byte{"onsale.js": onsale[0].Contents}
 	for _, b := range bundles {
 		made, err := build(api.BuildOptions{EntryPoints: []string{sources + "/" + b.source}, Plugins: b.plugins, Banner: map[string]string{"js": b.banner}})
 		if err != nil {
@@ -69,16 +73,17 @@ var stylesAsText = api.Plugin{Name: "styles as text", Setup: func(b api.PluginBu
 	})
 }}
 
-// onDemand leaves out the languages and onsale.js, and loads them from below root. query follows the name of onsale.js.
-func onDemand(root, query string) api.Plugin {
+// onDemand leaves out what is imported dynamically, and loads it from below root. queries has what follows each file's name.
+func onDemand(root string, queries map[string]string) api.Plugin {
 	return apart(func(i api.OnResolveArgs) string {
 		if i.Kind != api.ResolveJSDynamicImport {
 			return ""
 		}
 		name, retry, _ := strings.Cut(filepath.Base(i.Path), "?")
-		if name != "onsale.js" {
+		if filepath.Base(i.ResolveDir) == "texts" {
 			return root + "texts/" + name
 		}
+		query := queries[name]
 		if query != "" && retry != "" { // a shop's bundler needs plain names
 			return root + name + query + "&retry=" + retry
 		}

@@ -7,8 +7,8 @@ import { focusAgain, focusedKey, h } from './elements/dom.js';
 import { isOver } from './event/sale.js';
 import { fateWords } from './event/settings.js';
 import { takeToken } from './event/visitor.js';
-import { Copies } from './page/copies.js';
-import { $, addressOf, parameters, showTitle, showVenue } from './page/frame.js';
+import { Copies, covers } from './page/copies.js';
+import { $, addressOf, parameters, showDates, showTitle, showVenue } from './page/frame.js';
 import { keepPage } from './page/offline.js';
 import { OrderPage } from './page/orderpage.js';
 import { DAY, earliestDate } from './page/programme.js';
@@ -36,7 +36,9 @@ let current;
 const hasTakenPlace = (event) => Date.parse(event.starts_at) + DAY < Date.now();
 const isPast = (event) => isOver(event, Date.now()) || hasTakenPlace(event);
 const nameOf = (event) => event.name || (event.venue_id === current?.venue?.venue_id && current.venue.name) || event.event_id;
-const offerKey = (eventId) => `usher.offer.${eventId}`;
+/** A renewal's link opens its package, at whichever night comes next. */
+const offerKey = (eventId) => `usher.offer.${(current ? current.o.package : parameters.get('package')) || eventId}`;
+const titleOf = (event) => current.season?.name ?? nameOf(event);
 const dateOf = (words, event) => words.facts([words.when(event), fateWords(words, event), hasTakenPlace(event) && words.text('page.over')]);
 
 /** Returns the first events. If all of them are past and more exist, returns the next ones to come. */
@@ -62,15 +64,16 @@ async function waitForEvents(whenWorded, first) {
 
 /** @param {Words} words @param {EventInfo} event @param {EventInfo[]} others */
 function showHead(words, event, others) {
-  showTitle(nameOf(event));
-  $('event-when').textContent = dateOf(words, event);
+  showTitle(titleOf(event));
+  const when = current.season?.dates ?? dateOf(words, event);
+  const focused = focusedKey(document.querySelector('header'));
+  $('event-when').replaceChildren(event.series ? button('dates', 'dates', when, () => showDates(usher, words, event), { icon: 'down', 'aria-haspopup': 'dialog', title: words.text('run.dates') }) : when);
   const menu = (key, icon, title, open) => button('chip', key, title, open, { icon, 'aria-haspopup': 'dialog' });
-  const focused = focusedKey($('menus'));
   $('menus').replaceChildren(...[
     others.some((e) => e.event_id !== event.event_id) && menu('events', 'calendar', words.text('page.events'), () => showEvents(words, event, others)),
     menu('my-tickets', 'ticket', words.text('page.tickets'), () => showTickets(words, event)),
   ].filter(Boolean));
-  focusAgain($('menus'), focused);
+  focusAgain(document.querySelector('header'), focused);
 }
 
 /** @param {Words} words @param {EventInfo} shown @param {EventInfo[]} others */
@@ -92,7 +95,7 @@ function showEvents(words, shown, others) {
  */
 function showTickets(words, event) {
   const isListed = ({ booking }) => current.mine?.bookings.some((b) => b.booking_id === booking.booking_id);
-  const others = copies.list((copy) => copy.event.event_id === event.event_id && !isListed(copy));
+  const others = copies.list((copy) => covers(copy, event.event_id) && !isListed(copy));
   dialog(document.body, words, words.text('page.tickets'), others.length > 0 && savedLink('more', words), h('usher-tickets', { server, event: event.event_id }));
 }
 
@@ -106,7 +109,7 @@ async function keepOffer(visit) {
   if (!(await visit.whenOpen) || !visit.guest) return;
   const { event, guest, signal } = visit;
   if (guest.offerEnded) session.removeItem(offerKey(event.event_id));
-  visit.on('sign-out', () => guest.nights.forEach((id) => session.removeItem(offerKey(id))), signal);
+  visit.on('sign-out', () => [event.event_id, ...guest.nights].forEach((id) => session.removeItem(offerKey(id))), signal);
   guest.nights.forEach((id) => session.setItem(offerKey(id), guest.offer));
 }
 
@@ -119,8 +122,8 @@ async function saveTickets(visit) {
   visit.on('tickets', () => {
     if (signedOut) return;
     // A reload works offline only at an address with a query: see page/offline.js.
-    if (wallet.valid.length > 0 && !location.search) history.replaceState(null, '', addressOf({ event: event.event_id }));
-    if (mine.known) copies.removeMissing(wallet);
+    if (wallet.cards.length > 0 && !location.search) history.replaceState(null, '', addressOf({ event: event.event_id }));
+    if (mine.known && !visit.guest.renewal) copies.removeMissing(wallet); // a renewal's link sees no other bookings
     copies.save(wallet);
   }, signal);
   visit.on('sign-out', () => {
@@ -172,7 +175,7 @@ async function start() {
     return words;
   });
   const [eventId, venueId] = ['event', 'venue'].map((name) => parameters.get(name)?.trim() ?? '');
-  const saved = token ? [] : copies.list(({ event }) => (eventId ? event.event_id === eventId : !venueId || event.venue_id === venueId));
+  const saved = token ? [] : copies.list((copy) => (eventId ? covers(copy, eventId) : !venueId || copy.event.venue_id === venueId));
   const showOrders = async () => new OrderPage({ usher, words: await whenWorded, copies, saved, eventId, link });
   if (link || wantsSaved) return showOrders();
   if (venueId && !eventId) return venuePage(usher, await whenWorded, venueId, saved.length > 0 && savedLink('quiet', await whenWorded));
@@ -185,22 +188,25 @@ async function start() {
 function showSale(words, others, token) {
   const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
 
-  let shown = eventId;
+  const pageOf = (event, name) => addressOf({ event, ...(name && { package: name }) });
+  let shown = pageOf(eventId, parameters.get('package'));
   document.addEventListener('usher-event', ({ detail: event }) => {
-    // The event changes when the waiting room admits the buyer to another event of the series.
-    if (event.event_id !== shown) history.replaceState(null, '', addressOf({ event: event.event_id }));
-    shown = event.event_id;
+    // The waiting room may admit the buyer to another event of the series, and a package is sold at its next night.
+    const now = pageOf(event.event_id, current.o.package);
+    if (now !== shown) history.replaceState(null, '', now);
+    shown = now;
     showHead(words, event, others);
   });
   /** @type {import('./elements/visit.js').OwnPage} */
   const ownPage = {
     offer: (id) => session.getItem(offerKey(id)) ?? '',
+    dropOffer: (id) => session.removeItem(offerKey(id)),
     onVisit: (visit) => {
       current = visit;
       visit.on('seats', () => visit.openVenue(), visit.signal); // not before: the map must not wait for it
       visit.on('venue', () => {
         showVenue(usher, visit.venue);
-        showTitle(nameOf(visit.event));
+        showTitle(titleOf(visit.event));
       }, visit.signal);
       keepOffer(visit);
       saveTickets(visit);
@@ -209,7 +215,7 @@ function showSale(words, others, token) {
   const queue = document.querySelector('usher-queue');
   if (parameters.get('return_url')) queue.setAttribute('return-url', parameters.get('return_url'));
   for (const element of [document.querySelector('usher-seat-map'), queue, document.querySelector('usher-checkout')]) {
-    Object.assign(element, { server, token, options: { reads: usher.reads || undefined, ownPage }, event: eventId });
+    Object.assign(element, { server, token, options: { reads: usher.reads || undefined, ownPage }, event: eventId, package: parameters.get('package') });
   }
 }
 

@@ -9,7 +9,7 @@
  *
  * docs/reference/javascript-client.md describes all of it.
  */
-import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, LINK, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, VENUE_ID, check, maybe } from './client/check.js';
+import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, LINK, OBJECT, OPTIONS, ORDER, PACKAGE, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, VENUE_ID, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
 import { Http, noAddress, segment } from './client/http.js';
 import { Live } from './client/live.js';
@@ -40,6 +40,8 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['EventSpec']} EventRequest
  * @typedef {Api['EventChange']} EventChange
  * @typedef {NonNullable<Operations['events']['parameters']['query']>} EventsQuery
+ * @typedef {Api['Calendar']} Calendar
+ * @typedef {Api['Package']} Package
  * @typedef {Api['SeatList']} SeatList
  * @typedef {Api['BlockResult']} SeatsChanged
  * @typedef {Api['BlockList']} BlockList
@@ -66,6 +68,7 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['WaitRequest']} WaitRequest
  * @typedef {Api['WaitlistEntry']} WaitlistEntry
  * @typedef {Api['SignedTicket']} SignedTicket
+ * @typedef {Api['Pass']} Pass
  * @typedef {Api['TicketKey']} TicketKey
  * @typedef {Api['CheckinRequest']} CheckinRequest
  * @typedef {Api['Checkin']} Checkin
@@ -332,17 +335,7 @@ export class Usher {
       if (error.status !== 400) throw error;
       return ask({}); // an older server, which does not know the parameter
     });
-    if (response.status === 304) return null;
-    if (!response.headers.get('Content-Type')?.startsWith(PACKED)) { // any bytes would decode as seats
-      throw new UsherError({ code: 'bad_answer', status: response.status, retryable: true, detail: 'the response was not a packed seat map' });
-    }
-    return {
-      version: Number(response.headers.get('Usher-Version')),
-      epoch: response.headers.get('Usher-Epoch') ?? '',
-      etag: response.headers.get('ETag') ?? '',
-      stale: Number(response.headers.get('Usher-Stale') ?? 0),
-      packed: new Uint8Array(await response.arrayBuffer()),
-    };
+    return seatsIn(response);
   }
 
   /**
@@ -426,6 +419,57 @@ export class Usher {
     check('heat(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
     const { seats, ...rest } = o;
     return this.#http.json('GET', `/v1/events/${segment(eventId)}/heat`, { ...rest, query: { seats } });
+  }
+
+  // ---- runs and seasons
+
+  /**
+   * Returns the calendar of an event's series: its nights by date, each with its status, what is left and the lowest price.
+   *
+   * @param {string} eventId  any night
+   * @param {{from?: string, to?: string, limit?: number, after?: string}} [query]  without `from`, past nights are left out
+   * @param {ReadOptions} [o]
+   * @returns {Promise<Calendar>} `next` is the next page's `after`
+   */
+  async series(eventId, query = {}, o = {}) {
+    check('series(eventId, query, o)', [eventId, EVENT_ID], [query, OBJECT], [o, OPTIONS]);
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}/series`, { ...o, query, shared: true });
+  }
+
+  /**
+   * Lists the packages of an event's series, with the nights and prices that a buyer gets now.
+   *
+   *     const { items: [season] } = await usher.packages(event_id);
+   *     await usher.reserve({ event_id, package: season.name, best: { quantity: 2 }, holder_id });
+   *
+   * @param {string} eventId  any night
+   * @param {ReadOptions} [o]
+   * @returns {Promise<{items: Package[]}>}
+   */
+  async packages(eventId, o = {}) {
+    check('packages(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}/packages`, { ...o, shared: true });
+  }
+
+  /**
+   * Like `seats`, but a seat is available only if it is free on all remaining nights of a package. There are no live updates, so poll it.
+   *
+   * @param {string} eventId  any night
+   * @param {string} name
+   * @param {ReadOptions & {channel?: {channel_key?: string}}} [o]  `channel` adds the seats of that key's channel or, without a key, those
+   *   of the token's channels. Caches do not keep that response
+   * @returns {Promise<PackedSeats & {areas: number[]}>} `areas`: the free places of each standing area, in the chart's order
+   */
+  async packageSeats(eventId, name, o = {}) {
+    check('packageSeats(eventId, name, o)', [eventId, EVENT_ID], [name, PACKAGE], [o, OPTIONS]);
+    const { channel, ...rest } = o;
+    const path = `/v1/events/${segment(eventId)}/packages/${segment(name)}/seats`;
+    if (channel) {
+      const { epoch, version, packed, areas = [] } = await this.#http.json('POST', path, { ...rest, body: channel });
+      return { epoch, version, etag: '', stale: 0, packed: Uint8Array.from(atob(packed), (c) => c.charCodeAt(0)), areas: areas.map((/** @type {{free: number}} */ area) => area.free) };
+    }
+    const response = await this.#http.send('GET', path, { ...rest, overHttp: true, headers: { Accept: PACKED }, query: { format: 'packed' }, shared: true });
+    return { .../** @type {PackedSeats} */ (await seatsIn(response)), areas: JSON.parse(`[${response.headers.get('Usher-Areas') ?? ''}]`) };
   }
 
   // ---- reservations
@@ -622,17 +666,17 @@ export class Usher {
    * Cancels all or part of a booking. The refund is automatic.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  `seatIds`, `areas`,
-   *   `ticketIds`: only these; `holderId`: only if the booking is theirs
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], eventIds?: string[], holderId?: string}} [o]  `seatIds`, `areas`,
+   *   `ticketIds`: only these; `eventIds`: only on these nights; `holderId`: only if the booking is theirs
    * @returns {Promise<Booking>} with its remaining seats
    */
   async cancel(bookingId, o = {}) {
     check('cancel(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatIds, areas, ticketIds, holderId, ...rest } = o;
+    const { seatIds, areas, ticketIds, eventIds, holderId, ...rest } = o;
     const path = `/v1/bookings/${segment(bookingId)}`;
     const query = { holder_id: holderId };
-    if (!seatIds?.length && !areas?.length && !ticketIds?.length) return this.#http.json('DELETE', path, { ...rest, query });
-    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body: partOf(seatIds, areas, ticketIds) });
+    if (!seatIds?.length && !areas?.length && !ticketIds?.length && !eventIds?.length) return this.#http.json('DELETE', path, { ...rest, query });
+    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body: partOf(seatIds, areas, ticketIds, eventIds) });
   }
 
   /**
@@ -652,6 +696,7 @@ export class Usher {
    * Moves a booking to other seats, atomically. For operators.
    *
    *     await usher.move(booking_id, { seats: { 'A-1': 'C-7' }, payment: { method: 'sandbox' } });
+   *     await usher.move(booking_id, { event_id: saturday }); // the same seats on another night of the series
    *
    * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If
    * they cost less, the difference is refunded.
@@ -770,13 +815,13 @@ export class Usher {
    * Lists a booking's tickets for resale. Each seat is refunded when someone else buys it.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  as for `cancel`
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], eventIds?: string[], holderId?: string}} [o]  as for `cancel`
    * @returns {Promise<Resale>}
    */
   async giveBack(bookingId, o = {}) {
     check('giveBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatIds, areas, ticketIds, holderId, ...rest } = o;
-    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas, ticketIds) });
+    const { seatIds, areas, ticketIds, eventIds, holderId, ...rest } = o;
+    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas, ticketIds, eventIds) });
   }
 
   /**
@@ -796,13 +841,14 @@ export class Usher {
    * Withdraws tickets from resale, provided that nobody is holding their seats.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatId?: string, areaId?: string, ticketId?: string, holderId?: string}} [o]  only this seat, one place in this area, or this ticket
+   * @param {WriteOptions & {seatId?: string, areaId?: string, ticketId?: string, eventId?: string, holderId?: string}} [o]  only this seat, one place in this area, or this ticket;
+   *   `eventId`: only on this night
    * @returns {Promise<Resale>}
    */
   async takeBack(bookingId, o = {}) {
     check('takeBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatId, areaId, ticketId, holderId, ...rest } = o;
-    return this.#http.json('DELETE', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { seat_id: seatId, area_id: areaId, ticket_id: ticketId, holder_id: holderId } });
+    const { seatId, areaId, ticketId, eventId, holderId, ...rest } = o;
+    return this.#http.json('DELETE', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { seat_id: seatId, area_id: areaId, ticket_id: ticketId, event_id: eventId, holder_id: holderId } });
   }
 
   // ---- the door
@@ -812,7 +858,7 @@ export class Usher {
    *
    * @param {string} bookingId
    * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
-   * @returns {Promise<{items: SignedTicket[]}>}
+   * @returns {Promise<{items: SignedTicket[], passes?: Pass[]}>} a package has `passes`: one code for all nights of each place
    */
   async tickets(bookingId, o = {}) {
     check('tickets(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
@@ -823,7 +869,7 @@ export class Usher {
   /**
    * Returns a ticket's QR code as the text of an SVG image, with its quiet zone.
    *
-   * @param {string} ticket  its `ticket_id`, or its signed text
+   * @param {string} ticket  its `ticket_id`, a `pass_id`, or the signed text of either
    * @param {ReadOptions} [o]
    * @returns {Promise<string>}
    */
@@ -1048,7 +1094,7 @@ export class Usher {
   }
 
   /**
-   * Returns a token for the order or the waiting list offer that a mail links to. Call it again to renew the token.
+   * Returns a token for the order, the waiting list offer or the renewal that a mail links to. Call it again to renew the token.
    *
    * @param {string} link  what follows `#order=` or `#offer=`
    * @param {WriteOptions} [o]
@@ -1115,6 +1161,21 @@ function addressOf(url) {
   }
 }
 
+/** @param {Awaited<ReturnType<Http['send']>>} response @returns {Promise<PackedSeats|null>} */
+async function seatsIn(response) {
+  if (response.status === 304) return null;
+  if (!response.headers.get('Content-Type')?.startsWith(PACKED)) { // any bytes would decode as seats
+    throw new UsherError({ code: 'bad_answer', status: response.status, retryable: true, detail: 'the response was not a packed seat map' });
+  }
+  return {
+    version: Number(response.headers.get('Usher-Version')),
+    epoch: response.headers.get('Usher-Epoch') ?? '',
+    etag: response.headers.get('ETag') ?? '',
+    stale: Number(response.headers.get('Usher-Stale') ?? 0),
+    packed: new Uint8Array(await response.arrayBuffer()),
+  };
+}
+
 /** @param {Pick<Response, 'json'|'status'>} response  to a write that has succeeded @returns {Promise<Booking>} */
 function bookingIn(response) {
   return response.json().catch((cause) => {
@@ -1122,9 +1183,9 @@ function bookingIn(response) {
   });
 }
 
-/** Returns the body that names a part of a booking; an empty one names all of it. @param {string[]} [seatIds] @param {{area_id: string, quantity: number}[]} [areas] @param {string[]} [ticketIds] */
-function partOf(seatIds, areas, ticketIds) {
-  return { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}), ...(ticketIds?.length ? { ticket_ids: ticketIds } : {}) };
+/** Returns the body that names a part of a booking; an empty one names all of it. @param {string[]} [seatIds] @param {{area_id: string, quantity: number}[]} [areas] @param {string[]} [ticketIds] @param {string[]} [eventIds] */
+function partOf(seatIds, areas, ticketIds, eventIds) {
+  return { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}), ...(ticketIds?.length ? { ticket_ids: ticketIds } : {}), ...(eventIds?.length ? { event_ids: eventIds } : {}) };
 }
 
 /** Returns the fields that prove the hold is the caller's: one token for each event if the hold covers several, else a single one. @param {HeldBy} hold */

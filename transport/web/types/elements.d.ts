@@ -91,6 +91,8 @@ export interface UsherElement extends HTMLElement {
   server: string;
   /** The `event_id`. Without it, the element is empty. */
   event: string;
+  /** The name of a package of the event's series. The elements then sell that package instead of the single event. */
+  package: string;
   /** The buyer's token, or a function that returns a fresh one. Once the server has keys, the elements are read-only without it, unless the event has `guest_checkout`. */
   token: ClientOptions['token'] | null;
   /** Default: the page's `color-scheme`. `auto` follows the device. */

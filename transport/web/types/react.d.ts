@@ -7,7 +7,7 @@ export type Handlers = {
   [Name in keyof Details as Name extends `usher-${infer What}` ? `on${Capitalize<What>}` : never]?: (detail: Details[Name]) => void;
 };
 
-export interface UsherProps extends Omit<HTMLAttributes<HTMLElement>, keyof Handlers>, Handlers, Partial<Pick<UsherElement, 'server' | 'token' | 'theme' | 'texts' | 'options'>> {
+export interface UsherProps extends Omit<HTMLAttributes<HTMLElement>, keyof Handlers>, Handlers, Partial<Pick<UsherElement, 'server' | 'package' | 'token' | 'theme' | 'texts' | 'options'>> {
   /** The `event_id`. */
   event: string;
   /** Where a visitor without a valid token can sign in. */

@@ -15,6 +15,7 @@ export function actions(basket) {
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
   const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()), { disabled: c.changing.stuck });
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
+  const stop = (kind) => !c.held.hold?.renewal && make(kind, 'release', words.text('basket.stop'), () => c.release()); // it would decline a renewal
   const acceptPrice = () => {
     c.rise.accept();
     if (sheet.docked) basket.showPayment();
@@ -26,12 +27,13 @@ export function actions(basket) {
       const amount = c.bill?.amount;
       const text = amount && (c.held.hold.price?.fees || c.held.hold.price?.tax) ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
+      if (c.held.hold.renewal) return row(...pay, c.season.renewal.decline(basket));
       if (c.requested) return row(...pay, make('quiet', 'release', words.text('request.give_back'), () => c.release().then(() => sheet.open(c.phase === 'held'))));
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
     case 'paying':
-      if (c.paying.mayCancel) return row(make('quiet', 'cancel-payment', words.text('payment.other_way'), () => c.paying.cancel()), make('quiet.when-open', 'release', words.text('basket.stop'), () => c.release()));
-      return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
+      if (c.paying.mayCancel) return row(make('quiet', 'cancel-payment', words.text('payment.other_way'), () => c.paying.cancel()), stop('quiet.when-open'));
+      return row(waiting('basket.paying'), !c.busy && stop('quiet'));
     case 'late':
       if (c.held.stage === 'late') return row(c.paying.mayCancel && make('quiet', 'cancel-payment', words.text('payment.cancel'), () => c.paying.cancel()));
       return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));

@@ -82,9 +82,9 @@ export class Basket {
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
     fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.#miss(), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
-    fill(this.above, c.phase === 'held' && c.requested && h('p.hint', {}, this.words.text('request.held')), this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
+    fill(this.above, c.season?.summary(this), c.phase === 'held' && c.requested && h('p.hint', {}, this.words.text('request.held')), this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.endTurn.render(), ...this.#forGuests());
-    fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
+    fill(this.foot, this.lines.total() || this.#cheapest(), c.season?.renewal.actions(this) || actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
     this.#reveal(Boolean(focused));
@@ -162,7 +162,7 @@ export class Basket {
     const { checkout: c, words } = this;
     const turn = this.#showsTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
     const good = turn || c.phase === 'booked' || (c.phase === 'held' && (c.offer || c.requested));
-    return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.waitlist.title() || this.#titleText());
+    return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : c.season?.renewal.title || this.waitlist.title() || this.#titleText());
   }
 
   #titleText() {
@@ -212,7 +212,7 @@ export class Basket {
       text: words.text(paying ? 'payment.timer' : 'hold.timer'), label: words.text(paying ? 'payment.timer_label' : 'hold.timer_label'),
       left: () => c.clock.left(c.held.hold?.expires_at ?? expires_at), // the hold may be extended while a render has to wait
       deadline: true, whole: (c.event.hold_seconds ?? 480) * 1000,
-      button: !paying && c.visitor.mayBuy && c.held.extendable && c.clock.left(expires_at) <= HOUR && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
+      button: !paying && c.visitor.mayBuy && c.held.extendable && !c.held.hold.renewal && c.clock.left(expires_at) <= HOUR && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
     });
   }
 

@@ -120,7 +120,7 @@ export class Best {
     let unsupported = false;
     await c.act(null, async () => {
       try {
-        ids = (await c.usher.quote({ event_id: c.event.event_id, holder_id: c.holderId, ...c.channel?.claim, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
+        ids = (await c.usher.quote({ ...c.claimant, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
       } catch (error) {
         this.failed = error.code === 'seats_unavailable';
         // The server is too old to quote a search, or the application admits only claims. The seats are then held at once.

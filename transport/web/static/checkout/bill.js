@@ -31,15 +31,19 @@ export function billOf({ amount, price }, event) {
   const net = discounted(places.map((p) => p.price.amount), off, step);
   // Split a fee among the places only if the event's current rule gives the amount charged. A hold keeps its fees when a rule
   // changes.
-  const perTicket = fees.filter(({ name, amount: charged }) => {
-    const fee = entry(event.fees, name);
-    return fee?.per === 'ticket' && add(net.map((n) => feeOn(fee, n, step))) === charged.amount;
-  });
+  const on = (n, names) => add(names.map((name) => feeOn(event.fees[name], n, step)));
+  const gives = (names, some) => add(net.map((n) => on(n, names))) === add(some.map((fee) => fee.amount.amount));
+  let rules = Object.keys(event.fees ?? {}).filter((name) => event.fees[name].per === 'ticket');
+  let perTicket = fees.filter(({ name }) => entry(event.fees, name)?.per !== 'booking');
+  if (!rules.includes('') || !gives(rules, perTicket)) { // a package's rules are right only in sum: see season/prices.js
+    perTicket = fees.filter((fee) => rules.includes(fee.name) && gives([fee.name], [fee]));
+    rules = perTicket.map((fee) => fee.name);
+  }
   const included = add(perTicket.map((fee) => fee.amount.amount));
   return {
     amount,
     settled: true,
-    places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k], step)))) })),
+    places: places.map((p, k) => ({ ...p, price: money(net[k] + on(net[k], rules)) })),
     fees: fees.filter((fee) => !perTicket.includes(fee) && fee.amount.amount > 0),
     included: included ? money(included) : undefined,
     taxes: price?.tax?.rates,
@@ -85,10 +89,10 @@ export function estimate(places, prices, discounts = []) {
 }
 
 /** Returns the bill of a booking. @param {import('../usher.js').Booking} booking @param {Bill|null} paid  the bill of the last hold, which names the fees and the voucher @returns {Bill|null} */
-export function billOfBooking({ amount, tickets, refunded }, paid) {
+export function billOfBooking({ amount, tickets, refunded, package: season }, paid) {
   if (!amount) return null;
   const same = paid?.amount.amount === amount.amount && !refunded;
-  const places = tickets ?? (same ? paid.places : []);
+  const places = season ? paid?.places ?? [] : tickets ?? (same ? paid.places : []); // a package has a line for each seat, not for each ticket
   const addsUp = same && add([...places.map((p) => p.price?.amount ?? 0), ...paid.fees.map((fee) => fee.amount.amount)]) === amount.amount;
   return { fees: [], discounts: [], ...(addsUp && paid), amount, settled: true, places };
 }

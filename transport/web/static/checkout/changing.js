@@ -38,7 +38,7 @@ export class Changing {
   /** Whether this page may change the hold. Without <usher-checkout> it may not: the shop's own basket may rely on the hold as it is. */
   get possible() {
     const { phase, held, visitor, sale } = this.checkout;
-    return phase === 'held' && this.checkout.asks() && !(held.hold.items?.length > 1) && visitor.mayBuy && !sale.over;
+    return phase === 'held' && this.checkout.asks() && Boolean(held.hold.package || !(held.hold.items?.length > 1)) && visitor.mayBuy && !sale.over;
   }
 
   /** Returns the draft, for changing it; null if that is not possible now. */
@@ -60,7 +60,8 @@ export class Changing {
     this.#draftKey = key;
     this.#setStuck(false);
     this.stop();
-    if (this.draft?.total === 0) this.#setStuck(true, this.checkout.words.text('change.empty'));
+    const problem = this.draft && (this.checkout.season?.renewal.problem(this.draft) || (this.draft.total === 0 && this.checkout.words.text('change.empty')));
+    if (problem) this.#setStuck(true, problem);
     else if (this.draft) this.#sendLater();
   }
 
@@ -84,10 +85,10 @@ export class Changing {
     this.checkout.changed(this.checkout.words.text('hold.held', { what: this.checkout.held.word() }));
   }
 
-  /** Makes the change at the event's new prices. */
-  accept() {
+  /** Sends a draft that was stuck, by default at the event's new prices. */
+  accept(reprice = true) {
     this.#setStuck(false);
-    return this.settle(true);
+    return this.settle(reprice);
   }
 
   /** Sends the draft now, and waits until the hold has it or the server has rejected it. @param {boolean} [reprice] */

@@ -31,7 +31,7 @@ const MAX_HOLD_SECONDS = 3600;
 /** Errors after which the hold does not exist any more. */
 const HOLD_ENDED_ERRORS = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
 /** Errors that the page could have foreseen, if it had the event's current settings. */
-const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded', 'confirmation_required']);
+const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'unknown_package', 'claim_size', 'limit_exceeded', 'confirmation_required']);
 
 /**
  * One buyer's purchase, from choosing seats to the booking. Draws nothing.
@@ -71,6 +71,7 @@ export class Checkout {
    * @param {import('../guests/confirming.js').Confirming} [o.confirming]
    * @param {import('../guests/mail.js').Mail} [o.mail]
    * @param {import('../onsale/channel.js').Channel} [o.channel]
+   * @param {import('../season/season.js').PackageSale} [o.season]
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {() => void} o.onChange
@@ -92,6 +93,7 @@ export class Checkout {
     this.mine = o.mine;
     this.guest = o.guest;
     this.channel = o.channel;
+    this.season = o.season;
     this.confirming = o.confirming;
     this.mail = o.mail ?? NO_MAIL;
     this.confirmBuyer = o.confirmBuyer;
@@ -142,6 +144,16 @@ export class Checkout {
   get most() {
     const { per_holder = Infinity, max_per_claim = Infinity } = this.event.limits ?? {};
     return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(DEFAULT_MAX_SEATS, this.least)));
+  }
+
+  /** The fields that every claim and quote has. */
+  get claimant() {
+    return { event_id: this.event.event_id, holder_id: this.holderId, ...this.channel?.claim, ...this.season?.claim };
+  }
+
+  /** Reports whether a hold or a request is for what this page sells: its package, or else the single event. @param {{package?: string}} claim */
+  sells(claim) {
+    return claim.package === this.season?.claim.package;
   }
 
   /** What the selection, the hold or the booking costs; null if nothing does. */
@@ -231,7 +243,7 @@ export class Checkout {
 
   /** Reports whether this buyer may hold seats now. */
   isOpen() {
-    return this.admission === null || this.admission.isOpen();
+    return this.admission === null || this.held.hold?.renewal || this.admission.isOpen();
   }
 
   /** Whether the buyer is picking seats, for a new hold or for a change of one. */
@@ -274,7 +286,7 @@ export class Checkout {
     this.choice.forget();
     if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
     if (this.confirming?.needed) return void this.confirming.open({ claim: this.choice.withVoucher(wanted) });
-    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.channel?.claim, ...this.choice.withVoucher(wanted) }));
+    await this.#reserve(this.memory.record('reserve', { ...this.claimant, ...this.choice.withVoucher(wanted) }));
   }
 
   async #reserve(pending) {

@@ -54,7 +54,7 @@ export class Choosing {
     if (c.changing.possible) return this.#mayChange(more);
     if (c.phase === 'booked') c.phase = 'choosing';
     if (c.phase === 'choosing' && c.sale.over) {
-      c.say(words.text(c.sale.state === 'cancelled' ? 'error.event_cancelled' : 'error.not_on_sale.over'), 'info');
+      c.say(c.season?.hint || words.text(c.sale.state === 'cancelled' ? 'error.event_cancelled' : 'error.not_on_sale.over'), 'info');
       return false;
     }
     if (c.phase === 'choosing' && !c.visitor.mayBuy) {

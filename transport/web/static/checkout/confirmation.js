@@ -10,7 +10,7 @@ export function confirmation({ booking, chart, words, mail }, lines, tickets) {
     mail.toBuyer && booking.email && h('p.notice.good.mailed', {}, ...withAddress(words, 'booking.mailed', booking.email)),
     tickets,
     code && h('p.reference', {}, ...words.marked('booking.reference', { id: code }, (id) => h('code', { dir: 'ltr', translate: false }, id))),
-    booking.tickets?.length > 0 && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
+    booking.tickets?.length > 0 && !booking.package && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
     lines.list(chart.seatsOf(booking.seat_ids), placesOf(chart, booking.areas), false),
     sum('total', 'booking.paid', booking.amount),
     ...words.taxes(booking.tax?.rates, booking.amount).map((text) => h('p.part', {}, h('span', {}, text))),

@@ -30,7 +30,7 @@ export class Contents {
   /** The tickets of the booking that is shown; null if none is. @returns {import('./bill.js').Place[]|null} */
   get #tickets() {
     const { phase, booking, bill } = this.checkout;
-    return phase === 'booked' ? booking?.tickets ?? bill?.places ?? [] : null;
+    return phase === 'booked' ? bill?.places ?? booking?.tickets?.filter((t) => t.event_id === booking.event_id) ?? [] : null;
   }
 
   /** @param {number} i a seat @returns {string} its ticket type; '' for none */

@@ -7,10 +7,10 @@ export class KeptChoice {
 
   /** @param {import('./checkout.js').Checkout} checkout @param {Storage} session */
   constructor(checkout, session) {
-    const { event, guest, holderId } = checkout;
+    const { event, guest, holderId, season } = checkout;
     this.checkout = checkout;
     this.session = session;
-    this.name = `usher.choice.${event.event_id}.${event.created_at}/${guest ? 'guest' : holderId}`; // a guest's holder changes when they confirm an address
+    this.name = `usher.choice.${event.event_id}.${event.created_at}${season?.claim.package ?? ''}/${guest ? 'guest' : holderId}`; // a guest's holder changes when they confirm an address
   }
 
   /** Restores the selection. Seats that others have taken meanwhile are lost as soon as the map says so. */

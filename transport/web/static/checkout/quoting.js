@@ -105,10 +105,10 @@ export class Quoting {
    * @returns {Promise<import('../usher.js').Quote|UsherError>}
    */
   async request(wanted) {
-    const { usher, event, holderId, admission, confirming, channel } = this.checkout;
+    const { usher, claimant, admission, confirming } = this.checkout;
     if (confirming?.needed) return new UsherError({ code: 'confirmation_required' }); // a quote needs a token
     try {
-      return await usher.quote({ event_id: event.event_id, holder_id: holderId, ...channel?.claim, ...wanted }, { admissionToken: admission?.token(), attempts: 2 });
+      return await usher.quote({ ...claimant, ...wanted }, { admissionToken: admission?.token(), attempts: 2 });
     } catch (error) {
       if (error instanceof UsherError) return error;
       throw error;

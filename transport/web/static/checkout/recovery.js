@@ -40,7 +40,7 @@ export class Recovery {
   async #retryRequest(pending) {
     const { checkout: c } = this;
     const { hold, stage } = c.held;
-    if (pending.kind === 'reserve' && !hold && !pending.replaced) {
+    if (pending.kind === 'reserve' && !hold && !pending.replaced && c.sells(pending.body)) {
       await c.replay(pending);
       return true;
     }
@@ -72,7 +72,7 @@ export class Recovery {
       // A page without a checkout may have its backend hold seats, and lets the buyer go on choosing.
       for (const each of this.restored && c.asks() ? [...c.mine.holds].reverse() : []) {
         if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
-        if (!(each.items?.length > 1)) await this.#takeOver(each.hold_id); // the basket could not show the other events' seats
+        if (c.sells(each) && (each.package || !(each.items?.length > 1))) await this.#takeOver(each.hold_id); // the basket could not show the other events' seats
       }
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
@@ -123,6 +123,7 @@ export class Recovery {
   async #adoptStored(kept) {
     const { checkout: c } = this;
     const hold = await this.#fetchHold(kept.hold_id);
+    if (hold && !c.sells(hold)) return;
     if (hold && (c.phase !== 'choosing' || c.busy)) return; // the buyer did something else meanwhile
     const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity; // milliseconds since it expired
     const stage = hold && stageOf(hold);

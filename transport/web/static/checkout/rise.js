@@ -79,7 +79,7 @@ export class Rise {
     // After a reload, wait for a bill that can be compared: a reservation may still be retried, and an estimate lacks the discount.
     if (this.#restored && (bill ? !bill.settled && c.choice.voucher : !c.recovery.restored)) return;
     this.#follow(bill, claimed);
-    if (bill?.settled && bill.amount.amount < this.#agreed.amount.amount) this.#agreed = bill;
+    if (bill && ((bill.settled && bill.amount.amount < this.#agreed.amount.amount) || c.season?.isRounding(bill, this.#agreed))) this.#agreed = bill;
     this.#currentBill = bill;
     this.#restored = false;
     const before = this.text;

@@ -20,6 +20,7 @@ export const maybe = ({ wants, is }) => ({ wants: `${wants}, or absent`, is: (v)
 export const CHART_ID = text('a chart_id: a string');
 export const EVENT_ID = text('an event_id: a string such as "wembley:2030-08-16:19:30"');
 export const VENUE_ID = text('a venue_id: a string such as "wembley"');
+export const PACKAGE = text('the name of a package: a string');
 export const LINK = text('a link from a mail: the string after "#order=" or "#offer="');
 export const HOLD_ID = text('a hold_id: a string such as "hold_…"');
 export const BOOKING_ID = text('a booking_id: a string such as "book_…"');

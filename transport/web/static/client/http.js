@@ -66,7 +66,7 @@ export class Http {
     this.readsFailed = false;
   }
 
-  /** When the server last accepted or rejected a write. Calls about queues and channels do not count, or a whole crowd would bypass the caches. */
+  /** When the server last accepted or rejected a write. Calls about queues, channels and packages do not count, or a whole crowd would bypass the caches. */
   #wroteAt = -Infinity;
 
   /**
@@ -104,7 +104,7 @@ export class Http {
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : ''; // the API-only listener's origin, if it is used
       const error = await this.#attempt((elsewhere || this.o.base) + this.#bypassCachesAfterWrite(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
-      if (isWrite && !call.tokenless && error.status > 0 && error.status < 500 && !/\/(queue|channel)(\/|$)/.test(path)) this.#wroteAt = Date.now();
+      if (isWrite && !call.tokenless && error.status > 0 && error.status < 500 && !/\/(queue|channel|packages)(\/|$)/.test(path)) this.#wroteAt = Date.now();
       if (isWrite && !calls && !call.tokenless) this.o.afterHttpWrite?.();
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;

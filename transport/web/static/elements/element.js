@@ -21,7 +21,7 @@ function ignoreSecondClick(click) {
  * which gives them a shared Visit (the connection and the buyer's state) to show.
  */
 export class UsherElement extends Base {
-  static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url', 'login-url'];
+  static observedAttributes = ['server', 'event', 'package', 'token', 'lang', 'theme', 'return-url', 'login-url'];
 
   /** @type {Group|undefined} */
   #group;
@@ -65,6 +65,14 @@ export class UsherElement extends Base {
 
   set event(id) {
     this.reflect('event', id);
+  }
+
+  get package() {
+    return this.getAttribute('package') ?? '';
+  }
+
+  set package(name) {
+    this.reflect('package', name);
   }
 
   get theme() {
@@ -129,7 +137,7 @@ export class UsherElement extends Base {
   // ---- lifecycle
 
   connectedCallback() {
-    this.upgrade('server', 'event', 'theme', 'token', 'texts', 'options');
+    this.upgrade('server', 'event', 'package', 'theme', 'token', 'texts', 'options');
     this.#regroup();
   }
 

@@ -119,6 +119,7 @@ export class Group {
     const settings = {
       lang: this.#setting((e) => e.lang) || this.elements[0].closest('[lang]')?.getAttribute('lang') || document.documentElement.lang || navigator.language,
       texts: this.#setting((e) => e.texts),
+      package: this.#setting((e) => e.package.trim()),
       returnUrl: this.#setting((e) => e.getAttribute('return-url')),
       loginUrl: this.#setting((e) => e.getAttribute('login-url')),
     };
@@ -140,7 +141,7 @@ export class Group {
   }
 
   #begin(settings) {
-    const before = this.visit?.progress();
+    const before = this.visit?.o.package === settings.package ? this.visit?.progress() : undefined;
     this.visit?.close();
     this.#applied = { element: this.#tokenElement, number: this.#tokenElement?.tokenNumber };
     const visit = new Visit({
@@ -152,7 +153,7 @@ export class Group {
       has: (kind) => this.elements.some((e) => e.kind === kind),
       frame: () => this.#dialogFrame(),
       renew: () => this.#renew(visit),
-      openEvent: (id) => this.elements.forEach((e) => (e.event = id)),
+      openEvent: (event, name) => this.elements.forEach((e) => Object.assign(e, { event, package: name })),
     });
     this.visit = visit;
     for (const element of this.elements) element.show(visit);

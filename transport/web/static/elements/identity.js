@@ -119,7 +119,7 @@ export class Identity {
   async beforeWrite(method, path) {
     const claims = method === 'POST' && path === '/v1/reservations';
     const harmless = !claims && /^\/v1\/(reservations|queue|admissions)|\/queue$/.test(path);
-    if (path === '/v1/quotes' || (!this.inDoubt && (harmless || !this.holder))) return;
+    if (path === '/v1/quotes' || path.includes('/packages/') || (!this.inDoubt && (harmless || !this.holder))) return;
     let timer;
     const late = new Promise((resolve) => (timer = later(() => resolve('late'), claims && !this.inDoubt ? WAIT.claim : WAIT.other, this.o.signal)));
     const found = await Promise.race([this.check(), late]).finally(() => clearTimeout(timer));

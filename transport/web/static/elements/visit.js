@@ -19,6 +19,7 @@ import { PackedMap, Usher, UsherError } from '../usher.js';
 import { browserHolder, claimsIn, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 import { Identity } from './identity.js';
+import { loadOnsale, loadSeason } from './lazy.js';
 import { Topics } from './topics.js';
 
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
@@ -27,7 +28,8 @@ import { Topics } from './topics.js';
  * What Usher's own page adds to the elements' options.
  *
  * @typedef {object} OwnPage
- * @property {(eventId: string) => string} offer  returns the link of the waiting list offer that the tab was opened with, or ''
+ * @property {(eventId: string) => string} offer  returns the link of the offer or renewal that the tab was opened with, or ''
+ * @property {(eventId: string) => void} dropOffer
  * @property {(visit: Visit) => void} onVisit
  */
 
@@ -41,13 +43,6 @@ const storages = {};
 
 /** Where the browser forbids storage, all visits share one replacement: else a new visit would lose the hold. @param {keyof typeof storages} name */
 const pageStorage = (name) => (storages[name] ??= browserStorage(name));
-
-/** During an upgrade, an old node may lack the file. Browsers remember a failed import, so each retry has its own URL. */
-function loadOnsale() {
-  // @ts-expect-error TypeScript cannot resolve a path with a query
-  const retries = [() => import('../onsale/onsale.js?1'), () => import('../onsale/onsale.js?2'), () => import('../onsale/onsale.js?3'), () => import('../onsale/onsale.js?4')];
-  return retries.reduce((loaded, retry, n) => loaded.catch(() => new Promise((resolve) => setTimeout(resolve, n * 1000)).then(retry)), import('../onsale/onsale.js'));
-}
 
 /**
  * One buyer's visit to one event: the connection, the event, the waiting room and the sale. It draws nothing; the elements listen to it.
@@ -88,6 +83,8 @@ export class Visit extends Topics {
   onsale;
   /** @type {import('../onsale/channel.js').Channel|undefined} */
   channel;
+  /** Set while a package is sold instead of the single event. @type {import('../season/season.js').PackageSale|undefined} */
+  season;
   /** Set while the page has a checkout. @type {import('../waitlist/view.js').WaitlistView|undefined} */
   waitlist;
   #session = pageStorage('sessionStorage');
@@ -107,6 +104,7 @@ export class Visit extends Topics {
    * @param {object} o
    * @param {string} o.base
    * @param {string} o.eventId
+   * @param {string} [o.package]
    * @param {string} o.lang
    * @param {import('../../types/elements').Texts} [o.texts]
    * @param {import('../../types/elements').Options & {ownPage?: OwnPage}} [o.options]
@@ -119,7 +117,7 @@ export class Visit extends Topics {
    * @param {(kind: string) => boolean} o.has  whether the page has such an element
    * @param {() => HTMLElement} o.frame  returns the parent for a dialog
    * @param {() => void} o.renew  replaces this visit with a new one
-   * @param {(eventId: string) => void} o.openEvent  shows another event instead
+   * @param {(eventId: string, name?: string) => void} o.openEvent  shows another event instead, or the package of that name
    */
   constructor(o) {
     super();
@@ -232,15 +230,18 @@ export class Visit extends Topics {
     const series = event.waiting_room?.scope === 'series' && event.series;
     const guest = new Guest({ usher, event, store, offer: o.options?.ownPage?.offer(o.eventId) });
     if (this.#mayBeGuest && guest.possible) this.guest = guest;
-    const [others, mail, onsale] = await Promise.all([
+    const [others, mail, onsale, season] = await Promise.all([
       series ? this.#retry(() => usher.events({ series, limit: 100 }, { signal })).then(({ items }) => items) : [],
       mailAt(usher, event, Boolean(this.guest)),
       event.waiting_room || event.presale_at ? loadOnsale() : undefined,
+      o.package ? Promise.all([loadSeason(), this.#retry(() => usher.packages(o.eventId, { signal }))]) : undefined,
       this.guest && this.#startGuest(),
     ]);
     signal.throwIfAborted();
     this.event = event;
     this.mail = mail;
+    this.season = season && new season[0].PackageSale(this, season[1].items, (before) => this.#eventChanged(before));
+    if (this.season?.leaves()) return false;
     if (this.guest) this.openVenue();
     this.live = this.usher.live();
     if (visitor.holderId) forgetOtherBuyer(this.store, event, visitor.holderId);
@@ -249,7 +250,7 @@ export class Visit extends Topics {
     this.channel = onsale && new onsale.Channel(this, pageStorage('sessionStorage'));
     if (onsale) await this.#retry(() => this.channel.start(guest.hasChannel || claimsIn(this.#token).channels?.length > 0 || (visitor.state === 'buyer' && Boolean(event.presales))));
     this.#reportEvent();
-    this.room = event.waiting_room && visitor.mayBuy
+    this.room = event.waiting_room && visitor.mayBuy && !this.season?.closed
       ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
     this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.join(this.intent.wish) : undefined));
@@ -324,13 +325,13 @@ export class Visit extends Topics {
 
   async #openSale() {
     const { usher, signal, o } = this;
-    const first = usher.seats(o.eventId, { attempts: 1, signal }).catch(() => null); // arrives before a websocket could connect
+    const first = !o.package && usher.seats(o.eventId, { attempts: 1, signal }).catch(() => null); // arrives before a websocket could connect
     await this.openChart();
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
     if (this.channel?.access) this.seats.setReach(this.channel.reach());
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, confirming: this.confirming, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, confirming: this.confirming, mine: this.mine, onDoubt: () => [this.settings, this.season].forEach((part) => part?.ask()), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);
@@ -341,8 +342,8 @@ export class Visit extends Topics {
 
   /** What the waiting room and the checkout both need. */
   #shared() {
-    const { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, o: { announce, report } } = this;
-    return { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, announce, report, onChange: () => this.#changed() };
+    const { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, season, o: { announce, report } } = this;
+    return { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, season, announce, report, onChange: () => this.#changed() };
   }
 
   #changed() {
@@ -352,14 +353,15 @@ export class Visit extends Topics {
       this.#feed?.rest(this.#mapRests);
       this.live.setPriority(this.event.event_id, this.checkout.isChoosing ? 'normal' : 'low');
       const { seat_ids, ...chosen } = this.checkout.choice.request();
-      const request = { event_id: this.o.eventId, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
-      this.o.report('select', request, JSON.stringify(request));
+      const request = { event_id: this.o.eventId, ...this.season?.claim, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
+      this.o.report('select', request, JSON.stringify({ ...request, package: undefined }));
     }
     this.tell('change');
   }
 
   /** @param {import('../usher.js').EventInfo} before */
   #eventChanged(before) {
+    this.season?.eventChanged();
     this.#reportEvent();
     this.tell('event');
     this.checkout?.eventChanged(before);
@@ -370,7 +372,7 @@ export class Visit extends Topics {
 
   #reportEvent() {
     const { event } = this;
-    this.o.report('event', event, [event.epoch, event.settings_version, event.status, JSON.stringify(event.ticket_type_states)].join());
+    this.o.report('event', { ...event, ...this.season?.single }, [this.season?.name, this.season?.dates, event.epoch, event.settings_version, event.status, JSON.stringify(event.ticket_type_states)].join());
   }
 
   #followSeats(first) {
@@ -384,7 +386,7 @@ export class Visit extends Topics {
       this.tell('areas');
       this.#changed();
     }, signal);
-    this.#feed = feed({
+    this.#feed = (this.season?.feed ?? feed)({
       usher, live, event, signal, first, resting: this.#mapRests,
       onMap: (packed, version) => {
         const isFirst = !seats.known;

@@ -64,6 +64,7 @@ export class Mine {
    * @param {import('../client/live.js').Live} o.live
    * @param {import('../usher.js').EventInfo} o.event
    * @param {string} o.holderId
+   * @param {import('../guests/guest.js').Guest} [o.guest]
    * @param {Storage} o.store
    * @param {AbortSignal} [o.signal]
    * @param {() => void} o.onChange
@@ -189,6 +190,7 @@ export class Mine {
   /** Returns the items of a kind as they are now. @param {Kind} kind @param {import('../client/live.js').HolderNews|null} news @param {boolean} list @returns {Promise<any[]>} */
   async #fetch(kind, news, list) {
     const { usher, event, holderId, signal } = this.o;
+    if (kind === 'entries' && this.o.guest?.renewal) return []; // its token does not open the waiting list
     const { id, one, all } = KINDS[kind];
     /** @type {Map<string, unknown>} */
     const have = new Map();

@@ -132,7 +132,7 @@ export class Prices {
   /** A spot without a price is free, but still has the fixed fees. @param {Spot} spot @param {string} type @param {Prices['fees']} fees */
   #withFees(spot, type, fees) {
     const { amount = 0, currency = fees.find(([, fee]) => fee.amount)?.[1].amount.currency } = this.#beforeFees(spot, type) ?? {};
-    if (!currency) return undefined;
+    if (!currency || (this.event.fees?.[''] && !this.#beforeFees(spot, type))) return undefined; // a package does not sell what it has no price for
     const adds = (taxes) => Object.values(taxes ?? {}).some((tax) => !tax.included && tax.percent > 0);
     const price = { amount, currency, type, fees: 0, perOrder: 0, plusTax: amount > 0 && adds(this.taxesOf(type)) };
     for (const [, fee] of fees) {
@@ -146,8 +146,9 @@ export class Prices {
   }
 }
 
-/** Returns a fee on a price, in minor units. It is rounded half up to a multiple of `step`. @param {{amount?: Money, percent?: number, skip_free?: boolean}} fee @param {number} price @param {number} step */
+/** Returns a fee on a price, in minor units. It is rounded half up to a multiple of `step`. @param {{amount?: Money, percent?: number, skip_free?: boolean, byPrice?: Record<number, number>}} fee @param {number} price @param {number} step */
 export function feeOn(fee, price, step) {
+  if (fee.byPrice) return fee.byPrice[price] ?? 0; // see season/prices.js
   if (fee.skip_free && price === 0) return 0;
   return fee.amount ? round(fee.amount.amount, 1, 1, step) : round(price, Math.round((fee.percent ?? 0) * 100), 100_00, step);
 }

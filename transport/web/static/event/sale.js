@@ -28,8 +28,10 @@ export class Sale {
    * @param {import('../texts/words.js').Words} o.words
    * @param {Visitor} [o.visitor]  default: one who may do everything
    * @param {import('../onsale/channel.js').Channel} [o.channel]
+   * @param {import('../season/season.js').PackageSale} [o.season]
    */
-  constructor({ event, chart, seats, clock, words, channel, visitor = new Visitor() }) {
+  constructor({ event, chart, seats, clock, words, channel, season, visitor = new Visitor() }) {
+    this.season = season;
     this.channel = channel;
     this.words = words;
     this.visitor = visitor;
@@ -41,7 +43,7 @@ export class Sale {
 
   /** @returns {"before"|"open"|"out"|"nothing"|"over"|"cancelled"|"guest"|"ended"} */
   get state() {
-    if (this.event.status === 'cancelled') return 'cancelled';
+    if (this.event.status === 'cancelled' && !this.season) return 'cancelled';
     if (this.over) return 'over';
     if (this.visitor.state === 'guest' || this.visitor.state === 'ended') return this.visitor.state;
     if (this.opensIn > 0) return 'before';
@@ -58,7 +60,7 @@ export class Sale {
   }
 
   get over() {
-    return isOver(this.event, this.clock.now());
+    return this.season ? this.season.closed : isOver(this.event, this.clock.now());
   }
 
   /** The number of free seats and places. */
@@ -76,6 +78,7 @@ export class Sale {
   hint() {
     const { words, event, state } = this;
     if (state === 'open') return '';
+    if (this.season?.hint) return this.season.hint;
     if (state === 'guest' && this.visitor.refusal) return this.visitor.refusal;
     if (state === 'cancelled') return words.sentences(event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled'));
     return words.text(state === 'out' && this.seats.total[HELD] > 0 ? 'sale.hint.held' : `sale.hint.${state}`);

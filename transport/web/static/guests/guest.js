@@ -13,6 +13,8 @@ export class Guest {
   offerEnded = false;
   /** The queue ticket, if that link is from a ballot's mail. */
   ticket = '';
+  /** Set if that link is from a renewal's mail. @type {import('../usher.js').OpenedLink['renewal'] & {event_id: string}} */
+  renewal;
   /** The address to which that mail went. */
   mailedTo = '';
   /** The events that the link opens. @type {string[]} */
@@ -29,7 +31,7 @@ export class Guest {
    * @param {import('../usher.js').Usher} o.usher
    * @param {import('../usher.js').EventInfo} o.event
    * @param {Storage} o.store
-   * @param {string} [o.offer]  the link of a waiting list offer or of a turn, which names the guest in place of the browser
+   * @param {string} [o.offer]  the link of a waiting list offer, a turn or a renewal, which names the guest in place of the browser
    */
   constructor({ usher, event, store, offer = '' }) {
     this.usher = usher;
@@ -91,7 +93,8 @@ export class Guest {
     const granted = await this.usher.openLink(this.offer).catch((error) => (error.retryable ? Promise.reject(error) : null));
     this.ticket = granted?.ticket ?? '';
     this.mailedTo = granted?.email ?? '';
-    if (this.ticket || (granted?.entry_id && granted.event_id === this.event.event_id)) return granted;
+    this.renewal = granted?.renewal && { ...granted.renewal, event_id: granted.event_id };
+    if (this.ticket || this.renewal || (granted?.entry_id && granted.event_id === this.event.event_id)) return granted;
     this.offer = '';
     this.offerEnded = true;
     return null;

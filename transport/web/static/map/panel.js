@@ -113,7 +113,7 @@ export class MapPanel {
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
     this.#showList(chart.n === 0); // a chart with only standing areas starts with the list open
     this.#foldWhenLeft();
-    this.followHeat = connectHeat(this.heatBox, { visit, map: this.map, focus: this.focus, signal, offered: () => this.#shows('heat') && !sale.cancelled, onLook: (look) => this.#showLook(look) });
+    this.followHeat = connectHeat(this.heatBox, { visit, map: this.map, focus: this.focus, signal, offered: () => this.#shows('heat') && !this.visit.season && !sale.cancelled, onLook: (look) => this.#showLook(look) });
     this.readSwitches();
     this.#showChoice();
     this.#showLink();

@@ -194,8 +194,9 @@ export class Channel {
     return this.inLine ? { channel: this.name, channelKey: this.#code } : { channel: '' };
   }
 
-  /** Returns what turns the public states of seats and areas into this buyer's. @returns {import('../event/seats.js').Reach} */
+  /** Returns what turns the public states of seats and areas into this buyer's. @returns {import('../event/seats.js').Reach|undefined} */
   reach() {
+    if (this.visit.season) return undefined; // the server does that for a package
     const { only, visit: { chart } } = this;
     const { seat_ids = [], areas = [] } = this.#usable ? this.access : {};
     const own = new Set(chart.seatsOf(seat_ids));

@@ -17,8 +17,8 @@ function invitationIn(hash) {
  */
 export class QueueJoin {
   /** @param {import('../elements/visit.js').Visit} visit */
-  constructor({ words, event, room, guest, confirming }) {
-    const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
+  constructor({ words, event, room, guest, confirming, season }) {
+    const nights = season ? [] : room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
     const { event_id: eventId, waiting_room: { tiers = {}, invited_only: invited } } = event;
     this.words = words;
     this.tiers = Object.keys(tiers).sort();

@@ -12,8 +12,9 @@ export class StockView {
     this.queue = visit.room.queue;
   }
 
-  /** The stock of the nights that the buyer waits for. */
+  /** The stock of the nights that the buyer waits for. It says nothing about a package's seats or prices. */
   get nights() {
+    if (this.visit.season) return [];
     const { stock, place } = this.queue;
     const nights = stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
     // The place says that nothing is left some seconds before the stock does.
@@ -65,7 +66,7 @@ export class StockView {
   /** Returns the sentence that compares the requests ahead with what is left; '' if there are none. */
   odds() {
     const { words, queue: { stock, place } } = this;
-    if (!stock?.requestedAhead || place.nothing_left) return '';
+    if (!stock?.requestedAhead || place.nothing_left || this.visit.season) return '';
     return words.text('stock.ahead', { count: stock.requestedAhead, left: words.text('stock.left', { count: stock.left }) });
   }
 

@@ -57,7 +57,7 @@ export class Details {
    */
   value(field) {
     const { guest, offer } = this.checkout;
-    const text = this.draft.values[field] ?? ((field === 'email' && (offer?.email || guest?.email || guest?.mailedTo)) || '');
+    const text = this.draft.values[field] ?? ((field === 'email' && (offer?.email || guest?.email || guest?.mailedTo)) || (field === 'buyer_name' && guest?.renewal?.buyer_name) || '');
     return field === 'accepted_terms' && text !== this.checkout.event.checkout?.terms_url ? '' : text;
   }
 

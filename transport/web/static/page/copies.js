@@ -1,6 +1,7 @@
 import { entries } from '../client/kept.js';
 import { digest } from '../elements/buyer.js';
 import { namesOf } from '../tickets/card.js';
+import { isSeason } from '../tickets/wallet.js';
 
 /**
  * All that is needed to show one booking's tickets for one event.
@@ -12,6 +13,7 @@ import { namesOf } from '../tickets/card.js';
  * @property {Record<string, import('../tickets/codes.js').Code>} codes  by ticket_id
  * @property {Record<string, ReturnType<typeof namesOf>>} names  by ticket_id: what the chart calls its seat
  * @property {string} [link]   of the order, if it was opened by one
+ * @property {{event_id: string, starts_at: string}[]} [nights]  of a season, which has one copy for all of them
  * @property {string} [buyer]  the digest of the holder
  * @property {number} at  when it was saved, unix milliseconds
  */
@@ -22,7 +24,10 @@ const KEEP_MS = 48 * 3_600_000;
 const pick = (from, names) => Object.fromEntries(names.split(' ').map((name) => [name, from[name]]));
 
 /** @param {Copy} copy */
-const isCurrent = ({ event, booking, codes }) => booking?.tickets && codes && [event?.starts_at, event?.offsale_at].some((time) => Date.parse(time) + KEEP_MS > Date.now());
+const isCurrent = ({ event, booking, codes, nights }) => booking?.tickets && codes && [event?.starts_at, event?.offsale_at, nights?.at(-1)?.starts_at].some((time) => Date.parse(time) + KEEP_MS > Date.now());
+
+/** Reports whether a copy has tickets for an event. @param {Copy} copy @param {string} eventId */
+export const covers = ({ event, nights = [] }, eventId) => [event, ...nights].some((night) => night.event_id === eventId);
 
 /** The tickets that this browser has saved for use without a connection. */
 export class Copies {
@@ -57,8 +62,11 @@ export class Copies {
     for (const booking of wallet.bookings) {
       // The digest hides the copy from forgetOtherBuyer: tickets must outlast a rotation of the guests' secret.
       const key = `${this.prefix}${booking.booking_id} ${digest(event.event_id)} `;
-      const before = entries(this.store, key)[0]?.[1];
-      const tickets = event.status === 'cancelled' ? [] : wallet.ticketsOf(booking);
+      const nights = wallet.seasons?.datesOf(booking);
+      if (isSeason(booking) && !nights) continue; // the old copy stays until the season is loaded
+      const old = entries(this.store, `${this.prefix}${booking.booking_id} `).filter(([name, copy]) => name === key || nights || copy.nights);
+      const before = old[0]?.[1];
+      const tickets = wallet.cardsOf(booking).filter(wallet.admits);
       const byTicket = (value) => Object.fromEntries(tickets.map((t) => [t.ticket_id, value(t, t.ticket_id)]));
       const copy = /** @type {Copy} */ ({
         booking: { ...pick(booking, 'booking_id code status buyer_name'), tickets },
@@ -66,11 +74,12 @@ export class Copies {
         venue: visit.venue ?? before?.venue,
         codes: byTicket((_, id) => (typeof wallet.codes.of(id) === 'string' ? before?.codes[id] : wallet.codes.of(id))),
         names: byTicket((t, id) => (visit.chart ? { ...namesOf(visit, t), i: -1 } : before?.names[id])),
+        nights,
         link: link ?? before?.link,
         buyer: digest(visit.holderId),
         at: Date.now(),
       });
-      this.store.removeItem(key);
+      for (const [name] of old) this.store.removeItem(name);
       try {
         if (tickets.length > 0 && isCurrent(copy)) this.store.setItem(key, JSON.stringify(copy));
       } catch {

@@ -1,5 +1,7 @@
 /** What the event's page, the venue's page and an order's page share: their addresses, the header, and the room below it. */
+import { dialog } from '../elements/controls.js';
 import { announcer, h } from '../elements/dom.js';
+import { loadSeason } from '../elements/lazy.js';
 import { Looks } from '../elements/looks.js';
 import { venueLogo } from '../elements/venue.js';
 import ticketStyle from '../tickets/tickets.css';
@@ -11,7 +13,7 @@ export const parameters = new URLSearchParams(location.search);
 /** The venue that the header shows. @type {import('../usher.js').Venue|undefined} */
 let shown;
 
-/** Returns the address of another page. It keeps only the language. @param {{event: string}|{venue: string}} page */
+/** Returns the address of another page. It keeps only the language. @param {{event: string, package?: string}|{venue: string}} page */
 export function addressOf(page) {
   return `?${new URLSearchParams({ ...page, ...(parameters.has('lang') && { lang: parameters.get('lang') }) })}`;
 }
@@ -29,6 +31,13 @@ export function showVenue(usher, venue, linked = true) {
   if (venue.logo_sha256) $('brand').replaceChildren(venueLogo(usher, venue));
   if (linked) Object.assign($('venue-name'), { textContent: venue.name, href: addressOf({ venue: venue.venue_id }), hidden: !venue.name });
   showTitle($('event-name').textContent);
+}
+
+/** Opens the calendar of an event's run. @param {import('../usher.js').Usher} usher @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event */
+export function showDates(usher, words, event) {
+  const box = h('div.run', { 'aria-busy': true });
+  dialog(document.body, words, words.text('run.dates'), box);
+  loadSeason().then(({ calendar }) => calendar(box, { usher, words, event, addressOf })).catch(() => box.append(h('p', { role: 'alert' }, words.text('error.network')))).finally(() => box.removeAttribute('aria-busy'));
 }
 
 /** Replaces the elements with an empty box that has their styles, until `close`. @param {import('../texts/words.js').Words} words */

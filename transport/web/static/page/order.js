@@ -1,5 +1,6 @@
 import { readChart } from '../event/chart.js';
 import { KeptGuests } from '../guests/keptguests.js';
+import { isSeason } from '../tickets/wallet.js';
 import { Usher, UsherError } from '../usher.js';
 import { Night } from './night.js';
 
@@ -64,9 +65,11 @@ export class Order {
     const { booking_id, holder_id, event_id } = (this.#granted = await usher.openLink(this.link));
     if (!booking_id) throw new UsherError({ code: 'link_invalid' });
     const booking = await usher.booking(booking_id);
-    const events = await Promise.all((booking.items ?? [{ event_id }]).map((item) => this.#readEvent(item.event_id)));
+    const items = booking.package || isSeason(booking) ? [this.nights[0]?.event ?? booking] : booking.items ?? [{ event_id }]; // one view has all nights of a season
+    const events = await Promise.all(items.map((item) => this.#readEvent(item.event_id)));
     if (this.#closed) return;
     this.#readAt = Date.now();
+    for (const night of this.nights) if (!items.some((item) => item.event_id === night.event.event_id)) night.close();
     this.nights = events.map((event) => this.#nightOf(event.event_id) ?? this.#newNight({ booking, event }));
     for (const [k, night] of this.nights.entries()) {
       const isFirst = !night.holderId || night.savedAt > 0;

@@ -8,6 +8,7 @@ import { askToForget } from '../guests/signout.js';
 import { cancelledNotice } from '../tickets/panel.js';
 import { receipt } from '../tickets/refund.js';
 import { TicketsView } from '../tickets/view.js';
+import { isSeason } from '../tickets/wallet.js';
 import { addressOf, openSurface, showTitle, showVenue } from './frame.js';
 import { Night } from './night.js';
 import { Order } from './order.js';
@@ -99,7 +100,7 @@ export class OrderPage {
     const focused = focusedKey(box);
     fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, ...this.orders.map((order) => this.#taxes(order)), this.#notice, this.#find, h('div.account', {},
       eventId && !nights[0]?.event.unpublished && h('a.link', { href: addressOf({ event: eventId }), 'data-key': 'to-event' }, words.text('page.to_event')),
-      nights.some((night) => night.wallet.valid.length > 0) && button('link', 'forget-order', forget, () => askToForget(frame, words, forget, () => this.#forget(nights)))));
+      nights.some((night) => night.wallet.cards.length > 0) && button('link', 'forget-order', forget, () => askToForget(frame, words, forget, () => this.#forget(nights)))));
     host.dataset.state = state;
     focusAgain(box, focused);
     showVenue(usher, nights[0]?.venue);
@@ -128,11 +129,12 @@ export class OrderPage {
     const { event, savedAt } = night;
     const time = savedAt > 0 && new Date(savedAt).toLocaleString([words.lang, 'en'], { dateStyle: 'medium', timeStyle: 'short' });
     const view = this.#viewOf(night);
+    const single = !night.wallet.bookings.some(isSeason) && !night.wallet.cards[0]?.heading; // a saved season has only its cards
     return h('div.stack', { 'data-event': event.event_id },
-      view.count === 0 && h('h3', {}, words.event(event)),
+      single && view.count === 0 && h('h3', {}, words.event(event)),
       time && h('p.notice.info', {}, words.text('saved.copy', { time })),
-      event.unpublished && h('p.notice.info', {}, words.text('page.unpublished')),
-      cancelledNotice(words, event),
+      single && event.unpublished && h('p.notice.info', {}, words.text('page.unpublished')),
+      single && cancelledNotice(words, event),
       view.empty ? h('p.hint', {}, words.text('tickets.none')) : view.render());
   }
 

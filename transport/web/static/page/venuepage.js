@@ -1,11 +1,12 @@
 import { button, icon } from '../elements/controls.js';
 import { fill, h } from '../elements/dom.js';
 import { venueFacts } from '../elements/venue.js';
+import { isOver } from '../event/sale.js';
 import { fateWords } from '../event/settings.js';
 import { findTickets } from '../guests/find.js';
 import { sendsMail } from '../guests/mail.js';
 import { UsherError } from '../usher.js';
-import { $, addressOf, openSurface, showTitle, showVenue } from './frame.js';
+import { $, addressOf, openSurface, showDates, showTitle, showVenue } from './frame.js';
 import { earliestDate, isComing, saleOf } from './programme.js';
 
 /** @typedef {import('../texts/words.js').Words} Words */
@@ -23,12 +24,19 @@ export async function venuePage(usher, words, venueId, saved) {
     await load();
     (list.children[had]?.querySelector('a') ?? end.querySelector('button'))?.focus();
   });
+  /** The nights of a run that have one name get one row, that of the next. */
+  const shown = new Set();
+  const add = (/** @type {import('../usher.js').EventInfo} */ event) => {
+    const key = event.series ? JSON.stringify([event.series, event.name]) : event.event_id;
+    if (!shown.has(key)) list.append(row(usher, words, event));
+    if (!isOver(event, Date.now())) shown.add(key);
+  };
   const load = async () => {
     const had = list.children.length;
     try {
       do {
         const { items, next } = await usher.events(query);
-        list.append(...items.filter((event) => isComing(event, Date.now())).map((event) => row(words, event)));
+        items.filter((event) => isComing(event, Date.now())).forEach(add);
         query.after = next;
       } while (query.after && list.children.length === had);
       fill(end, query.after && more('venue.more'), list.children.length === 0 && h('p.no-events', {}, icon('calendar'), words.text('venue.none')));
@@ -48,8 +56,8 @@ export async function venuePage(usher, words, venueId, saved) {
   host.dataset.state = 'ready';
 }
 
-/** @param {Words} words @param {import('../usher.js').EventInfo} event */
-function row(words, event) {
+/** @param {import('../usher.js').Usher} usher @param {Words} words @param {import('../usher.js').EventInfo} event */
+function row(usher, words, event) {
   const sale = saleOf(event, Date.now());
   const format = (time, options) => new Date(time).toLocaleString([words.lang, 'en'], options);
   const day = (options) => format(event.event_date, { ...options, timeZone: 'UTC' });
@@ -60,5 +68,6 @@ function row(words, event) {
       h('strong', {}, h('bdi', {}, event.name || words.when(event))),
       h('span.hint', {}, words.facts([event.name && words.when(event), sale !== 'cancelled' && fateWords(words, event)])),
       h(`span.badge.${{ open: 'good', before: 'info', cancelled: 'warn' }[sale] ?? 'plain'}`, {}, status)),
-    icon('next')));
+    icon('next')),
+  event.series && button('link', 'dates', words.text('run.dates'), () => showDates(usher, words, event), { icon: 'calendar', 'aria-haspopup': 'dialog', 'aria-description': event.name }));
 }

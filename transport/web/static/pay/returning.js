@@ -22,7 +22,7 @@ export function expectReturn(eventId, given) {
   const url = new URL(given || here.origin + here.pathname, here);
   if (!given) {
     url.searchParams.set('event', here.searchParams.get('event') || eventId);
-    if (here.searchParams.has('lang')) url.searchParams.set('lang', here.searchParams.get('lang'));
+    for (const name of ['package', 'lang']) if (here.searchParams.has(name)) url.searchParams.set(name, here.searchParams.get(name));
   }
   url.searchParams.set(MARK, eventId);
   try {

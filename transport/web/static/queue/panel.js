@@ -26,7 +26,7 @@ export async function queuePanel(element, frame, visit, signal) {
   const { room, event, visitor, clock, onsale } = visit;
   if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: visitor.refusal || words.text('queue.sign_in') });
   // A page with a checkout of its own would not know of the hold, so it has to opt in.
-  const requests = () => !room.returnUrl && (element.getAttribute('requests')?.trim().toLowerCase() ?? (visit.has('checkout') && 'on')) === 'on';
+  const requests = () => !room.returnUrl && !visit.season && (element.getAttribute('requests')?.trim().toLowerCase() ?? (visit.has('checkout') && 'on')) === 'on';
   const stock = new onsale.StockView(visit);
   const show = (key) => {
     render();

@@ -46,6 +46,7 @@ export class WaitingRoom {
    * @param {import('../texts/words.js').Words} o.words
    * @param {import('../onsale/channel.js').Channel} o.channel
    * @param {import('../guests/guest.js').Guest} [o.guest]
+   * @param {unknown} [o.season]  set if the page sells a package
    * @param {import('../guests/mail.js').Mail} o.mail
    * @param {boolean} o.begins  whether the page may begin an admitted buyer's session; else the first hold does.
    * @param {AbortSignal} o.signal
@@ -71,6 +72,7 @@ export class WaitingRoom {
     this.words = o.words;
     this.channel = o.channel;
     this.guest = o.guest;
+    this.season = o.season;
     /** What the waiting list need not ask for again. @type {{email?: string, invitation?: string}} */
     this.given = { email: o.guest?.email || o.guest?.mailedTo };
     this.#present = !o.guest?.ticket;
@@ -96,7 +98,7 @@ export class WaitingRoom {
   async join({ email = this.guest?.email, ...wish }) {
     this.given = { email, invitation: wish.invitation };
     const fields = { ...wish, ...this.channel.join(), ...(this.mails && { email, language: this.words.lang }) };
-    const request = this.channel.strandedPlace?.request;
+    const request = this.season ? undefined : this.channel.strandedPlace?.request;
     await this.queue.join({ ...fields, request });
     if (request && this.queue.error?.status === 400) await this.queue.join(fields); // it may not suit these nights
   }
@@ -171,8 +173,8 @@ export class WaitingRoom {
     if (queue.state !== 'admitted' || this.gone || document.visibilityState === 'hidden') return;
     if (this.returnUrl) return this.#redirectToShop();
     if (place.session_started && !this.expectsHold) return;
-    const stays = !place.hold_id && this.channel.hasChosenNight;
-    if (place.event_id && place.event_id !== event.event_id && !stays) return this.#openNight(place);
+    const stays = !place.hold_id && (this.season || this.channel.hasChosenNight);
+    if (place.event_id && (this.season || place.event_id !== event.event_id) && !stays) return this.#openNight(place);
     if (queue.busy) return; // begin() would be ignored. The end of the request leads here again
     if (place.hold_id && this.#accepted !== place.ticket) return this.needsTap || this.#accept(place.ticket);
     if (!this.begins || this.begun === place.ticket) return; // the request is in flight or has completed; an error is shown

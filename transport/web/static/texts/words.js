@@ -241,7 +241,7 @@ export class Words {
 
   // ---- events
 
-  /** Returns an event's date in its own time zone, with its time if it has one: a hotel night has none. @param {import('../usher.js').EventInfo} event */
+  /** Returns an event's date in its own time zone, with its time if it has one: a hotel night has none. @param {Partial<Omit<import('../usher.js').EventInfo, 'status'>>} event */
   when(event) {
     // The venue's date and time need no zone, which this browser may not know.
     const starts = new Date(event.event_date ? `${event.event_date}T${event.show_time || '00:00'}Z` : event.starts_at ?? NaN);

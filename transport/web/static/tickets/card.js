@@ -34,15 +34,16 @@ function cells(words, { area, section, row, kind, number }) {
   ];
 }
 
-/** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Booking} booking @param {import('../usher.js').Ticket} ticket */
+/** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Booking} booking @param {import('./wallet.js').Card} ticket */
 export function card(wallet, booking, ticket) {
   const { visit, visit: { words, event, venue } } = wallet;
   const names = namesOf(visit, ticket);
   const name = ticket.name || booking.buyer_name;
   const replaced = wallet.replaced.get(ticket.ticket_id);
   const used = ticket.checked_in_at && new Date(ticket.checked_in_at).toLocaleTimeString([words.lang, 'en'], { timeStyle: 'short' });
+  const [title, when] = ticket.heading ?? [event.name, words.facts([words.when(event), fateWords(words, event)])];
   return h('li.ticket', { 'data-ticket': ticket.ticket_id },
-    h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, event.name || venue?.name || event.event_id)), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
+    h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, title || venue?.name || event.event_id)), h('p', {}, when)),
     h('div.ticket-place', {}, ...cells(words, names)),
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),
@@ -57,10 +58,10 @@ export function card(wallet, booking, ticket) {
     venueFacts(words, venue, venueLogo(visit.usher, venue)));
 }
 
-/** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Ticket} ticket */
-function code({ visit, codes }, ticket) {
+/** @param {import('./wallet.js').Wallet} wallet @param {import('./wallet.js').Card} ticket */
+function code({ visit, codes, admits }, ticket) {
   const { words } = visit;
-  if (visit.event.status === 'cancelled') return h('p.qr.void', {}, words.text('error.ticket_ended'));
+  if (!admits(ticket)) return h('p.qr.void', {}, words.text('error.ticket_ended'));
   const found = codes.of(ticket.ticket_id);
   if (typeof found === 'string') return h('p.qr', {}, found === 'failed' && words.text('tickets.no_code'));
   const square = `0 0 ${found.side} ${found.side}`;

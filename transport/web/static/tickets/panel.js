@@ -49,7 +49,7 @@ export class TicketsPanel {
     const focused = focusedKey(box);
     const isNew = this.#notice && !this.#notice.isConnected;
     fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), cancelledNotice(visit.words, visit.event), ...content, this.#notice, this.find, view && signOut(visit));
-    Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
+    Object.assign(element.dataset, { state, count: view?.wallet.cards.length ?? 0 });
     focusAgain(box, focused);
     if (isNew) this.#notice.scrollIntoView({ block: 'nearest' });
     if (state !== 'ready' || this.#askedForChart) return;

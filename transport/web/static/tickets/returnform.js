@@ -11,21 +11,24 @@ export class ReturnForm {
   /**
    * @param {import('./view.js').TicketsView} view
    * @param {import('./wallet.js').Way} way
+   * @param {string} key  of the button that gets the focus back
+   * @param {import('./view.js').SeasonNight} [night]
    */
-  constructor(view, way) {
+  constructor(view, way, key, night) {
     const { visit } = view;
     this.view = view;
     this.wallet = view.wallet;
     this.words = visit.words;
     this.way = way;
-    const tickets = view.returnable(way);
+    this.night = night;
+    const tickets = view.returnable(way, this.night);
     /** @type {Set<string>} by ticket_id. A single ticket need not be chosen. */
     this.chosen = new Set(tickets.length === 1 ? [tickets[0].ticket_id] : []);
-    this.dialog = dialog(view.frame, this.words, this.words.text(way === 'cancel' ? 'cancel.title' : 'resale.title'), this.#body);
+    this.dialog = dialog(view.frame, this.words, this.words.text(way === 'cancel' ? 'cancel.title' : 'resale.title'), night && h('p', {}, this.words.event(night)), this.#body);
     const closed = new AbortController();
     this.dialog.addEventListener('close', () => {
       closed.abort();
-      view.refocus(way === 'cancel' ? 'cancel' : 'give-back');
+      view.refocus(key);
     });
     visit.on('tickets', () => this.#render(), closed.signal);
     this.#render();
@@ -34,14 +37,14 @@ export class ReturnForm {
 
   /** @returns {string} e.g. `2 seats and one place` */
   #what() {
-    const seats = this.wallet.valid.filter((t) => t.seat_id && this.chosen.has(t.ticket_id)).length;
+    const seats = this.view.returnable(this.way, this.night).filter((t) => t.seat_id && this.chosen.has(t.ticket_id)).length;
     return this.words.count(seats, this.chosen.size - seats);
   }
 
   #render() {
     const { wallet, words, view, way } = this;
     if (wallet.busy) return this.#body.querySelectorAll('button, input').forEach((control) => control.toggleAttribute('disabled', true));
-    const tickets = view.returnable(way);
+    const tickets = view.returnable(way, this.night);
     if (tickets.length === 0 && !this.#error) return this.dialog.close();
     this.chosen = new Set(tickets.map((t) => t.ticket_id).filter((id) => this.chosen.has(id)));
     const { chosen } = this;
@@ -93,7 +96,7 @@ export class ReturnForm {
     const { wallet, words, way, chosen } = this;
     if (wallet.busy) return;
     const [what, refund] = [this.#what(), wallet.refund(way, chosen)];
-    const { booking_id } = wallet.bookings.find((b) => wallet.ticketsOf(b).some((t) => chosen.has(t.ticket_id)));
+    const [[{ booking_id }]] = wallet.byBooking(chosen);
     const error = await wallet.giveUp(way, chosen);
     if (error) this.#error = words.explain(error);
     if (error && this.dialog.open) {

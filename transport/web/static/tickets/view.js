@@ -4,9 +4,10 @@ import { card, whereIs } from './card.js';
 import { printAlone } from './print.js';
 import { refundWords } from './refund.js';
 import { ReturnForm } from './returnform.js';
-import { walletOf } from './wallet.js';
+import { isSeason, walletOf } from './wallet.js';
 
 /** @typedef {import('../usher.js').Booking} Booking */
+/** @typedef {import('../usher.js').EventInfo & {booking_id: string}} SeasonNight  one event of one booking. It has only what a calendar tells */
 
 /** A finger that moves this far sideways turns to another ticket, in CSS pixels. */
 const SWIPE = 40;
@@ -44,18 +45,24 @@ export class TicketsView {
 
   /** The number of tickets. */
   get count() {
-    return this.#bookings.flatMap((booking) => this.wallet.ticketsOf(booking)).length;
+    return this.#bookings.flatMap((booking) => this.wallet.cardsOf(booking) ?? []).length;
   }
 
   /** Whether there is nothing to show. */
   get empty() {
-    return this.count === 0 && !this.#bookings.some((booking) => booking.status === 'cancelled' || this.wallet.listedOf(booking).length > 0);
+    return this.count === 0 && !this.#bookings.some((booking) => booking.status === 'cancelled' || isSeason(booking) || this.wallet.listedOf(booking).length > 0);
   }
 
-  /** @param {import('./wallet.js').Way} way */
-  returnable(way) {
+  /** @param {import('./wallet.js').Way} way @param {SeasonNight} [night]  without it, the tickets of all bookings but seasons */
+  returnable(way, night) {
     const off = way === 'resale' && this.element.getAttribute('resale')?.trim().toLowerCase() === 'off';
-    return off ? [] : this.#bookings.flatMap((booking) => this.wallet.returnable(way, booking));
+    return off ? [] : this.#bookings.filter((booking) => (night ? booking.booking_id === night.booking_id : !isSeason(booking))).flatMap((booking) => this.wallet.returnable(way, booking, night));
+  }
+
+  /** Returns the button that opens the ReturnForm, if there is anything to return. @param {import('./wallet.js').Way} way @param {string} key @param {SeasonNight} [night] */
+  opener(way, key, night) {
+    const { words } = this.visit;
+    return this.returnable(way, night).length > 0 && button('link', key, words.text(way === 'cancel' ? 'cancel.open' : 'resale.open'), () => new ReturnForm(this, way, key, night), { disabled: this.wallet.busy, 'aria-description': night && words.when(night) });
   }
 
   render() {
@@ -63,15 +70,15 @@ export class TicketsView {
     const cards = this.#cards();
     this.#currentIndex = Math.max(0, Math.min(this.#currentIndex, cards.length - 1));
     cards[this.#currentIndex]?.classList.add('current');
-    const opener = (way, key, text) => this.returnable(way).length > 0 && button('link', key, text, () => new ReturnForm(this, way), { disabled: wallet.busy });
-    const listed = this.#bookings.flatMap((booking) => wallet.listedOf(booking).map((item) => this.#resaleRow(booking, item)));
+    const listed = this.#bookings.flatMap((booking) => (isSeason(booking) ? [] : this.resaleRows(booking)));
     return this.#replace(h('div.wallet', {}, h('div.stack', {},
       cards.length > 1 && this.#pager(cards.length),
       cards.length > 0 && this.#withSwipe(h('ul.ticket-list', {}, ...cards)),
-      cards.length > 0 && wallet.valid.length > 0 && h('div.ticket-tools', {},
+      cards.length > 0 && wallet.cards.length > 0 && h('div.ticket-tools', {},
         button('chip', 'print', words.text('tickets.print'), () => this.print(), { icon: 'print', disabled: !this.#printable(cards) }),
-        opener('resale', 'give-back', words.text('resale.open')),
-        opener('cancel', 'cancel', words.text('cancel.open'))),
+        this.opener('resale', 'give-back'),
+        this.opener('cancel', 'cancel')),
+      ...this.#bookings.filter(isSeason).map((booking) => (wallet.cardsOf(booking) ? wallet.seasons?.nights(this, booking) : h('p.hint', {}, words.text('tickets.loading')))),
       listed.length > 0 && h('div.given-back', {}, h('h3', {}, words.text('resale.list')), h('ul', {}, ...listed)),
       ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking)))));
   }
@@ -100,7 +107,7 @@ export class TicketsView {
   }
 
   #cards() {
-    return this.#bookings.flatMap((booking) => this.wallet.ticketsOf(booking).map((ticket) => card(this.wallet, booking, ticket)));
+    return this.#bookings.flatMap((booking) => this.wallet.cardsOf(booking)?.map((ticket) => card(this.wallet, booking, ticket)) ?? []);
   }
 
   /** @param {HTMLElement[]} cards */
@@ -131,15 +138,20 @@ export class TicketsView {
     return list;
   }
 
-  /** @param {Booking} booking @param {import('./wallet.js').Listed} item */
-  #resaleRow(booking, item) {
+  /** Returns a row for each ticket of an event that a booking has given back. @param {Booking} booking */
+  resaleRows(booking, event = this.visit.event) {
+    return this.wallet.listedOf(booking, event).map((item) => this.#resaleRow(booking, item, event));
+  }
+
+  /** @param {Booking} booking @param {import('./wallet.js').Listed} item @param {import('../usher.js').EventInfo} event */
+  #resaleRow(booking, item, event) {
     const { wallet, visit, visit: { words } } = this;
     const seat = whereIs(visit, item);
     const sold = item.status === 'sold';
-    const cancelled = visit.event.status === 'cancelled';
-    const held = !cancelled && wallet.isHeld(item);
+    const cancelled = event.status === 'cancelled';
+    const held = !cancelled && event.event_id === visit.event.event_id && wallet.isHeld(item);
     const waiting = words.sentences(words.text('resale.on_sale'), item.amount?.amount > 0 && words.text('resale.when_sold', { amount: words.money(item.amount) }));
-    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : held ? words.text('resale.held') : wallet.saleOver ? words.text('resale.unsold') : waiting;
+    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : held ? words.text('resale.held') : wallet.saleOver(event) ? words.text('resale.unsold') : waiting;
     const takeBack = async () => {
       const error = await wallet.takeBack(booking, item);
       if (error) this.say(error.code === 'seats_unavailable' ? words.sentences(seat, words.text('resale.held')) : words.explain(error), 'warn');

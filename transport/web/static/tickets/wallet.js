@@ -2,6 +2,7 @@ import { newKey, pollDelay } from '../client/backoff.js';
 import { UsherError } from '../client/errors.js';
 import { HELD } from '../client/packed.js';
 import { later, throttled } from '../elements/dom.js';
+import { loadSeason } from '../elements/lazy.js';
 import { sum } from '../event/money.js';
 import { byRate } from '../event/tax.js';
 import { isOver } from '../event/sale.js';
@@ -13,10 +14,15 @@ import { refundedTaxes, refundOf } from './refund.js';
  * @typedef {import('../usher.js').Ticket} Ticket
  * @typedef {import('../usher.js').Resale['items'][number]} Listed  a ticket that was given back
  * @typedef {"resale"|"cancel"} Way  to get rid of tickets
+ * @typedef {Ticket & {heading?: string[]}} Card  what is shown as a ticket. With a `heading`, its title and dates, it is not bound to the visit's event
+ * @typedef {import('../usher.js').EventInfo} EventInfo
  */
 
 /** The delay before a booking's resale status is read again after a failure, in milliseconds. */
 const RETRY_MS = 3000;
+
+/** Reports whether a booking is shown with all its nights: a package, or one that was exchanged. @param {Booking} booking */
+export const isSeason = (booking) => booking.status === 'booked' && Boolean(booking.package || booking.items?.some((item) => item.status === 'exchanged'));
 
 /** @type {WeakMap<object, Wallet>} by visit */
 const wallets = new WeakMap();
@@ -38,7 +44,9 @@ export class Wallet {
   elements = new Set();
   /** The tickets that have replaced others while the page was open, by ticket_id. @type {Map<string, "moved"|"reissued">} */
   replaced = new Map();
-  /** The tickets of each booking when it was last seen. @type {Map<string, Ticket[]>} */
+  /** Loaded with the first booking that isSeason. @type {import('../season/season.js').SeasonTickets|undefined} */
+  seasons;
+  /** The cards of each booking when it was last seen. @type {Map<string, Card[]>} */
   #seen = new Map();
   /** By booking_id: what it has given back, and the version of the booking for which that was asked. @type {Map<string, {of: Booking, items: Listed[], read?: Promise<void>}>} */
   #resales = new Map();
@@ -59,9 +67,22 @@ export class Wallet {
     return this.visit.mine.bookings;
   }
 
-  /** Returns a booking's tickets for this event. @param {Booking} booking */
-  ticketsOf({ status, tickets = [] }) {
-    return status === 'booked' ? tickets.filter((t) => t.event_id === this.visit.event.event_id) : [];
+  /** Returns a booking's tickets for an event. @param {Booking} booking */
+  ticketsOf({ status, tickets = [] }, event = this.visit.event) {
+    return status === 'booked' ? tickets.filter((t) => t.event_id === event.event_id) : [];
+  }
+
+  /** Returns what is shown of a booking; undefined while that is being loaded. @param {Booking} booking @returns {Card[]|undefined} */
+  cardsOf(booking) {
+    return isSeason(booking) ? this.#seen.get(booking.booking_id) : this.ticketsOf(booking);
+  }
+
+  /** @param {Card} card */
+  admits = (card) => Boolean(card.heading) || this.visit.event.status !== 'cancelled';
+
+  /** The cards that have a code. */
+  get cards() {
+    return this.bookings.flatMap((booking) => this.cardsOf(booking) ?? []).filter(this.admits);
   }
 
   /** The tickets that admit the buyer. */
@@ -69,9 +90,9 @@ export class Wallet {
     return this.visit.event.status === 'cancelled' ? [] : this.bookings.flatMap((booking) => this.ticketsOf(booking));
   }
 
-  /** Returns what a booking has on sale, or has resold. @param {Booking} booking */
-  listedOf({ booking_id, status }) {
-    return status === 'booked' ? this.#resales.get(booking_id)?.items.filter((item) => item.status === 'on_sale' || item.status === 'sold') ?? [] : [];
+  /** Returns what a booking has on sale at an event, or has resold. @param {Booking} booking */
+  listedOf({ booking_id, status }, event = this.visit.event) {
+    return status === 'booked' ? this.#resales.get(booking_id)?.items.filter((item) => (item.status === 'on_sale' || item.status === 'sold') && (item.event_id ?? event.event_id) === event.event_id) ?? [] : [];
   }
 
   /** Reports whether somebody holds a seat that was given back. Only a page that follows the seats knows that. @param {Listed} item */
@@ -80,32 +101,32 @@ export class Wallet {
     return seats?.state[chart.indexOf(seat_id)] === HELD;
   }
 
-  /** Whether sales have ended, so that nobody buys what is given back. */
-  get saleOver() {
-    return isOver(this.visit.event, this.visit.clock.now());
+  /** Reports whether an event's sales have ended, so that nobody buys what is given back. @param {EventInfo} event */
+  saleOver(event) {
+    return isOver(event, this.visit.clock.now());
   }
 
-  /** Returns the tickets of a booking that the buyer may give back, or cancel. @param {Way} way @param {Booking} booking */
-  returnable(way, booking) {
-    const { visitor, event } = this.visit;
-    const may = way === 'cancel' ? visitor.mayCancel && event.status !== 'cancelled' : visitor.mayBuy && !this.saleOver && !(booking.items?.length > 1);
-    return may ? this.ticketsOf(booking).filter((t) => !t.checked_in_at) : [];
+  /** Returns a booking's tickets for an event that the buyer may give back, or cancel. @param {Way} way @param {Booking} booking */
+  returnable(way, booking, event = this.visit.event) {
+    const { visitor } = this.visit;
+    const may = way === 'cancel' ? visitor.mayCancel && event.status !== 'cancelled' : visitor.mayBuy && !this.saleOver(event) && (booking.series || !(booking.items?.length > 1));
+    return may ? this.ticketsOf(booking, event).filter((t) => !t.checked_in_at) : [];
   }
 
   /** Returns what the buyer would get back; undefined if the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
   refund(way, ticketIds) {
-    return sum(this.#byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
+    return sum(this.byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
   }
 
   /** Returns the taxes in refund(); none unless all are known. @param {Way} way @param {Set<string>} ticketIds */
   refundedTaxes(way, ticketIds) {
-    const taxes = this.#byBooking(ticketIds).flatMap(([booking, tickets]) => refundedTaxes(way, booking, tickets));
+    const taxes = this.byBooking(ticketIds).flatMap(([booking, tickets]) => refundedTaxes(way, booking, tickets));
     return taxes.every(Boolean) ? byRate(taxes) : [];
   }
 
   /** Lists tickets for resale, or cancels them. It stops at the first booking that fails. @param {Way} way @param {Set<string>} ticketIds */
   giveUp(way, ticketIds) {
-    return this.#write(this.#byBooking(ticketIds).map(([booking, tickets]) => [way === 'cancel' ? 'cancel' : 'giveBack', booking, { ticketIds: tickets.map((t) => t.ticket_id) }]));
+    return this.#write(this.byBooking(ticketIds).map(([booking, tickets]) => [way === 'cancel' ? 'cancel' : 'giveBack', booking, { ticketIds: tickets.map((t) => t.ticket_id) }]));
   }
 
   /** Withdraws a ticket from resale. Those that were listed before cluster version 16 have no ticket_id. @param {Booking} booking @param {Listed} item */
@@ -114,8 +135,8 @@ export class Wallet {
   }
 
   /** @param {Set<string>} ticketIds @returns {[Booking, Ticket[]][]} */
-  #byBooking(ticketIds) {
-    return this.bookings.map((booking) => /** @type {[Booking, Ticket[]]} */ ([booking, this.ticketsOf(booking).filter((t) => ticketIds.has(t.ticket_id))])).filter(([, tickets]) => tickets.length > 0);
+  byBooking(ticketIds) {
+    return this.bookings.map((booking) => /** @type {[Booking, Ticket[]]} */ ([booking, booking.tickets?.filter((t) => ticketIds.has(t.ticket_id)) ?? []])).filter(([, tickets]) => tickets.length > 0);
   }
 
   /**
@@ -154,25 +175,45 @@ export class Wallet {
   #follow() {
     const { valid } = this;
     for (const booking of this.bookings) this.#compare(booking);
-    this.codes.keep(valid.map((t) => t.ticket_id));
+    this.codes.keep(this.cards.map((t) => t.ticket_id));
     if (this.visit.mine.known) this.visit.o.report('tickets', valid, JSON.stringify(valid));
     this.changed();
   }
 
-  /** Notes which tickets have taken the place of others: printed copies of those no longer admit. @param {Booking} booking */
-  #compare(booking) {
-    const [before = [], now] = [this.#seen.get(booking.booking_id), this.ticketsOf(booking)];
+  /** Notes which cards have taken the place of others: printed copies of those no longer admit. @param {Booking} booking @param {Card[]} now @returns {boolean} whether any is gone */
+  show(booking, now) {
+    const before = this.#seen.get(booking.booking_id) ?? [];
     const missing = (some, from) => some.filter((t) => !from.some((other) => other.ticket_id === t.ticket_id));
-    const gone = missing(before, now);
+    const gone = missing(missing(before, now), booking.tickets ?? []); // a pass may have taken the place of a ticket that is still valid
     for (const { ticket_id, seat_id, area_id } of gone.length > 0 ? missing(now, before) : []) {
       this.replaced.set(ticket_id, gone.some((t) => t.seat_id === seat_id && t.area_id === area_id) ? 'reissued' : 'moved');
     }
     this.#seen.set(booking.booking_id, now);
+    return gone.length > 0;
+  }
+
+  /** @param {Booking} booking */
+  #compare(booking) {
+    const fewer = !isSeason(booking) && this.show(booking, this.ticketsOf(booking));
+    if (isSeason(booking)) this.#readSeason(booking);
     const resale = this.#resales.get(booking.booking_id) ?? { of: null, items: [] };
     if (resale.of === booking || booking.status !== 'booked' || !this.visit.visitor.mayBuy) return;
     this.#resales.set(booking.booking_id, Object.assign(resale, { of: booking }));
     // A ledger tells whether anything was given back, which spares most buyers the request.
-    if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || gone.length > 0) resale.read = this.#readResale(booking);
+    if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || fewer || isSeason(booking)) resale.read = this.#readResale(booking);
+  }
+
+  /** If that fails, the buyer still gets this event's tickets, which admit as well. @param {Booking} booking */
+  async #readSeason(booking) {
+    try {
+      const { SeasonTickets } = await loadSeason();
+      await (this.seasons ??= new SeasonTickets(this)).read(booking);
+    } catch (error) {
+      if (error instanceof TypeError) reportError(error);
+      if (!this.cardsOf(booking)?.[0]?.heading) this.show(booking, this.ticketsOf(booking));
+      if (error.retryable) later(() => this.bookings.includes(booking) && this.#readSeason(booking), pollDelay(RETRY_MS, error), this.visit.signal);
+    }
+    this.changed();
   }
 
   /** @param {Booking} booking */

@@ -112,7 +112,7 @@ export class WaitlistView {
   /** Returns the button that declines an offer. */
   decline() {
     const { checkout: c, words } = this;
-    return button('quiet', 'decline', words.text('waitlist.decline'), () => this.#confirm('decline', 'waitlist.decline', 'waitlist.decline_warning', 'cancel.keep', () => c.release()), { disabled: c.busy });
+    return button('quiet', 'decline', words.text('waitlist.decline'), () => this.confirm('decline', 'waitlist.decline', 'waitlist.decline_warning', 'cancel.keep', () => c.release()), { disabled: c.busy });
   }
 
   /** @param {boolean} open */
@@ -150,7 +150,7 @@ export class WaitlistView {
       !this.leads && h('h3', {}, words.text('waitlist.waiting')),
       !this.leads && this.#position(),
       h('p.hint', {}, words.sentences(words.text(c.mail.toBuyer && list.entry.email ? 'waitlist.how_mail' : 'waitlist.how', { time, email: list.entry.email }), c.event.waiting_room && words.text('waitlist.after_queue'))),
-      c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.#confirm('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
+      c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.confirm('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
   }
 
   /**
@@ -163,7 +163,7 @@ export class WaitlistView {
    * @param {string} keep
    * @param {() => unknown} act
    */
-  #confirm(key, action, warning, keep, act) {
+  confirm(key, action, warning, keep, act) {
     const { words, basket: { host } } = this;
     const box = dialog(host.parentElement, words, words.text(action), h('p', {}, words.text(warning)), h('div.actions', {},
       button('primary', 'keep', words.text(keep), () => box.close()),

@@ -30,8 +30,8 @@ export class Waitlist {
 
   /** Whether the server would take an entry of this buyer, if it has no seats for them. */
   get mayJoin() {
-    const { sale, least, channel } = this.checkout;
-    return !channel?.early && (sale.state === 'out' || sale.state === 'open') && !this.waits && this.entry?.status !== 'offered' && this.most >= least;
+    const { sale, least, channel, season } = this.checkout;
+    return !season && !channel?.early && (sale.state === 'out' || sale.state === 'open') && !this.waits && this.entry?.status !== 'offered' && this.most >= least;
   }
 
   /** Returns the categories that have seats or places. With `free`, only those that have a free one. @param {boolean} [free] */

@@ -1,0 +1,47 @@
+import { pollDelay } from '../client/backoff.js';
+import { later } from '../elements/dom.js';
+
+/** The polling interval for a buyer who can choose seats, and for any other, in milliseconds. */
+const [CHOOSING_MS, WATCHING_MS] = [2500, 45_000];
+
+/**
+ * Keeps a package's map current, in place of event/feed.js. It polls, because the map of many nights has no stream.
+ *
+ * @param {import('../elements/visit.js').Visit} visit @param {Parameters<typeof import('../event/feed.js').feed>[0]} o
+ */
+export function packageFeed(visit, o) {
+  const { usher, event, signal, checkout, channel, guest, season } = visit;
+  const chooses = () => checkout.isOpen() && !season.closed && checkout.phase !== 'booked' && document.visibilityState === 'visible';
+  let [timer, polls, shown, situation] = [undefined, 0, '', ''];
+  const poll = async () => {
+    const number = ++polls;
+    let failure;
+    clearTimeout(timer);
+    try {
+      const seats = season.offered
+        ? await usher.packageSeats(event.event_id, season.claim.package, { attempts: 1, signal, channel: channel?.access || guest?.hasChannel ? { ...channel?.claim } : undefined })
+        : { packed: new Uint8Array(visit.chart.n).fill(0xff), version: 0, etag: 'blocked', stale: 0, areas: visit.chart.areas.map(() => 0) };
+      if (number !== polls) return;
+      if (!seats.etag || seats.etag !== shown) {
+        o.onMap(seats.packed, seats.version);
+        o.onAreas(seats.areas);
+      }
+      shown = seats.etag;
+      o.onDelayed(seats.stale > 0);
+    } catch (error) {
+      if (number !== polls || signal.aborted) return;
+      failure = error;
+      if (!error.retryable) season.ask(); // the package may be gone
+    }
+    o.onState(failure ? 'stale' : 'polling');
+    timer = later(poll, pollDelay(chooses() || !visit.seats.known ? CHOOSING_MS : WATCHING_MS, failure), signal);
+  };
+  // A buyer must not begin their turn with an old map, or see the seats that they have released as taken.
+  const follow = () => {
+    const before = situation;
+    situation = [chooses(), checkout.held.hold?.hold_id].join();
+    if (situation !== before) poll();
+  };
+  document.addEventListener('visibilitychange', follow, { signal });
+  return { rest: follow };
+}

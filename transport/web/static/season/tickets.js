@@ -1,0 +1,122 @@
+import { h } from '../elements/dom.js';
+import { fateWords } from '../event/settings.js';
+import { isComing } from '../page/programme.js';
+import { whereIs } from '../tickets/card.js';
+import { refundWords } from '../tickets/refund.js';
+import { addStyles, readNights, spanOf } from './shared.js';
+
+/**
+ * @typedef {import('../usher.js').Booking} Booking
+ * @typedef {import('../tickets/view.js').SeasonNight} SeasonNight
+ * @typedef {{nights: SeasonNight[], passes: import('../usher.js').Pass[], name?: string}} Season  `nights` are by date
+ */
+
+/** The codes and the nights of a wallet's packages and exchanged bookings. */
+export class SeasonTickets {
+  /** By booking_id. @type {Map<string, Season>} */
+  #seasons = new Map();
+  /** The state of the visit's event for which each version of a booking was read. @type {WeakMap<Booking, string>} */
+  #asked = new WeakMap();
+
+  /** @param {import('../tickets/wallet.js').Wallet} wallet */
+  constructor(wallet) {
+    this.wallet = wallet;
+    this.visit = wallet.visit;
+  }
+
+  /** Loads what a booking does not tell, and gives the wallet its cards. @param {Booking} booking */
+  async read(booking) {
+    const { usher, holderId, signal, event } = this.visit;
+    const { booking_id } = booking;
+    if (this.#asked.get(booking) === event.starts_at + event.status) return;
+    this.#asked.set(booking, event.starts_at + event.status);
+    const known = this.#seasons.get(booking_id);
+    const planned = (booking.items ?? [booking]).map(({ event_id }) => plannedNight(event_id));
+    const [from] = [new Date().toISOString().slice(0, 10), ...planned.map((night) => night.event_date)].sort();
+    const [{ passes = [] }, calendar, name] = await Promise.all([
+      booking.package ? usher.tickets(booking_id, { holderId, signal }) : { passes: [] },
+      readNights(usher, event.event_id, from).catch((error) => (error.retryable ? Promise.reject(error) : [])),
+      known?.name ?? (booking.package && usher.packages(event.event_id).then(({ items }) => items.find((each) => each.name === booking.package)?.display_name, () => undefined)),
+    ]).catch((error) => {
+      this.#asked.delete(booking);
+      throw error;
+    });
+    if (!this.wallet.bookings.includes(booking)) return; // a newer version is being read
+    const nights = planned.map((plan) => {
+      // The visit's own event is newer than a cached calendar.
+      const night = /** @type {{event_id: string, status?: string}} */ ([event, ...calendar].find(({ event_id }) => event_id === plan.event_id) ?? plan);
+      return /** @type {SeasonNight} */ ({ ...night, booking_id, ...(night.status === 'sale_over' && { offsale_at: '1970-01-01' }) });
+    }).sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
+    this.#seasons.set(booking_id, { nights, passes, name });
+    this.wallet.show(booking, this.#cards(booking));
+  }
+
+  /** Returns the nights of a booking for its saved copy; undefined until they are loaded. @param {Booking} booking */
+  datesOf({ booking_id }) {
+    return this.#seasons.get(booking_id)?.nights.map(({ event_id, starts_at }) => ({ event_id, starts_at }));
+  }
+
+  /** Returns a card for each pass, and for each ticket that no pass stands for. All have the visit's event, under which they are saved. @param {Booking} booking @returns {import('../tickets/wallet.js').Card[]} */
+  #cards(booking) {
+    const { words, venue, event: { event_id } } = this.visit;
+    const { nights, passes, name } = this.#seasons.get(booking.booking_id);
+    const held = nights.filter((night) => night.status !== 'cancelled');
+    return [
+      ...passes.map(({ pass_id, event_ids, seat_id, area_id, section, row, number, category, ticket_type, name: guest }) => ({
+        ticket_id: pass_id, event_id, seat_id, area_id, section, row, number, category, ticket_type, name: guest,
+        heading: [name || words.text('season.pass'), spanOf(words, held.filter((night) => event_ids.includes(night.event_id)))],
+      })),
+      ...held.flatMap((night) => this.wallet.ticketsOf(booking, night).filter((ticket) => !passOf(passes, ticket))
+        .map((ticket) => ({ ...ticket, event_id, heading: [night.name || venue?.name || booking.series, words.facts([words.when(night), fateWords(words, night)])] }))),
+    ];
+  }
+
+  /** Returns the list of a booking's nights. @param {import('../tickets/view.js').TicketsView} view @param {Booking} booking */
+  nights(view, booking) {
+    const { words } = this.visit;
+    const season = this.#seasons.get(booking.booking_id);
+    const { ledger } = booking;
+    addStyles(view.frame);
+    return season && h('div.season', {}, h('h3', {}, words.facts([words.text('run.dates'), this.#seasons.size > 1 && booking.code])),
+      h('ul.season-nights', {}, ...season.nights.map((night) => this.#night(view, booking, season, night))),
+      ledger?.refunded > 0 && h('p.hint', {}, refundWords(words, booking, { amount: ledger.refunded, currency: ledger.currency })));
+  }
+
+  /** @param {import('../tickets/view.js').TicketsView} view @param {Booking} booking @param {Season} season @param {SeasonNight} night */
+  #night(view, booking, { passes }, night) {
+    const { wallet, visit, visit: { words } } = this;
+    const tickets = wallet.ticketsOf(booking, night);
+    const listed = view.resaleRows(booking, night);
+    const status = this.#statusOf(booking, passes, night);
+    const asSold = tickets.length === passes.length && tickets.every((t) => passOf(passes, t)?.seat_id === t.seat_id && passOf(passes, t)?.area_id === t.area_id);
+    return h('li', { 'data-night': night.event_id, 'data-status': status },
+      h('div.spread', {},
+        h('span.where', {},
+          h('strong', {}, words.when(night)),
+          h('small', {}, words.facts([night.name, night.status !== 'cancelled' && fateWords(words, night)])),
+          !asSold && status !== 'cancelled' && h('small', {}, words.groups(tickets.map((ticket) => whereIs(visit, ticket)))),
+          h(`span.badge.${{ valid: 'good', own: 'info', cancelled: 'warn', listed: 'warn' }[status] ?? 'plain'}`, {}, words.text(status === 'listed' ? 'resale.list' : `season.night.${status}`))),
+        status !== 'past' && view.opener('resale', `give-back-${booking.booking_id}-${night.event_id}`, night)),
+      listed.length > 0 && h('ul.given-back', {}, ...listed));
+  }
+
+  /** @param {Booking} booking @param {Season['passes']} passes @param {SeasonNight} night */
+  #statusOf(booking, passes, night) {
+    const tickets = this.wallet.ticketsOf(booking, night);
+    const ended = booking.items?.find((item) => item.event_id === night.event_id)?.status;
+    if (ended || night.status === 'cancelled') return ended ?? 'cancelled';
+    if (tickets.length === 0) return 'listed';
+    if (tickets.every((ticket) => ticket.checked_in_at)) return 'used';
+    if (!isComing(night, this.visit.clock.now())) return 'past';
+    return booking.package && tickets.some((ticket) => !passOf(passes, ticket)) ? 'own' : 'valid';
+  }
+}
+
+/** @param {Season['passes']} passes @param {import('../usher.js').Ticket} ticket */
+const passOf = (passes, { ticket_id }) => passes.find((pass) => pass.ticket_ids.includes(ticket_id));
+
+/** Returns what an id tells of a night, for one that the calendar lacks because it is unpublished. @param {string} event_id */
+function plannedNight(event_id) {
+  const [, event_date, ...time] = event_id.replace(/_\d+$/, '').split(':');
+  return { event_id, event_date, show_time: time.join(':'), starts_at: `${event_date}T23:59Z` };
+}
