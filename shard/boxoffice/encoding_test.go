@@ -81,6 +81,19 @@ var encodings = []struct {
 	{&ChangeHold{ByLine: true}, strings.Repeat("00", 86) + "01"},
 	{&JoinWaitlist{Wish: Wish{Fallbacks: [3]uint32{1, 2, 3}, Among: 4}, MaxPrice: new(int64(5))}, strings.Repeat("00", 76) + "01020304010a"},
 	{&ChangeTickets{Tax: "[]"}, strings.Repeat("00", 72) + "025b5d"},
+	{&CancelEvent{Series: []uint32{1, 2}}, "000000020102"},
+	{&ChangeNights{
+		Event: 1, Booking: 2, Nights: []ChangeTickets{{Event: 3, Action: ActionCancel}}, Keep: 4, Payment: Payment{Amount: 5},
+		To: &Arrival{Night: ChangeTickets{Event: 6, Action: ActionExchange}, Transfer: 7, Tax: "[]", Counter: &CounterSale{}},
+	}, "01020103000000030001080a" + strings.Repeat("00", 56) + "01030000000600020e025b5d01"},
+	{&ChangePackageHold{Event: 1, Hold: 2, Token: 3, Nights: []ChangeHold{{Hold: 4, Terms: EventTerms{
+		HoldTerms: HoldTerms{Package: &PackageShare{Name: "p", Nights: 5, First: true}}, Limits: VoucherLimits{Series: 6}, OtherNights: 7,
+	}}}}, "010203" + strings.Repeat("00", 48) + "015c0000000004" + strings.Repeat("00", 83) + "06017005010607"},
+	{&ReissueSeason{Event: 1, Booking: 2, Scope: 1, Nights: []SeasonNight{{Event: 3, Booking: 4, Hold: 5, Changes: []TicketChange{{Index: 6}}}}}, "010201010304050000000106"},
+	{&StartRenewals{Campaign: Campaign{Package: "p", Nights: []uint32{1}, FromGroup: 2, FromEvent: 3, FromPackage: "q", Channel: "c", Deadline: 4}}, strings.Repeat("00", 49) + "0170010102030171016308"},
+	{&Renew{Campaign: 1, Round: 2, Status: 1, Subscribers: []Subscriber{
+		{From: Subscription{3, 4, 5}, Holder: []byte("h"), Places: []WantedPlace{{Codes: []uint32{6}, Type: "t"}}, TypesDropped: true},
+	}}, "01020103040501680100000000010601740101"},
 	{&ChangeHold{Terms: EventTerms{HoldTerms: HoldTerms{Counter: &CounterSale{}}}}, strings.Repeat("00", 85) + "01"},
 	{&SetPartyTerms{Terms: Terms{Events: []EventTerms{{HoldTerms: HoldTerms{Counter: &CounterSale{Waived: []string{"f"}}}}}}}, strings.Repeat("00", 50) + "01" + strings.Repeat("00", 13) + "01010166"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
