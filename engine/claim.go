@@ -52,6 +52,7 @@ type claim struct {
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
 	buyer            bool      // see limitsCaller
+	renewal          bool      // it changes the hold of a renewal
 	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
 	confirmed        bool      // this node has caught up with the leader since the request came
 	stage            claimStage

@@ -32,7 +32,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 			return err
 		}
 	}
-	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill, anyPlace: r.Package != ""}
+	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill, anyPlace: c.renewal}
 	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
 		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
 			return err

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -35,6 +36,11 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		if err != nil {
 			return err
 		}
+		if c.renewal = first.Renewal; !c.renewal {
+			if err := checkSameNights(p, first); err != nil {
+				return err
+			}
+		}
 		change := packageChange{claim: c, r: r, pkg: p.Only(convert(held, func(p shard.Part) uint32 { return p.Event }))}
 		if err := change.read(ctx, first, held, base); err != nil {
 			return err
@@ -49,6 +55,21 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		}
 		return change.plan(ctx)
 	})
+}
+
+// checkSameNights rejects the change of a hold whose package has gained or lost nights. It would buy a part of the package.
+func checkSameNights(p *catalog.Package, first *heldNight) error {
+	then, err := first.ref.PricesAt(first.Number)
+	if err != nil || len(p.Nights) == 0 {
+		return err
+	}
+	nightsIn := func(list *catalog.PriceList) []string {
+		return slices.Sorted(slices.Values(list.Packages[p.Name].EventIDs))
+	}
+	if !slices.Equal(nightsIn(then), nightsIn(p.Nights[0].Prices)) {
+		return fmt.Errorf("%w: its package has other nights now", boxoffice.ErrNotChangeable)
+	}
+	return nil
 }
 
 // read reads what the hold has on each night, and works out what it is to have.

@@ -31,6 +31,7 @@ func (e *instance) withSeason(ctx context.Context, eventID string, fn func(*cata
 			return err
 		case err == catalog.ErrPackageIncomplete: // PutPackage needs a few milliseconds for each night
 			time.Sleep(time.Duration(try) * 2 * time.Millisecond)
+			continue // the rest arrives without asking the leader, whom an interrupted one would otherwise burden
 		case errors.Is(err, ErrSettingsChanged), errors.Is(err, ErrSaleOver), errors.Is(err, ErrUnknownEvent): // a night has just changed or ended
 		case try > 1 || isLost(err) || !e.replicas.MayBeBehind(ctx, err):
 			return err

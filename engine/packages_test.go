@@ -287,6 +287,10 @@ func TestChangePackageHold(t *testing.T) {
 	r.clock.Advance(48 * time.Hour)
 	change(engine.HoldChange{SeatIDs: &[]string{}, Best: &engine.BestRequest{Quantity: 1, Near: "A-9"}, Reprice: true}, "[A-9]", 305_20)
 	r.same("the first night, and what the one before holds", []any{h.EventID, readCounts(t, r.Engine, r.ids[0]).Seats.Held}, []any{r.ids[1], 0})
+
+	r.spec.EventIDs = r.ids[:2]
+	noError(t, r.put("all", r.spec))
+	wantRefusal(t, "with other nights", errOf(r.ChangeHold(t.Context(), engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"A-8"}, Reprice: true})), engine.ErrNotChangeable)
 }
 
 func TestMoveOfAPackageTicket(t *testing.T) {
@@ -315,6 +319,11 @@ func TestMoveOfAPackageTicket(t *testing.T) {
 	enginetest.Drain(t, r.Engine)
 	move(engine.MoveRequest{EventID: r.ids[1]}, 0, 0)
 	move(engine.MoveRequest{Seats: map[string]string{"A-5": "B-5"}}, 1, 30_00)
+
+	// A night of a package saves the same percentage on a cheaper one, and so is not free there.
+	b = book(t, r.Engine, r.take(r.request("A-7"), 507_30))
+	must(change(t, r.Engine, r.ids[2], func(s *engine.EventSpec) { s.Prices["stalls"] = euros(20_00) }))(t)
+	move(engine.MoveRequest{EventID: r.ids[2], Seats: map[string]string{"A-7": "A-8"}}, 1, 16_67-166_67)
 }
 
 func TestLatePaymentOfAPackage(t *testing.T) {

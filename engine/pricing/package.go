@@ -12,6 +12,7 @@ type Package struct {
 	TicketTypes map[string]map[string]Money // by ticket type, then by category; anything they omit falls back to Prices
 	Night       int                         // which of the nights this is, from 0
 	Nights      int                         // how many there are, 1…64
+	EventIDs    []string                    // of those; they do not affect a price
 }
 
 // Price returns the price of all nights; false: the category is not sold.

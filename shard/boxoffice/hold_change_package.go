@@ -80,6 +80,11 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 			return err
 		}
 	}
+	// Only the first night checks a series' voucher, and a later night's waiting list may have used it meanwhile.
+	first := &c.Nights[0]
+	if out.Event = first.Terms.Event; first.Terms.Limits.Series != 0 {
+		return first.refuse(o, now, out)
+	}
 	return nil
 }
 

@@ -94,7 +94,7 @@ func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannel
 }
 
 // newShare is newPrice for a ticket of a package. In a category that the package does not sell, the price changes by as much as that
-// of a single ticket would.
+// of a single ticket would, but does not fall below that.
 func (p *Pricer) newShare(old, changed *boxoffice.Ticket) (price int64, differs bool) {
 	pkg, stillSold := p.today.Packages[p.terms.Package.Name]
 	if !stillSold {
@@ -106,7 +106,7 @@ func (p *Pricer) newShare(old, changed *boxoffice.Ticket) (price int64, differs 
 		return price, !wasSold || price != was
 	}
 	more := p.priceOf(changed, "") - p.priceOf(old, "")
-	return max(p.usualPrice(old)+more, 0), more != 0
+	return max(p.usualPrice(old)+more, min(p.usualPrice(old), p.priceOf(changed, ""))), more != 0
 }
 
 // priceArrived gives new prices to tickets that came from another night. They keep their discounts, whose voucher this night's

@@ -1,8 +1,10 @@
 package billing
 
 import (
+	"github.com/usherhq/usher/engine/internal/core/decimal"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -78,7 +80,9 @@ func (p *Pricer) priceElsewhere(t *boxoffice.Ticket, today int64, soldBy *Pricer
 	price, usual = p.list.priceIn(t.Amount, t.Type), p.usualPrice(t)
 	here := p.priceOf(t, "")
 	switch voucher := soldBy.voucherLeft(nil); {
-	case p.foreign || soldBy.terms.Package != nil: // what it saves on the single price is its discount
+	case soldBy.terms.Package != nil && price < here && today != here: // with a fixed discount, a cheaper night could become free
+		return decimal.Round(today, price, here, payment.Step(p.today.Currency())), today
+	case p.foreign || soldBy.terms.Package != nil:
 		return max(price+today-here, 0), today
 	case today == here:
 		return price, usual

@@ -27,7 +27,7 @@ type Package struct {
 
 // Pricing returns the package's prices for this night.
 func (p Package) Pricing() pricing.Package {
-	return pricing.Package{Prices: p.Prices, TicketTypes: p.TicketTypes, Night: p.Night, Nights: len(p.EventIDs)}
+	return pricing.Package{EventIDs: p.EventIDs, Prices: p.Prices, TicketTypes: p.TicketTypes, Night: p.Night, Nights: len(p.EventIDs)}
 }
 
 func (s *Settings) packagePrices() map[string]pricing.Package {
