@@ -43,6 +43,11 @@ async function packageName(pass: Api['Pass']): Promise<string> {
   return list?.items.find(({ name }) => name === pass.package)?.display_name ?? pass.package;
 }
 
+function priceOf(pass: Api['Pass'], tickets: Api['SignedTicket'][]): Api['Money'] | undefined {
+  const prices = tickets.flatMap(({ ticket_id, price }) => (price && pass.ticket_ids.includes(ticket_id) ? [price] : []));
+  return prices[0] && { ...prices[0], amount: prices.reduce((sum, { amount }) => sum + amount, 0) };
+}
+
 /** Returns a booking's season passes, and the tickets that are on none. */
 async function loadTickets(booking_id: string): Promise<Printable[]> {
   const { items, passes = [] } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
@@ -50,7 +55,7 @@ async function loadTickets(booking_id: string): Promise<Printable[]> {
   const onPass = new Set(passes.flatMap((pass) => pass.ticket_ids));
   const name = passes[0] && await packageName(passes[0]);
   const wanted = [
-    ...passes.map((pass) => ({ ticket: { ...pass, ticket_id: pass.pass_id, event_id: pass.event_ids[0] }, season: name })),
+    ...passes.map((pass) => ({ ticket: { ...pass, ticket_id: pass.pass_id, event_id: pass.event_ids[0], price: priceOf(pass, items) }, season: name })),
     ...items.filter(({ ticket_id }) => !onPass.has(ticket_id)).map((ticket) => ({ ticket })),
   ];
   async function load({ ticket, season }: Pick<Printable, 'ticket' | 'season'>): Promise<Printable> {
