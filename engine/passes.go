@@ -135,12 +135,18 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	if name == "" {
 		return nil, err
 	}
-	byCode := make(map[uint32][]passTicket)
+	byPlace := make(map[int][]passTicket)
+	var issue uint32 // the newest: nights that are long over may have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
 		night, err := tickets.NightOf(v, n)
 		for place, i := range night.Places {
 			t := &night.List[i]
-			if p := (boxoffice.Pass{Place: place, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && wanted(p) && night.Refusal(p) == "" {
+			for _, known := range [...]uint32{t.Revoked, t.Reissue} {
+				if boxoffice.IsPassIssue(known) {
+					issue = max(issue, known)
+				}
+			}
+			if p := (boxoffice.Pass{Place: place, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && night.Refusal(p) == "" {
 				weight := 0
 				if t.Seat == boxoffice.TicketPlace(t.Key) { // the place that was sold wins a tie
 					weight++
@@ -148,7 +154,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 				if !v.Inventory().SaleOver(v.Now) {
 					weight += MaxItems
 				}
-				byCode[p.Code()] = append(byCode[p.Code()], passTicket{ticketAtDoor(v, n, t), weight})
+				byPlace[place] = append(byPlace[place], passTicket{ticketAtDoor(v, n, t), weight})
 			}
 		}
 		return err
@@ -159,9 +165,13 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	if err != nil {
 		return nil, err
 	}
-	for _, code := range slices.Sorted(maps.Keys(byCode)) {
-		p := passFor(byCode[code])
-		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, code), name, first.BookingCode(booking)
+	for _, place := range slices.Sorted(maps.Keys(byPlace)) {
+		pass := boxoffice.Pass{Place: place, Issue: issue}
+		if !wanted(pass) {
+			continue
+		}
+		p := passFor(byPlace[place])
+		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code()), name, first.BookingCode(booking)
 		if p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience}); err != nil {
 			return nil, err
 		}

@@ -304,6 +304,8 @@ func TestPassOnNightsWithOtherSeatNumbers(t *testing.T) {
 	swap(1)
 	s.sell(1, "B-1", "B-2")
 	s.want(s.passes[0], "B-1 B-1 B-1")
+	swap(2)
+	s.want(s.passes[0], "B-1 B-1 B-2")
 }
 
 func TestReissueOfNightsWithoutAPackage(t *testing.T) {
@@ -339,4 +341,20 @@ func TestPassIsScannedDuringMoves(t *testing.T) {
 		s.ok(s.CheckIn(ctx, engine.CheckinRequest{Ticket: s.passes[0].PassID, EventID: s.nights[0], Exit: true}))
 	}
 	s.ok(nil, <-moved)
+}
+
+func TestNewPassLeavesPlayedNightsInTheArchive(t *testing.T) {
+	t.Parallel()
+	s := newTurnstiles(t)
+	s.addNight("2030-06-01", "20:00")
+	s.offer(s.nights[0], s.nights[1], s.nights[4])
+	s.sell(1)
+	s.clock.Advance(70 * 24 * time.Hour)
+	s.clock.Advance(40 * 24 * time.Hour)
+	now := s.replacePasses()
+	if len(now) != 1 || now[0].TicketIDs[1] != s.passes[0].TicketIDs[1] || !s.IsArchived(s.nights[1]) {
+		t.Fatalf("the passes %+v have become %+v", s.passes, now)
+	}
+	wantIs(t, "the lost pass", errOf(s.PassByText(t.Context(), s.passes[0].PassID)), engine.ErrTicketEnded)
+	s.ok(s.CheckIn(t.Context(), engine.CheckinRequest{Ticket: now[0].Signed, EventID: s.nights[4]}))
 }

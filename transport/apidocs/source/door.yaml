@@ -81,7 +81,7 @@ tags:
     | `replaced` | was reissued with the whole booking, as for a lost card | is revoked. The new pass has all its valid tickets, including those that were reissued alone |
 
     If some tickets of a night were exchanged and others cancelled, the reason is `exchanged` for all of them. A ticket that an
-    exchange has added is on no pass, and admits with its own code.
+    exchange has added is on no pass, and admits with its own code. Replacing a pass leaves out the nights that ended over a week ago.
 
     The signed text of a pass has its `pass_id` as `jti`, and `season` as `aud`. An offline scanner does not verify its signature.
     It takes the first 32 hex digits of the SHA-256 of the `pass_id`, finds that `pass_hash` in either list, and continues with the

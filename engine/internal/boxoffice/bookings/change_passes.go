@@ -19,9 +19,16 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 		cmd.Scope = boxoffice.ReissueNights
 	}
 	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
-	cmd.Nights = make([]boxoffice.SeasonNight, len(parts))
 	for i := 0; i < len(parts) && err == nil; i++ {
-		cmd.Nights[i], err = txn.Get(ctx, parts[i].Event, func(v txn.View) (boxoffice.SeasonNight, error) { return planSeasonNight(v, parts[i], cmd.Scope) })
+		err = txn.Local(ctx, parts[i].Event, func(v txn.View) error {
+			needed := len(cmd.Nights) == 0 && i == len(parts)-1 // some ticket must carry the new issue
+			if cmd.Scope == boxoffice.ReissuePasses && tickets.LongOver(v) && !needed {
+				return nil
+			}
+			night, err := planSeasonNight(v, parts[i], cmd.Scope)
+			cmd.Nights = append(cmd.Nights, night)
+			return err
+		})
 	}
 	return cmd, err
 }

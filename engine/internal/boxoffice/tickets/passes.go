@@ -76,6 +76,13 @@ func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (name 
 	return name, err
 }
 
+// LongOver reports whether an event's day and its sale ended over a week ago. Replacing passes leaves the tickets of such nights
+// as they are, since a change would reload them from the archive.
+func LongOver(v txn.View) bool {
+	weekAgo := v.Now - (7 * 24 * time.Hour).Milliseconds()
+	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) < weekAgo
+}
+
 // Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
 type Night struct {
 	List   boxoffice.TicketList
@@ -198,7 +205,7 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	if p.Place >= len(n.Places) {
 		return t, "", cmp.Or(err, errOtherNight)
 	}
-	if refusal = n.Refusal(p); refusal == "" && p.Issue > n.Ticket(p).Reissue { // or this replica is behind, and will be asked again
+	if refusal = n.Refusal(p); refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}
 	}
 	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Places[p.Place], p)}, refusal, nil
