@@ -48,7 +48,7 @@ test('copies for many dates skip those that exist, and can be retried', async (t
   await admin.fill({ 'Time 2': '15:00' });
 
   // The server creates the third event, but no response to it arrives.
-  await admin.page.route('**/v1/events', async (route) => {
+  await admin.page.route('**/copy', async (route) => {
     const { event_date, show_time } = route.request().postDataJSON();
     if (event_date !== '2030-05-04' || show_time !== '15:00') return route.continue();
     await route.fetch({ headers: await route.request().allHeaders() });
@@ -58,7 +58,7 @@ test('copies for many dates skip those that exist, and can be retried', async (t
   await admin.sees('it will not be done twice');
   assert.equal((await eventIds(server)).length, 3);
   await admin.inspect('events-many-interrupted');
-  await admin.page.unroute('**/v1/events');
+  await admin.page.unroute('**/copy');
   await admin.press('Create 5 events');
   await admin.sees('5 of 6 created.');
   assert.equal(await admin.page.getByText('Skipped').count(), 1);

@@ -2,11 +2,11 @@ import { Map as MapIcon } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { useAction } from '../api/action';
 import { useLoad, useSettled } from '../api/load';
-import type { Api } from '../api/types';
 import { runningPresales } from '../events/channels';
 import type { House } from '../map/house';
 import type { NamedChart } from '../map/seats';
-import { StaffMap } from '../map/StaffMap';
+import { HouseMap } from '../map/StaffMap';
+import type { Product } from '../series/season';
 import { t } from '../text/t';
 import { Button, Card, CheckField, Notice, SelectField, TextField, useEdits } from '../ui';
 import { countOf, EMPTY, isEmpty, withCount, type Basket } from './basket';
@@ -22,7 +22,7 @@ import type { Sale } from './sale';
 import { focusField, Key, Step } from './shortcuts';
 
 interface Props {
-  event: Api['Event'];
+  event: Product;
   chart: NamedChart;
   house: House;
   sale: Sale;
@@ -33,7 +33,7 @@ interface Props {
 /** The first step of a counter sale: fill the basket, and see its price. Nothing is held yet. `house` has the live seat states. */
 export function Choose({ event, chart, house, sale, onOutdated }: Props) {
   const basket = sale.basket.value;
-  const [showMap, setShowMap] = useState(false);
+  const [showMap, setShowMap] = useState(Boolean(event.package));
   const [confirmed, setConfirmed] = useState<string[]>([]);
   const [submitted, setSubmitted] = useState<Basket>();
   const holding = useAction();
@@ -47,7 +47,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
     setSubmitted(undefined);
   }
   const settled = useSettled(basket);
-  const price = useLoad(async (signal) => (isEmpty(settled) ? null : quote(event, settled, blocksOf(house, settled), signal)), [settled, event.settings_version]);
+  const price = useLoad(async (signal) => (isEmpty(settled) ? null : quote(event, settled, blocksOf(house, settled), signal)), [settled, event.settings_version, event.package]);
   const change = (next: Basket) => holding.busy || (sale.basket.value = next);
   const error = (submitted === basket && holding.error) || (settled === basket && price.error);
   const outdated = hasCode(error, 'ticket_type_sold_out', 'ticket_type_not_on_sale');
@@ -92,13 +92,13 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
     <Step keys={keys} start={FIRST_FIELD}>
       <form class="counter-columns" onSubmit={submit}>
         <div class="stack">
-          {presales.length > 0 && (
+          {presales.length > 0 && !event.package && (
             <SelectField
               label={t('Presale')} hint={t('Until the general sale begins, only the customers of a presale can buy.')} options={[['', t('Choose…')], ...presales]}
               value={basket.presale ?? ''} onChange={(presale) => change({ ...basket, presale })}
             />
           )}
-          {soldOut && <Notice tone="warn">{t('Nothing is left on general sale. You can still name blocked seats and those of channels.')}</Notice>}
+          {soldOut && <Notice tone="warn">{event.package ? t('No place is available on all dates.') : t('Nothing is left on general sale. You can still name blocked seats and those of channels.')}</Notice>}
           <Card title={t('Best available')} actions={<Key name="Q" />}>
             <Quantities {...{ event, house, basket }} onChange={change} />
             {house.chart.n > 0 && <div class="row"><CheckField label={t('Seats may be apart')} value={basket.apart} onChange={keys.A} /><Key name="A" /></div>}
@@ -107,7 +107,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
             <Card title={t('Particular seats')} actions={<Button icon={MapIcon} aria-pressed={showMap} aria-keyshortcuts="M" onClick={keys.M}>{t('Map')}<Key name="M" /></Button>}>
               <NamedSeats {...{ event, chart, house, basket }} onChange={change} />
               {blocks.length > 0 && <div class="row"><CheckField label={t('Sell these seats although they are not on general sale')} value={deliberate} onChange={setDeliberate} /><Key name="H" /></div>}
-              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withTypedSeats(prices, house, basket, ids))} onArea={addPlace} />}
+              {showMap && <HouseMap eventId={event.event_id} house={house} timeZone={event.timezone} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withTypedSeats(prices, house, basket, ids))} onArea={addPlace} />}
             </Card>
           )}
         </div>

@@ -1,18 +1,21 @@
 // An event's Counter tab, where staff sell tickets in three steps: Choose, Pay and Sold. A tender is cash or card.
 import { CalendarClock } from 'lucide-preact';
-import { useEffect, useMemo } from 'preact/hooks';
-import { Link } from 'wouter-preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { Link, useLocation } from 'wouter-preact';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { ChannelField } from '../events/channelFields';
 import { runningPresales } from '../events/channels';
 import { useHouse } from '../map/live';
 import { useChart } from '../map/seats';
+import { nightStart } from '../series/nights';
+import { asProduct, packageName, useFirstNight, usePackages, type Package, type Product } from '../series/season';
 import { may } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
 import { formatDateTime } from '../text/format';
-import { t } from '../text/t';
-import { Empty, LinkButton, Loaded, Notice } from '../ui';
+import { plural, t } from '../text/t';
+import { Empty, LinkButton, Loaded, Notice, Tabs } from '../ui';
 import { Choose } from './Choose';
 import { tillName } from './desk';
 import { Pay } from './Pay';
@@ -41,14 +44,46 @@ function Closed({ event }: { event: Api['Event'] }) {
   );
 }
 
+/** A package has an address of its own, so that a reload continues its sale. */
 export function Counter(props: EventTabProps) {
-  return <Loaded load={useTenders()}>{(tenders) => (tenders.length > 0 ? <Desk {...props} tenders={tenders} /> : <NoTenders />)}</Loaded>;
+  const packages = usePackages(props.event);
+  const open = packages.value?.filter(({ status }) => status === 'open') ?? [];
+  const name = /\/counter\/([^/]+)$/.exec(useLocation()[0])?.[1];
+  const chosen = open.find((one) => one.name === name);
+  const here = eventPath(props.event.event_id, 'counter');
+  function desk(tenders: Tender[]) {
+    if (!name) return <Desk {...props} tenders={tenders} />;
+    return <Loaded load={packages}>{() => (chosen ? <PackageDesk key={name} of={chosen} tenders={tenders} /> : <Empty icon={CalendarClock} title={t('This package is not on sale')} />)}</Loaded>;
+  }
+  return (
+    <>
+      {open.length > 0 && <div class="counter-products"><Tabs label={t('What to sell')} tabs={[[here, t('This date')], ...open.map((one): [string, string] => [`${here}/${one.name}`, packageName(one)])]} /></div>}
+      <Loaded load={useTenders()}>{(tenders) => (tenders.length > 0 ? desk(tenders) : <NoTenders />)}</Loaded>
+    </>
+  );
 }
 
-function Desk({ event, onChange, tenders }: EventTabProps & { tenders: Tender[] }) {
-  const sale = useMemo(() => new Sale(event.event_id), [event.event_id]);
+function PackageDesk({ of, tenders }: { of: Package; tenders: Tender[] }) {
+  const first = useFirstNight(of);
+  const [channel, setChannel] = useState('');
+  return (
+    <Loaded load={first}>
+      {({ event, channels }) => (
+        <>
+          <p class="muted">{plural('{n} date is left, on {first}.', '{n} dates, beginning on {first}. The map and the counts show what is available on all of them.', of.nights.length, { first: nightStart(of.nights[0]) })}</p>
+          {channels.length > 0 && <div class="toolbar"><ChannelField channels={channels} value={channel} onChange={setChannel} /></div>}
+          <Desk event={asProduct(event, of, channel || undefined)} onChange={first.reload} tenders={tenders} />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Desk({ event, onChange, tenders }: EventTabProps & { event: Product; tenders: Tender[] }) {
+  const product = event.package ? `${event.venue_id} ${event.series} ${event.package.name}` : event.event_id;
+  const sale = useMemo(() => new Sale(product), [product]);
   useEffect(() => () => sale.leave(), [sale]);
-  const resumed = useLoad(() => sale.resume().then(() => undefined), [event.event_id]);
+  const resumed = useLoad(() => sale.resume().then(() => undefined), [product]);
   const house = useHouse(event, () => onChange());
   const chart = useChart(event);
   const stage = sale.stage.value;

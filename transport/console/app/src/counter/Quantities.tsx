@@ -3,6 +3,7 @@ import { AVAILABLE } from '../../../../web/static/client/packed.js';
 import type { Api } from '../api/types';
 import { isOnSale, stateOf, statusText } from '../events/typeStates';
 import type { House } from '../map/house';
+import type { Product } from '../series/season';
 import { formatMoney, formatNumber } from '../text/format';
 import { t } from '../text/t';
 import { countOf, EMPTY, withCount, type Basket, type Quantity } from './basket';
@@ -54,9 +55,10 @@ function move(e: KeyboardEvent) {
 }
 
 /** A field for each category or area, and each ticket type. */
-export function Quantities({ event, house, basket, onChange }: { event: Api['Event']; house: House; basket: Basket; onChange: (basket: Basket) => void }) {
+export function Quantities({ event, house, basket, onChange }: { event: Product; house: House; basket: Basket; onChange: (basket: Basket) => void }) {
   const revision = house.revision.value;
-  const lines = useMemo(() => linesOf(house), [house, revision]); // eslint-disable-line react-hooks/exhaustive-deps -- the house changes in place
+  const all = useMemo(() => linesOf(house), [house, revision]); // eslint-disable-line react-hooks/exhaustive-deps -- the house changes in place
+  const lines = all.filter((line) => !event.package || Object.hasOwn(event.prices ?? {}, line.category) || basket.quantities.some(({ id }) => id === line.id));
   const prices = counterPrices(event, house.chart, basket);
   // A type that is no longer on sale stays while the basket has it, so that it can be taken out.
   const offers = (line: Line, type: string) => !type || prices.typesOfCategory(line.category).includes(type) || countOf(basket, { ...line, type }) > 0;

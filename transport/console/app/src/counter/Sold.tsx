@@ -5,6 +5,7 @@ import type { Api } from '../api/types';
 import { SendDialog } from '../mail/SendDialog';
 import { useMailEnabled } from '../mail/sending';
 import type { NamedChart } from '../map/seats';
+import { byPlace } from '../orders/order';
 import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
@@ -30,6 +31,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
   const [, navigate] = useLocation();
   const { booking_id, amount, tickets = [] } = booking;
   const orderFees = tickets.reduce((rest, { price }) => rest - (price?.amount ?? 0), amount?.amount ?? 0);
+  const places = byPlace({ booking }, tickets);
   const mail = useMailEnabled();
   const [email, setEmail] = useState(booking.email);
   const [mailed, setMailed] = useState(event.mail_to === 'everyone');
@@ -42,7 +44,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
   return (
     <Step keys={mailing ? {} : keys} start=".counter-result">
       <div class="counter-columns">
-        <Card title={plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
+        <Card title={booking.package ? plural('Sold {n} season ticket', 'Sold {n} season tickets', places.length) : plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
           <div class="counter-result" tabIndex={-1} role="status">
             <dl class="stats">
               {amount && received !== undefined && <Stat label={t('Change')} tone="good" value={formatMoney({ ...amount, amount: received - amount.amount })} note={t('from {amount}', { amount: formatMoney({ ...amount, amount: received }) })} />}
@@ -61,15 +63,15 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
           {mail && mailed && email && <p class="muted orders-text">{t('The tickets are being e-mailed to {address}.', { address: email })}</p>}
           <table class="counter-bill" aria-label={t('Tickets')}>
             <tbody>
-              {tickets.map((ticket) => (
+              {places.map(([ticket, ...later]) => (
                 <tr key={ticket.ticket_id}>
                   <th scope="row">{placeName(chart, ticket)} <span class="muted">{ownTypeName(event, ticket.ticket_type)}</span></th>
-                  <td>{ticket.price && formatMoney(ticket.price)}</td>
+                  <td>{ticket.price && formatMoney({ ...ticket.price, amount: later.reduce((sum, { price }) => sum + (price?.amount ?? 0), ticket.price.amount) })}</td>
                 </tr>
               ))}
               {amount && orderFees > 0 && <tr><th scope="row">{t('Fees per order')}</th><td>{formatMoney({ ...amount, amount: orderFees })}</td></tr>}
             </tbody>
-            <Total count={tickets.length} amount={amount} rates={booking.tax?.rates} />
+            <Total count={places.length} amount={amount} rates={booking.tax?.rates} />
           </table>
           <div class="row"><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></div>
         </Card>

@@ -5,6 +5,7 @@ import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { runningPresales } from '../events/channels';
 import type { Block, House } from '../map/house';
+import type { Product } from '../series/season';
 import { t } from '../text/t';
 import { placesOf, type Basket, type FindBest } from './basket';
 import { waivedFees } from './offer';
@@ -34,19 +35,20 @@ function channelOf(blocks: Block[]): string | undefined {
   return [...channels][0];
 }
 
-const presaleOf = (event: Api['Event'], basket: Basket) => runningPresales(event).find((channel) => channel === basket.presale);
+/** Returns the channel that the clerk has chosen. */
+const chosenChannel = (event: Product, basket: Basket) => event.package?.channel ?? runningPresales(event).find((channel) => channel === basket.presale);
 
-function searcher(event: Api['Event'], basket: Basket, signal?: AbortSignal): FindBest {
+function searcher(event: Product, basket: Basket, signal?: AbortSignal): FindBest {
   const { event_id, limits } = event;
   return async (best) => {
     const quantity = Math.max(best.quantity, limits?.min_per_claim ?? 1); // the minimum is meant for the whole basket
-    return (await call('POST', '/v1/counter/quotes', { query: { channel: presaleOf(event, basket) }, body: { event_id, best: { ...best, quantity } }, signal })).seat_ids;
+    return (await call('POST', '/v1/counter/quotes', { query: { channel: chosenChannel(event, basket) }, body: { event_id, package: event.package?.name, best: { ...best, quantity } }, signal })).seat_ids;
   };
 }
 
-export async function quote(event: Api['Event'], basket: Basket, blocks: Block[], signal: AbortSignal): Promise<Api['Quote']> {
-  const query = { channel: channelOf(blocks) ?? presaleOf(event, basket) };
-  return call('POST', '/v1/counter/quotes', { query, body: { event_id: event.event_id, waive_fees: waivedFees(event, basket), ...await placesOf(basket, searcher(event, basket, signal)) }, signal });
+export async function quote(event: Product, basket: Basket, blocks: Block[], signal: AbortSignal): Promise<Api['Quote']> {
+  const query = { channel: channelOf(blocks) ?? chosenChannel(event, basket) };
+  return call('POST', '/v1/counter/quotes', { query, body: { event_id: event.event_id, package: event.package?.name, waive_fees: waivedFees(event, basket), ...await placesOf(basket, searcher(event, basket, signal)) }, signal });
 }
 
 /** What one attempt to hold a basket may have taken. */
@@ -69,14 +71,14 @@ export async function borrow(event_id: string, borrowed: Block[]): Promise<void>
 }
 
 /** Holds a basket. If it fails, call `giveBack`. */
-export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
-  const query = { channel: channelOf(blocks) ?? presaleOf(event, basket) };
+export async function hold(event: Product, basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
+  const query = { channel: channelOf(blocks) ?? chosenChannel(event, basket) };
   await borrow(event_id, borrowed);
   const named = new Set(basket.seats.map(({ seat_id }) => seat_id));
   for (let search = 1; ; search++) {
     const places = await placesOf(basket, searcher(event, basket));
     try {
-      return await call('POST', '/v1/counter/reservations', { query, body: { event_id, holder_id, mode: 'direct', waive_fees: waivedFees(event, basket), ...places }, idempotencyKey: newKey() });
+      return await call('POST', '/v1/counter/reservations', { query, body: { event_id, package: event.package?.name, holder_id, mode: 'direct', waive_fees: waivedFees(event, basket), ...places }, idempotencyKey: newKey() });
     } catch (error) {
       const lost = hasCode(error, 'seats_unavailable') ? (error.conflicts ?? []) : [];
       if (search === SEARCHES || lost.length === 0 || lost.some(({ seat_id }) => named.has(seat_id))) throw error;

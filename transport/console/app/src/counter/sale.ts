@@ -42,8 +42,8 @@ export class Sale {
   #open: Open | undefined;
   #left = false;
 
-  constructor(eventId: string) {
-    this.#key = `usher-console-sale${BASE} ${eventId}`;
+  constructor(product: string) {
+    this.#key = `usher-console-sale${BASE} ${product}`;
     this.#open = JSON.parse(sessionStorage.getItem(this.#key) ?? 'null') ?? undefined;
     if (!this.#open) this.stage.value = { at: 'choosing' };
   }

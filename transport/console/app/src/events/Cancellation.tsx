@@ -27,6 +27,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
       }}
     >
       {first && <p>{t('This permanently ends the sale of {name} on {when}. Buyers can read your reason.', { name: eventName(event), when: eventStart(event) })}</p>}
+      {first && event.series && <p>{t('The other dates of the series are not cancelled.')}</p>}
       <Loaded load={preview}>
         {({ cancellation }) => cancellation!.bookings === 0 ? <Notice>{t('There are no orders to refund.')}</Notice> : (
           <>
@@ -40,7 +41,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
   );
 }
 
-function Consequences({ bookings, tickets, multi_event_bookings: multi, refunds }: Api['CancellationPreview']) {
+function Consequences({ bookings, tickets, multi_event_bookings: multi, series_bookings: partly = 0, refunds }: Api['CancellationPreview']) {
   return (
     <Notice tone="warn">
       <div class="events-consequences">
@@ -57,8 +58,9 @@ function Consequences({ bookings, tickets, multi_event_bookings: multi, refunds 
             </div>
           );
         })}
-        <p>{plural('Cancels {n} order with {tickets}.', 'Cancels {n} orders with {tickets}.', bookings, { tickets: plural('{n} ticket', '{n} tickets', tickets) })}</p>
-        {multi > 0 && <p>{plural('{n} of them also loses its tickets for other events. The sum includes those.', '{n} of them also lose their tickets for other events. The sum includes those.', multi)}</p>}
+        <p>{plural('Cancels {tickets} in {n} order.', 'Cancels {tickets} in {n} orders.', bookings, { tickets: plural('{n} ticket', '{n} tickets', tickets) })}</p>
+        {partly > 0 && <p>{plural('{n} of these orders keeps its other dates, and is refunded only this date’s share.', '{n} of these orders keep their other dates, and are refunded only this date’s share.', partly)}</p>}
+        {multi > 0 && <p>{plural('{n} of these orders also loses its tickets for other events. The sum includes those.', '{n} of these orders also lose their tickets for other events. The sum includes those.', multi)}</p>}
       </div>
     </Notice>
   );

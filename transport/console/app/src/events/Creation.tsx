@@ -9,6 +9,7 @@ import { formatDay } from '../text/format';
 import { t } from '../text/t';
 import { Badge, explain, Table } from '../ui';
 import { slotKey, type Slot } from './dates';
+import type { Plan } from './plan';
 import { createInSlot } from './slots';
 import { warningText } from './Warnings';
 
@@ -32,10 +33,10 @@ export function useCreation(venue: string) {
   const idOf = (slot: Slot) => `${venue}:${slotKey(slot)}`;
   const resultOf = (slot: Slot) => results.get(idOf(slot));
 
-  async function create(slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
+  async function create(plan: Plan, slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
     for (const slot of slots.filter((one) => !resultOf(one)?.event)) {
       const spec = specOf(slot);
-      const result: Result = await createInSlot(spec, `${formKey}-${spec.venue_id}:${slotKey(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
+      const result: Result = await createInSlot(plan, spec, `${formKey}-${spec.venue_id}:${slotKey(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
       results.set(idOf(slot), result);
       setRound((n) => n + 1);
       if (result.error && (slots.length === 1 || !concernsDate(result.error))) throw result.error;

@@ -1,7 +1,7 @@
 import { Plus, X } from 'lucide-preact';
 import { t } from '../text/t';
 import { Button, CheckField, SelectField, TextField } from '../ui';
-import { addDays, inOrder, repeat, type Slot } from './dates';
+import { addDays, inOrder, repeat, weekdayName, type Slot } from './dates';
 
 /** What the person has entered. It keeps the fields of all modes, so that trying another one loses nothing. */
 export interface Dates {
@@ -59,9 +59,6 @@ function DateList({ value, onChange }: Props) {
     </>
   );
 }
-
-/** 2030-01-06 is a Sunday. */
-const weekdayName = (day: number) => new Date(Date.UTC(2030, 0, 6 + day)).toLocaleDateString(undefined, { weekday: 'short', timeZone: 'UTC' });
 
 function Weekly({ value, onChange }: Props) {
   const { first, last, weekdays, times } = value;

@@ -57,8 +57,9 @@ function FeeDialog({ feeKey, currency, ...dialog }: Props & { feeKey: string; on
     return { ...before, fees: withEntry(before.fees, key, { ...fee, per, ...shareBody(share), ...scope, taxes: taxes.read(), display_name: label === key ? undefined : label }) };
   }
   const removal = { label: t('Remove fee'), consequences: t('New orders do not pay it. Earlier ones keep it.'), changed: (before: Editable) => ({ ...before, fees: withEntry(before.fees, feeKey, undefined) }) };
+  const shared = ['per', 'percent', 'amount', 'only', 'skip_free', 'taxes', 'display_name'].map((part) => ['fees', feeKey, part]);
   return (
-    <EntryDialog {...dialog} title={fee ? fee.display_name || feeKey : t('New fee')} submit={t('Save fee')} changed={changed} removal={fee && removal}>
+    <EntryDialog {...dialog} title={fee ? fee.display_name || feeKey : t('New fee')} submit={t('Save fee')} changed={changed} removal={fee && removal} shared={fee && shared}>
       <TextField label={t('Name')} name="fee" hint={t('As buyers see it.')} required pattern=".*\S.*" maxLength={fee ? 128 : 64} value={name} onChange={setName} />
       <ShareFields label={t('Charge')} currency={currency} value={share} onChange={setShare} />
       <div class="fields">

@@ -6,6 +6,7 @@ import { useLoad } from '../api/load';
 import { findChart } from '../charts/lists';
 import { NewChartLinks } from '../charts/NewChartLinks';
 import { useChart } from '../map/seats';
+import { applyToAll } from '../series/applyTo';
 import { caller, hasWholeVenues } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName } from '../text/format';
@@ -13,14 +14,14 @@ import { plural, t } from '../text/t';
 import { Card, Empty, Form, InputError, Loaded, Notice, Page, toast } from '../ui';
 import { findOrCreateVenue } from '../venues/create';
 import { listVenues } from '../venues/known';
-import { meantBy, type Named } from '../venues/naming';
+import { meantBy, idFromName, type Named } from '../venues/naming';
 import { SlotTable, useCreation } from './Creation';
 import { MAX_SLOTS } from './dates';
 import { DatesField, newDates, slotsOf } from './DatesField';
 import { TimeZoneField } from './fields';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { copyOf, newPlan, specOf, type Plan } from './plan';
-import { BasicFields, editingOf, PriceFields, RoomFields, SaleFields, TypeDateFields } from './PlanFields';
+import { BasicFields, CopyFields, editingOf, PriceFields, RoomFields, SaleFields, SeriesField, TypeDateFields } from './PlanFields';
 import { useTaxFields } from './taxFields';
 import { labelOf, VenueField, venueOfChart } from './VenueField';
 import { warningText } from './Warnings';
@@ -83,6 +84,8 @@ function PlanForm({ first, venues, firstVenue }: Start) {
   const slots = slotsOf(dates);
   const left = slots.filter((slot) => !resultOf(slot)?.event).length;
   const many = dates.mode !== 'one';
+  const joins = plan.series ?? (first.source?.series ? 'same' : many ? 'new' : 'none');
+  const created = slots.map((slot) => resultOf(slot)?.event).find(Boolean);
 
   async function submit() {
     if (slots.length === 0) throw new InputError('', t('No date matches. Choose weekdays that lie between the first and the last day.'));
@@ -91,7 +94,9 @@ function PlanForm({ first, venues, firstVenue }: Start) {
     const categories = chart.value.chart.categories.map((category) => category.name);
     const taxed = { ...plan, settings: { ...plan.settings, taxes: taxes.read() } };
     const id = venueId ?? await findOrCreateVenue(venue);
-    await create(slots, (slot) => specOf(taxed, id, categories, slot));
+    // Not a random name, so that filling in the form again after an interruption continues the same series.
+    const series = { same: first.source?.series, new: created?.series ?? `${idFromName(plan.settings.name ?? '', [], 'series')}-${slots[0].day}`, none: undefined }[joins];
+    await create(plan, slots, (slot) => specOf(taxed, id, categories, slot, series));
     const event = resultOf(slots[0])?.event;
     if (many || !event) return;
     toast(t('The event is created.'));
@@ -100,16 +105,18 @@ function PlanForm({ first, venues, firstVenue }: Start) {
   }
   return (
     <Form submit={many && left > 0 ? plural('Create {n} event', 'Create {n} events', left) : t('Create event')} disabled={slots.length > 0 && left === 0} onSubmit={submit}>
-      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees, taxes and settings of {name}. It gets no orders, vouchers, blocks, channel seats or presales.', { name: eventName(first.source) })}</Notice>}
+      {first.source && <Notice>{t('The copy gets the prices, ticket types, fees, taxes and settings of {name}. It gets no orders, presales or packages.', { name: eventName(first.source) })}</Notice>}
       <div class="columns">
         <div class="stack">
           <Card title={t('Event')}>
             <BasicFields {...{ plan, change }} />
             <VenueField venues={venues} value={venue} onChange={setTypedVenue} />
+            {first.source && <CopyFields {...{ plan, change }} source={first.source} />}
           </Card>
           <Card title={t('When')}>
             <DatesField value={dates} onChange={setDates} />
             <TimeZoneField value={plan.timezone} onChange={(timezone) => change({ timezone })} />
+            <SeriesField {...{ plan, change }} value={joins} />
           </Card>
         </div>
         <div class="stack">
@@ -134,6 +141,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
           {left < slots.length && (
             <Notice tone={left === 0 ? 'good' : 'info'}>
               {t('{done} of {total} created.', { done: slots.length - left, total: slots.length })} <Link href="/events">{t('Show the events')}</Link>
+              {created?.series && <> · <Link href={eventPath(created.event_id, 'prices')} onClick={() => applyToAll(created.event_id)}>{t('Set up prices for all dates')}</Link></>}
             </Notice>
           )}
         </Card>

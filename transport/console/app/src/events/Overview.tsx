@@ -109,7 +109,7 @@ function Manage(tab: EventTabProps) {
     <Card title={t('Manage')}>
       <div class="events-actions">
         <LinkButton icon={Copy} href={`/events/new?${new URLSearchParams({ copy: event.event_id })}`}>{t('Copy to other dates')}</LinkButton>
-        <small>{t('With its prices and settings.')}</small>
+        <small>{t('With its prices, settings, blocks and vouchers.')}</small>
         {open && <><Button icon={CalendarClock} onClick={() => setDialog('postpone')}>{t('Postpone')}</Button><small>{t('Tickets stay valid.')}</small></>}
         {open && <><Button icon={Globe} onClick={() => setDialog('zone')}>{t('Correct the time zone…')}</Button><small>{t('The date and time stay.')}</small></>}
         {open && !event.unpublished && <><ActionButton icon={EyeOff} action={(attempt) => publish(tab, false, attempt)}>{t('Unpublish')}</ActionButton><small>{t('Buyers keep their tickets, but cannot buy more.')}</small></>}

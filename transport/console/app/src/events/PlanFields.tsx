@@ -1,14 +1,18 @@
 // The parts of the form for new events.
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
 import { DRAW_PATH } from '../charts/lists';
+import { HOUSE_CHANNEL } from '../counter/holding';
 import { typeName } from '../counter/names';
 import type { Chart } from '../map/seats';
 import { formatDay, formatDuration, localTimeOf } from '../text/format';
 import { t } from '../text/t';
 import { Badge, CheckField, Facts, NumberField, SelectField, TextField } from '../ui';
+import { channelsOf } from './channels';
 import type { Slot } from './dates';
 import { currencyIn, inCurrency, type Editing } from './editable';
 import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
@@ -31,6 +35,31 @@ export function BasicFields({ plan, change }: Props) {
       <ChartPicker label={t('Chart')} name="chart_id" hint={<Link href={DRAW_PATH}>{t('Draw a new chart')}</Link>} required value={plan.chart} onChange={(chart) => change({ chart })} />
     </>
   );
+}
+
+export function CopyFields({ plan, change, source }: Props & { source: Api['Event'] }) {
+  const { event_id, has_vouchers } = source;
+  const blocks = useLoad((signal) => call('GET', '/v1/events/{event_id}/blocks', { path: { event_id }, signal }), [event_id]).value?.items ?? [];
+  const channels = channelsOf(source, blocks).filter((channel) => channel !== HOUSE_CHANNEL);
+  return (
+    <>
+      {has_vouchers && <CheckField label={t('Copy its vouchers')} value={!plan.withoutVouchers} onChange={(on) => change({ withoutVouchers: !on })} />}
+      {blocks.length > 0 && <CheckField label={t('Copy its blocks and its channels’ seats')} value={!plan.withoutBlocks} onChange={(on) => change({ withoutBlocks: !on })} />}
+      {channels.map((name) => (
+        <TextField
+          key={name} label={t('Key of the channel {name}', { name })} name={`channels.${name}`} hint={t('Keys cannot be copied. Enter the same or a new one, of at least 8 characters, unless only the counter uses the channel.')} pattern="[ -~]{8,}" maxLength={128}
+          value={entry(plan.keys, name) ?? ''} onChange={(key) => change({ keys: withEntry(plan.keys, name, key || undefined) })}
+        />
+      ))}
+    </>
+  );
+}
+
+export function SeriesField({ plan: { source }, change, value }: Props & { value: NonNullable<Plan['series']> }) {
+  const options: [typeof value, string][] = [['new', t('A new series')], ['none', t('None')]];
+  if (source?.series) options.unshift(['same', t('That of the copied event')]);
+  const hint = [t('Dates of one series are edited together, and share exchanges and season tickets. An event cannot join one later.'), source && value === 'new' && t('The copied event stays outside.')];
+  return <SelectField label={t('Series')} name="series" hint={hint.filter(Boolean).join(' ')} {...{ value, options }} onChange={(series) => change({ series })} />;
 }
 
 export function PriceFields({ chart, ...props }: Props & { chart: Chart }) {

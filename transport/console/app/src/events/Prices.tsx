@@ -35,7 +35,7 @@ export function Prices(tab: EventTabProps) {
     <div class="stack">
       <Card title={t('Prices')}>
         <Loaded load={chart}>
-          {(loaded) => <SettingsForm {...tab} submit={t('Save prices')}>{(editing) => <Matrix {...editing} chart={loaded.chart} channels={channels} fallback={currency} onCurrency={setChosen} />}</SettingsForm>}
+          {(loaded) => <SettingsForm {...tab} submit={t('Save prices')} shared={[['prices'], ['ticket_types'], ['channel_prices']]}>{(editing) => <Matrix {...editing} chart={loaded.chart} channels={channels} fallback={currency} onCurrency={setChosen} />}</SettingsForm>}
         </Loaded>
       </Card>
       <TicketTypes {...tab} channels={channels} />

@@ -17,12 +17,19 @@ import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { Presales } from './Presales';
 import './events.css';
 
+/** All of the form but the name and the times. */
+const SHARED = [
+  ...['hold_seconds', 'orphans', 'cancel_on_dispute', 'pair_companions', 'keep_after_decline', 'guest_checkout', 'confirm_email', 'mail_to'].map((name) => [name]),
+  ...['email', 'name', 'ticket_names', 'terms_url'].map((name) => ['checkout', name]),
+  ...['per_holder', 'max_per_claim', 'min_per_claim'].map((name) => ['limits', name]),
+];
+
 export function Settings(tab: EventTabProps) {
   const { event } = tab;
   if (event.status === 'cancelled') return <Notice>{t('A cancelled event cannot be changed.')}</Notice>;
   return (
     <div class="stack">
-      <SettingsForm {...tab} submit={t('Save settings')}>
+      <SettingsForm {...tab} submit={t('Save settings')} shared={SHARED}>
         {(editing) => (
           <div class="columns">
             <div class="stack">

@@ -32,7 +32,7 @@ export function Taxes(tab: EventTabProps) {
 function TaxDialog(dialog: EventTabProps & { onClose: () => void }) {
   const taxes = useTaxFields(dialog.event.taxes);
   return (
-    <EntryDialog {...dialog} title={t('Taxes')} submit={t('Save taxes')} changed={(before) => ({ ...before, taxes: taxes.read() })}>
+    <EntryDialog {...dialog} title={t('Taxes')} submit={t('Save taxes')} shared={dialog.event.taxes && [['taxes']]} changed={(before) => ({ ...before, taxes: taxes.read() })}>
       <p class="muted">{t('All of these apply to every ticket and fee that has no tax of its own. Buyers see the name, such as VAT. Tickets that are sold or in baskets keep their tax.')}</p>
       {taxes.fields}
     </EntryDialog>

@@ -70,7 +70,7 @@ function BaseTypeDialog(dialog: EventTabProps & { onClose: () => void }) {
     return { ...before, ticket_type_info: withInfo(before, '', { display_name: label || undefined, taxes: taxes.read() }) };
   }
   return (
-    <EntryDialog {...dialog} title={typeName(dialog.event)} submit={t('Save ticket type')} changed={changed}>
+    <EntryDialog {...dialog} title={typeName(dialog.event)} submit={t('Save ticket type')} changed={changed} shared={[['ticket_type_info', '']]}>
       <TextField label={t('Name')} name="type" hint={t('What buyers, tickets and reports call the regular ticket, such as Adult.')} placeholder={t('Standard')} maxLength={128} value={name} onChange={setName} />
       {taxes.fields}
     </EntryDialog>
@@ -101,8 +101,9 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
     };
   }
   const removal = { label: t('Remove ticket type'), consequences: t('Its prices are removed, and so are rules that need only this type. Tickets that are sold stay valid.'), changed: (before: Editable) => withoutType(before, type) };
+  const shared = ['ticket_types', 'ticket_type_info', 'reserved_types', 'ticket_rules'].map((map) => [map, type]);
   return (
-    <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} removal={type ? removal : undefined}>
+    <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} {...(type && { removal, shared })}>
       <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required pattern=".*\S.*" maxLength={type ? 128 : 64} value={name} onChange={setName} />
       <AvailabilityFields timezone={dialog.event.timezone} value={info} onChange={setInfo} />
       <CheckField label={t('Only staff can sell it')} value={Boolean(reserved)} onChange={(on) => setReserved(on ? {} : undefined)} />

@@ -2,9 +2,10 @@ import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
 import type { Api } from '../api/types';
+import { savedText, useApplyTo } from '../series/applyTo';
 import { amountText } from '../text/format';
 import { plural, t } from '../text/t';
-import { Button, Dialog, FileField, Form, InputError, NumberField, TextField, toast } from '../ui';
+import { Button, Dialog, FileField, Form, InputError, NumberField, SelectField, TextField, toast } from '../ui';
 import { shareBody, ShareFields, type Share } from './fields';
 import { choose, requestOf, usePreview, VoucherFile, type Chosen } from './VoucherFile';
 import { Warnings } from './Warnings';
@@ -27,7 +28,7 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
   const load = usePreview(event.event_id, file);
   const needsDiscount = !file || (load.shown?.without_discount ?? 0) > 0;
   const [share, setShare] = useState<Share>({ kind: 'percent' });
-  const [terms, setTerms] = useState<Pick<Api['Voucher'], 'uses' | 'tickets_per_use' | 'valid_until'>>({ uses: source === 'code' ? undefined : 1 });
+  const [terms, setTerms] = useState<Pick<Api['Voucher'], 'uses' | 'tickets_per_use' | 'valid_until' | 'scope'>>({ uses: source === 'code' ? undefined : 1, scope: event.series ? 'series' : undefined });
   const [warnings, setWarnings] = useState<Api['Warning'][]>();
   const path = { event_id: event.event_id };
 
@@ -49,6 +50,15 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
     if (items.length > 0) throw new InputError('code', t('There is a voucher with this code. Withdraw it first.'));
     setSent(code);
   }
+  const dates = useApplyTo(event, [code, count, share, terms, load.value], async (options) => {
+    const own = await request();
+    return call('POST', '/v1/events/{event_id}/series/vouchers', { ...options, ...own, query: { ...('query' in own && own.query), ...options.query } });
+  }, source === 'code' && <small class="muted">{t('On a date that has this code, these terms replace the old ones.')}</small>);
+  async function addToSeveral(attempt: Attempt) {
+    toast(savedText(await dates.save(attempt)));
+    onAdded();
+    onClose();
+  }
   async function add(attempt: Attempt) {
     await checkIsNew();
     const result = await call('POST', '/v1/events/{event_id}/vouchers', { ...attempt, path, timeout: 120_000, ...(await request()) });
@@ -62,7 +72,7 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
   return (
     <Dialog title={title} onClose={onClose}>
       {warnings ? <><Warnings warnings={warnings} /><div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div></> : (
-        <Form submit={submit} disabled={file && !load.ready} onSubmit={add} onCancel={onClose}>
+        <Form submit={dates.label(submit)} disabled={file && !load.ready} onSubmit={dates.several ? addToSeveral : add} onCancel={onClose}>
           {source === 'code' && <TextField label={t('Code')} name="code" hint={t('What buyers type. Capitals do not matter.')} required pattern=".*\S.*" maxLength={64} value={code} onChange={setCode} />}
           {source === 'count' && <NumberField label={t('How many')} name="count" hint={t('Each gets a code that cannot be guessed. Download them as CSV afterwards.')} required min={1} max={200_000} value={count} onChange={setCount} />}
           {source === 'file' && <FileField label={t('File')} hint={t('A spreadsheet with a column “code”. The terms below are for lines that have none of their own.')} accept=".csv,.tsv,.txt,.xlsx,.ods" required onChange={(chosen) => setFile(chosen && choose(chosen))} />}
@@ -72,7 +82,11 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
             <NumberField label={t('Orders for each code')} name="uses" min={1} max={10_000} placeholder={t('No limit')} value={terms.uses} onChange={(uses) => setTerms({ ...terms, uses })} />
             <NumberField label={t('Tickets in each order')} name="tickets_per_use" min={1} max={1000} placeholder={t('No limit')} value={terms.tickets_per_use} onChange={(tickets_per_use) => setTerms({ ...terms, tickets_per_use })} />
           </div>
+          {event.series && (terms.uses || file) && (
+            <SelectField<'series' | ''> label={t('Orders are counted')} name="scope" value={terms.scope ? 'series' : ''} onChange={(scope) => setTerms({ ...terms, scope: scope || undefined })} options={[['series', t('For the whole series')], ['', t('For each date')]]} />
+          )}
           <TextField label={t('Last day')} name="valid_until" type="date" hint={t('Empty: until the sale ends.')} value={terms.valid_until ?? ''} onChange={(day) => setTerms({ ...terms, valid_until: day || undefined })} />
+          {dates.fields}
         </Form>
       )}
     </Dialog>

@@ -1,8 +1,10 @@
 import { Download, Plus, Sparkles, Upload } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
 import { call, saveAs, send } from '../api/client';
 import { usePages, useSettled } from '../api/load';
 import type { Result } from '../api/types';
+import { savedText, useApplyTo } from '../series/applyTo';
 import type { EventTabProps } from '../shell/screens';
 import { formatDateTime, formatNumber } from '../text/format';
 import { plural, t } from '../text/t';
@@ -50,25 +52,33 @@ export function Vouchers({ event, onChange, currency }: EventTabProps & { curren
         columns={[
           { title: t('Code'), cell: (voucher) => <code class="nowrap">{voucher.code}</code> },
           { title: t('Discount'), end: true, cell: shareText },
-          { title: t('Orders'), end: true, minor: true, cell: (voucher) => usage(voucher.used, voucher.uses) },
+          { title: t('Orders'), end: true, minor: true, cell: (voucher) => <>{usage(voucher.used, voucher.uses)}{voucher.scope === 'series' && <small class="events-detail">{t('in the whole series')}</small>}</> },
           { title: t('Tickets'), end: true, minor: true, cell: (voucher) => usage(voucher.tickets_used, voucher.tickets) },
           { title: t('Valid until'), minor: true, cell: (voucher) => (voucher.valid_until ? formatDateTime(voucher.valid_until, event.timezone) : '–') },
           { title: t('Action'), end: true, cell: (voucher) => <Button kind="quiet" aria-label={t('Withdraw {code}', { code: voucher.code })} onClick={() => setWithdrawn(voucher)}>{t('Withdraw')}</Button> },
         ]}
       />
       {source && <VoucherDialog {...{ event, currency, source }} onAdded={changed} onClose={() => setSource(undefined)} />}
-      {withdrawn && (
-        <Confirm
-          title={t('Withdraw {code}?', { code: withdrawn.code })} confirm={t('Withdraw voucher')} onClose={() => setWithdrawn(undefined)}
-          onConfirm={async (attempt) => {
-            await call('POST', '/v1/events/{event_id}/vouchers/withdraw', { ...attempt, path, body: { items: [{ code: withdrawn.code }] } }); // a path cannot carry every code
-            toast(t('The voucher is withdrawn.'));
-            changed();
-          }}
-        >
-          <p>{t('Nobody can use this code from now on.')} {withdrawn.used > 0 && plural('{n} order keeps its discount.', '{n} orders keep their discounts.', withdrawn.used)}</p>
-        </Confirm>
-      )}
+      {withdrawn && <WithdrawDialog event={event} voucher={withdrawn} onChange={changed} onClose={() => setWithdrawn(undefined)} />}
     </Card>
+  );
+}
+
+function WithdrawDialog({ event, voucher: { code, used }, onChange, onClose }: EventTabProps & { voucher: Voucher; onClose: () => void }) {
+  const body = { items: [{ code }] }; // a path cannot carry every code
+  const dates = useApplyTo(event, body, (options) => call('POST', '/v1/events/{event_id}/series/vouchers/withdraw', { ...options, body }));
+  async function withdraw(attempt: Attempt) {
+    if (dates.several) toast(savedText(await dates.save(attempt)));
+    else await call('POST', '/v1/events/{event_id}/vouchers/withdraw', { ...attempt, path: { event_id: event.event_id }, body }).then(() => toast(t('The voucher is withdrawn.')));
+    onChange();
+  }
+  return (
+    <Confirm title={t('Withdraw {code}?', { code })} confirm={dates.label(t('Withdraw voucher'))} onClose={onClose} onConfirm={withdraw}>
+      <p>
+        {event.series ? t('Nobody can use this code for the dates that you choose.') : t('Nobody can use this code from now on.')}{' '}
+        {used > 0 && plural('{n} order keeps its discount.', '{n} orders keep their discounts.', used)}
+      </p>
+      {dates.fields}
+    </Confirm>
   );
 }

@@ -34,5 +34,10 @@ export function useChannelFields(existing: string[], offered = existing) {
       )}
     </>
   );
-  return { fields, isNew, read };
+  return { fields, isNew, read, inputs: [chosen, name, key] };
+}
+
+/** Chooses the channel that keeps seats for a package. */
+export function ChannelField({ channels, ...field }: { channels: string[]; value: string; onChange: (channel: string) => void }) {
+  return <SelectField label={t('Take places from')} name="channel" {...field} options={[['', t('General sale')], ...channels.map((name): [string, string] => [name, t('Channel: {name}', { name })])]} />;
 }

@@ -4,6 +4,9 @@ const DAY = 86_400_000;
 
 export const addDays = (day: string, days: number) => new Date(Date.parse(day) + days * DAY).toISOString().slice(0, 10);
 
+/** 0 is Sunday, as was 2030-01-06. */
+export const weekdayName = (day: number) => new Date(Date.UTC(2030, 0, 6 + day)).toLocaleDateString(undefined, { weekday: 'short', timeZone: 'UTC' });
+
 /** When one event begins. `time` is empty for one that lasts all day. */
 export interface Slot {
   day: string;

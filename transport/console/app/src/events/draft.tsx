@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
 import type { Api } from '../api/types';
+import { useSettingsApplyTo } from '../series/settings';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
 import { Button, Form, Notice, toast } from '../ui';
@@ -36,11 +37,13 @@ interface Props extends EventTabProps {
   submit: string;
   /** For a form in a dialog, which needs no reminder to save. */
   onSaved?: (warnings: Api['Warning'][]) => void;
+  /** The paths of the settings that other dates of the series can share. Without it, the form changes only this event. */
+  shared?: string[][];
   children: (editing: Editing) => ComponentChildren;
 }
 
 /** A form for some settings. Those that the person has not touched follow the event. */
-export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
+export function SettingsForm({ submit, onSaved, shared, children, ...tab }: Props) {
   const [edit, setEdit] = useState<{ before: Editable; after: Editable }>();
   const [warnings, setWarnings] = useState<Api['Warning'][]>([]);
   const [round, setRound] = useState(0);
@@ -50,6 +53,7 @@ export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
   const value = apply(now, mine);
   const unsaved = !isEmpty(diff(now, value));
   const clashes = clash(mine, diff(before, now));
+  const dates = useSettingsApplyTo(shared ? tab : { ...tab, event: { ...tab.event, series: undefined } }, before, () => after, shared);
 
   function set(change: Partial<Editable>) {
     const next = { ...value, ...change };
@@ -60,15 +64,17 @@ export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
     setRound(round + 1); // a new form has no error
   }
   async function save(attempt: Attempt) {
-    const found = await saveChange(tab, before, after, attempt);
+    if (dates.several && clashes) throw new Error(clashText());
+    const { text, warnings: found } = dates.several ? await dates.save(attempt) : { text: t('Saved.'), warnings: await saveChange(tab, before, after, attempt) };
     setEdit((latest) => (latest === edit ? undefined : latest)); // the person may have typed on
     setWarnings(found);
-    toast(t('Saved.'));
+    toast(text);
     onSaved?.(found);
   }
   return (
-    <Form key={round} submit={submit} unsaved={unsaved} onSubmit={save}>
+    <Form key={round} submit={dates.label(submit)} unsaved={unsaved} onSubmit={save}>
       {children({ value, set })}
+      {dates.fields}
       <Warnings warnings={warnings} />
       {(onSaved ? clashes : unsaved) && (
         <Notice tone={clashes ? 'warn' : 'neutral'} action={<Button onClick={discard}>{t('Discard my changes')}</Button>}>

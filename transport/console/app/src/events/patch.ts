@@ -49,6 +49,17 @@ export function apply<T extends object>(target: T, patch: Patch): T {
   return result as T;
 }
 
+/** Combines two patches. Unlike `apply`, it keeps their nulls. */
+export function merged(first: Patch, second: Patch): Patch {
+  return { ...first, ...mapValues(second, (change, key) => (isObject(change) && isObject(entry(first, key)) ? merged(first[key] as Patch, change) : change)) };
+}
+
+/** Returns the patch that sets what a value has at a path, or removes it if it has nothing there. */
+export function patchAt(value: object | undefined, [key, ...rest]: string[]): Patch {
+  const inner = entry(value as Patch, key);
+  return { [key]: rest.length > 0 ? patchAt(inner as Patch, rest) : (inner ?? null) };
+}
+
 /** Reports whether two patches of one value set something differently. */
 export function clash(mine: Patch, theirs: Patch): boolean {
   return Object.entries(mine).some(([key, change]) => {

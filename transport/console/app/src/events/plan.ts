@@ -2,7 +2,7 @@
 import type { Api } from '../api/types';
 import { addDays, before, moveWith, type Slot } from './dates';
 import { editable, mapTypeDates, onlyCategories, type Editable } from './editable';
-import { diff, isEmpty } from './patch';
+import { diff, isEmpty, mapValues, merged } from './patch';
 
 export type ChosenChart = Pick<Api['ListedChart'], 'chart_id' | 'sha256' | 'name'>;
 
@@ -16,6 +16,12 @@ export interface Plan {
   room?: Partial<Api['WaitingRoom']>;
   /** The event that is copied. */
   source?: Api['Event'];
+  /** Which series the events join, if the person has chosen: that of `source`, a new one, or none. */
+  series?: 'same' | 'new' | 'none';
+  withoutBlocks?: boolean;
+  withoutVouchers?: boolean;
+  /** The keys of a copy's channels. */
+  keys?: Record<string, string>;
   /** The dates of ticket types stay those of `source`, and do not move with each copy. */
   fixedTypeDates?: boolean;
 }
@@ -43,7 +49,7 @@ export function typeInfoOf({ settings: { ticket_type_info }, source, fixedTypeDa
   return !source || fixedTypeDates ? ticket_type_info : mapTypeDates(ticket_type_info, (time) => moveWith(time, { day: source.event_date, time: source.show_time ?? '' }, slot));
 }
 
-export function specOf(plan: Plan, venue: string, categories: string[], slot: Slot): Api['EventSpec'] {
+export function specOf(plan: Plan, venue: string, categories: string[], slot: Slot, series?: string): Api['EventSpec'] {
   const { timezone, chart, settings, saleEnd, minutes = 0, room, source } = plan;
   const known = { ...onlyCategories(settings, categories), ticket_type_info: typeInfoOf(plan, slot) };
   if (chart?.chart_id !== source?.chart_id) known.seat_prices = {};
@@ -56,8 +62,16 @@ export function specOf(plan: Plan, venue: string, categories: string[], slot: Sl
     event_date: slot.day,
     show_time: slot.time || undefined,
     offsale_at: { day: undefined, before: saleEnd === 'before' ? before(slot, minutes) : undefined, fixed: settings.offsale_at }[saleEnd],
-    series: source?.series,
+    series,
     strategy: source?.strategy === 'queue' && !room ? undefined : source?.strategy,
     waiting_room: room && ({ ...room, scope: 'event' } as Api['WaitingRoom']), // a copy must not join a queue that has opened
   } as Api['EventSpec'];
+}
+
+/** Turns the spec of a copy into a patch on its source, which also removes what the person has cleared. */
+export function copyBody({ source, keys, withoutBlocks, withoutVouchers }: Plan, spec: Api['EventSpec']) {
+  const { series, strategy, waiting_room } = source!;
+  const was = { ...editable(source!), presales: undefined, series, strategy, waiting_room };
+  const channels = merged(mapValues(source!.presales, () => ({ presale: null })), mapValues(keys, (key) => ({ key })));
+  return { ...merged(spec, diff(was, spec)), channels, event_date: spec.event_date, copy_blocks: !withoutBlocks, copy_vouchers: !withoutVouchers };
 }

@@ -2,16 +2,20 @@
 // slot but keeps its id, so the next event in that slot gets a suffix: _2, _3 and so on.
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
+import { copyBody, type Plan } from './plan';
 
 /**
  * Creates an event with the first free id. A retry gets the same id. With `many` (several dates at once), it does not reuse a slot
  * freed by an event of the same name, so that adding dates to a production does not recreate its cancelled ones.
  */
-export async function createInSlot(spec: Api['EventSpec'], idempotencyKey: string, many: boolean): Promise<Api['Event']> {
+export async function createInSlot(plan: Plan, spec: Api['EventSpec'], idempotencyKey: string, many: boolean): Promise<Api['Event']> {
   const slot = [spec.venue_id, spec.event_date, spec.show_time].filter(Boolean).join(':');
   for (let n = 1; ; n++) {
     try {
-      return await call('POST', '/v1/events', { body: { ...spec, id_suffix: n > 1 ? n : undefined }, idempotencyKey });
+      const body = { ...spec, id_suffix: n > 1 ? n : undefined };
+      if (!plan.source) return await call('POST', '/v1/events', { body, idempotencyKey });
+      const copy = await call('POST', '/v1/events/{event_id}/copy', { path: { event_id: plan.source.event_id }, body: copyBody(plan, body), idempotencyKey, timeout: 120_000 });
+      return { ...copy, warnings: copy.warnings?.filter(({ where }) => !/^channels\..+\.key$/.test(where)) }; // the form has asked for them
     } catch (error) {
       if (!(error instanceof UsherError) || error.code !== 'event_exists') throw error;
       const other = await call('GET', '/v1/events/{event_id}', { path: { event_id: n > 1 ? `${slot}_${n}` : slot }, query: { consistency: 'leader' } })

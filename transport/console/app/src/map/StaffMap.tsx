@@ -36,7 +36,8 @@ function EventMap({ event, onEpoch, ...props }: Props & { event: Api['Event']; o
   return <Loaded load={useHouse(event, onEpoch)}>{(house) => <HouseMap {...props} house={house} timeZone={event.timezone ?? 'UTC'} />}</Loaded>;
 }
 
-function HouseMap({ eventId, house, timeZone, selected = [], onSelect, selectable = 'any', onSeat, onArea, heat = false, height }: Props & { house: House; timeZone: string }) {
+/** The map of seats that the caller already follows. */
+export function HouseMap({ eventId, house, timeZone, selected = [], onSelect, selectable = 'any', onSeat, onArea, heat = false, height }: Props & { house: House; timeZone: string }) {
   const { chart } = house;
   const ids = selected.join('\n'); // callers make a new array for each render, and a new selection repaints the map
   const marked = useMemo(() => new Set(ids ? chart.seatsOf(ids.split('\n')) : []), [chart, ids]);

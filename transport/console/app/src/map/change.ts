@@ -2,6 +2,7 @@
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
+import type { ForNights } from '../series/applyTo';
 import { plural, t } from '../text/t';
 
 /** Numbers of standing places, by area id. */
@@ -52,4 +53,11 @@ export async function changeSeats(eventId: string, request: Request, seatIds: st
 export async function changePlaces(eventId: string, request: Request, places: Places, attempt: Attempt): Promise<number> {
   const areas = areasOf(places);
   return areas.length > 0 ? (await post(eventId, { ...request, areas }, attempt)).changed : 0;
+}
+
+/** Applies a request to several nights, each of which takes all of it or nothing. With `shift`, `until` moves with each night's start. */
+export function changeNights(options: ForNights, request: Request, seatIds: string[], places: Places, shift = true) {
+  const areas = areasOf(places);
+  const body = { ...request, seat_ids: seatIds.length > 0 ? seatIds : undefined, areas: areas.length > 0 ? areas : undefined };
+  return call('POST', '/v1/events/{event_id}/series/seats', { ...options, query: { ...options.query, shift_until: shift && request.until ? true : undefined }, body });
 }

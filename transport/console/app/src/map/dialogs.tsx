@@ -4,10 +4,11 @@ import type { Attempt } from '../api/action';
 import type { Api } from '../api/types';
 import { useChannelFields } from '../events/channelFields';
 import { channelsOf } from '../events/channels';
+import { savedText, useApplyTo } from '../series/applyTo';
 import { localTimeOf } from '../text/format';
 import { plural, t } from '../text/t';
-import { Dialog, Form, Notice, NumberField, TextField, toast } from '../ui';
-import { amountLabel, changePlaces, changeSeats, countPlaces, type Places } from './change';
+import { CheckField, Dialog, Form, Notice, NumberField, TextField, toast } from '../ui';
+import { amountLabel, changeNights, changePlaces, changeSeats, countPlaces, type Places } from './change';
 import type { Block, House, Kind } from './house';
 
 interface Props {
@@ -31,17 +32,27 @@ export function BlockDialog({ event, house, seats, places, allot, onClose, onDon
   const [taken, kept] = [counts.held + counts.sold, counts.blocked + counts.channel];
   const amount = amountLabel(counts.free + kept, countPlaces(places));
 
+  const read = () => ({ action: allot ? 'allot' as const : 'block' as const, reason: reason.trim(), until: until || undefined, ...(allot && choice.read()) });
+  const [ids] = useState(() => idsOf(house, seats, ['free', 'blocked', 'channel'])); // a retry repeats them
+  const [shift, setShift] = useState(true);
+  const dates = useApplyTo(event, [until, shift, choice.inputs], (options) => changeNights(options, read(), ids, places, shift), (
+    <>
+      {until && <CheckField label={t('End equally long before each date')} value={shift} onChange={setShift} />}
+      {taken > 0 && <small class="muted">{t('Seats that are held or sold on this date are left out on all dates.')}</small>}
+    </>
+  ));
+
   async function submit(attempt: Attempt) {
-    const channel = allot && choice.read();
-    const request = { action: allot ? 'allot' as const : 'block' as const, reason: reason.trim(), until: until || undefined, ...channel };
+    if (dates.several) return dates.save(attempt).then((applied) => toast(savedText(applied))).then(onDone);
+    const request = read();
     const changed = await changeSeats(event.event_id, request, idsOf(house, seats, ['free', 'blocked', 'channel']));
     const what = amountLabel(changed, await changePlaces(event.event_id, request, places, attempt));
-    toast(channel ? t('Assigned {what} to {channel}.', { what, channel: channel.channel }) : t('Blocked {what}.', { what }));
+    toast(request.channel ? t('Assigned {what} to {channel}.', { what, channel: request.channel }) : t('Blocked {what}.', { what }));
     onDone();
   }
   return (
     <Dialog title={allot ? t('Assign {what} to a channel', { what: amount }) : t('Block {what}', { what: amount })} onClose={onClose}>
-      <Form submit={allot ? t('Assign') : t('Block')} onSubmit={submit} onCancel={onClose}>
+      <Form submit={dates.label(allot ? t('Assign') : t('Block'))} onSubmit={submit} onCancel={onClose}>
         <p class="muted">{allot ? t('Only buyers who have the channel’s key can buy them.') : t('Nobody can buy them until they are released.')}</p>
         {taken + kept > 0 && (
           <Notice>
@@ -53,6 +64,7 @@ export function BlockDialog({ event, house, seats, places, allot, onClose, onDon
         <TextField label={t('Reason')} name="reason" hint={allot ? t('Optional. Only staff see it.') : t('Only staff see it.')} required={!allot} maxLength={200} value={reason} onChange={setReason} />
         <TextField label={t('Ends')} name="until" type="datetime-local" min={localTimeOf(Date.now(), event.timezone)} value={until} onChange={setUntil}
           hint={t('Optional. What is left then goes on general sale. The time zone is {zone}.', { zone: event.timezone ?? 'UTC' })} />
+        {dates.fields}
       </Form>
     </Dialog>
   );
@@ -64,21 +76,26 @@ export function ReleaseDialog({ event, house, seats, block, onClose, onDone }: P
   const areas = block?.areas?.filter(({ quantity, taken }) => quantity > taken) ?? [];
   const [places, setPlaces] = useState<Places>(() => Object.fromEntries(areas.map(({ area_id, quantity, taken }) => [area_id, quantity - taken])));
   const kept = counts.blocked + counts.channel;
+  const ofPlaces = { action: 'unblock' as const, channel: block?.channel, reason: block?.reason, until: block?.until };
+  const [ids] = useState(() => idsOf(house, seats, ['blocked', 'channel']));
+  const dates = useApplyTo(event, places, (options) => changeNights(options, countPlaces(places) > 0 ? ofPlaces : { action: 'unblock' }, ids, places));
 
   async function submit(attempt: Attempt) {
+    if (dates.several) return dates.save(attempt).then((applied) => toast(savedText(applied))).then(onDone);
     const changed = await changeSeats(event.event_id, { action: 'unblock' }, idsOf(house, seats, ['blocked', 'channel']));
-    const released = await changePlaces(event.event_id, { action: 'unblock', channel: block?.channel, reason: block?.reason, until: block?.until }, places, attempt);
+    const released = await changePlaces(event.event_id, ofPlaces, places, attempt);
     toast(t('Released {what}.', { what: amountLabel(changed, released) }));
     onDone();
   }
   return (
     <Dialog title={t('Release {what}', { what: amountLabel(kept, countPlaces(places)) })} onClose={onClose}>
-      <Form submit={t('Release')} disabled={kept + countPlaces(places) === 0} onSubmit={submit} onCancel={onClose}>
+      <Form submit={dates.label(t('Release'))} disabled={kept + countPlaces(places) === 0} onSubmit={submit} onCancel={onClose}>
         <p class="muted">{t('They go on general sale at once. Those on the waiting list are offered them first.')}</p>
         {areas.map(({ area_id, quantity, taken }) => (
           <NumberField key={area_id} label={t('Places in {area}', { area: house.chart.areas.find(({ id }) => id === area_id)?.label ?? area_id })} max={quantity - taken}
             value={places[area_id]} onChange={(n) => setPlaces({ ...places, [area_id]: n })} />
         ))}
+        {dates.fields}
       </Form>
     </Dialog>
   );

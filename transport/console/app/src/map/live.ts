@@ -5,6 +5,7 @@ import { call } from '../api/client';
 import { useLoad, type Load } from '../api/load';
 import type { Api } from '../api/types';
 import { usher } from '../api/usher';
+import type { Product } from '../series/season';
 import { House } from './house';
 import { useChart } from './seats';
 
@@ -12,6 +13,9 @@ import { useChart } from './seats';
 const BLOCKS_EVERY = 15_000;
 /** The delay between a change that contradicts the list and reading it, milliseconds. Large changes arrive in parts. */
 const BLOCKS_AFTER = 300;
+
+/** A package's map has no feed of changes, so it is read this often, milliseconds. */
+const PACKAGE_EVERY = 3000;
 
 type FeedOptions = Parameters<typeof feed>[0];
 
@@ -47,12 +51,28 @@ function followSeats(house: House, event: Api['Event'], signal: AbortSignal, onE
   });
 }
 
+/** Polls the seats that are available on all nights of a package. */
+function usePackageSeats(house: House | undefined, { event_id, package: offered }: Product) {
+  const { value, error } = useLoad(async (signal) => {
+    return offered && call('POST', '/v1/events/{event_id}/packages/{name}/seats', { path: { event_id, name: offered.name }, body: { channel: offered.channel }, signal });
+  }, [event_id, offered], { every: offered && PACKAGE_EVERY });
+  useEffect(() => {
+    if (!house || !(value ?? error)) return;
+    const current = value?.event_id === event_id; // once that night has begun, the map is of the next one's chart
+    house.link.value = error || !current ? 'stale' : 'polling';
+    if (!current) return;
+    house.seats.setFree(house.chart.areas.map(({ id }) => value.areas?.find((area) => area.area_id === id)?.free));
+    house.replaceSeats(Uint8Array.from(atob(value.packed), (byte) => byte.charCodeAt(0)), value.version);
+    house.tell({ of: 'places' });
+  }, [house, value, error, event_id]);
+}
+
 export interface LiveHouse extends Load<House> {
   blocks: Load<Api['BlockList']>;
 }
 
 /** Loads an event's chart, and follows its seats and blocks. `onEpoch` must read the event again: it may have another chart. */
-export function useHouse(event: Api['Event'], onEpoch: () => void): LiveHouse {
+export function useHouse(event: Product, onEpoch: () => void): LiveHouse {
   const { event_id, epoch } = event;
   const chart = useChart(event);
   const subject = useMemo(() => chart.value && { house: new House(chart.value.chart), event_id, epoch }, [chart.value, event_id, epoch]);
@@ -62,11 +82,13 @@ export function useHouse(event: Api['Event'], onEpoch: () => void): LiveHouse {
 
   useEffect(() => {
     const stop = new AbortController();
-    if (house) followSeats(house, latest.current.event, stop.signal, () => latest.current.onEpoch());
+    if (house && !latest.current.event.package) followSeats(house, latest.current.event, stop.signal, () => latest.current.onEpoch());
     return () => stop.abort();
   }, [house]);
+  usePackageSeats(house, event);
 
-  const blocks = useLoad((signal) => call('GET', '/v1/events/{event_id}/blocks', { path: { event_id }, signal }), [event_id, epoch], { every: BLOCKS_EVERY });
+  // One night's blocks say nothing about a package.
+  const blocks = useLoad(async (signal) => (event.package ? { event_id, version: 0, items: [] } : call('GET', '/v1/events/{event_id}/blocks', { path: { event_id }, signal })), [event_id, epoch], { every: BLOCKS_EVERY });
   const { value: list, reload } = blocks;
   useEffect(() => void (list && house?.replaceBlocks(list.items)), [house, list]);
   useEffect(() => {

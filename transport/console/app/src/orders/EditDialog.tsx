@@ -5,7 +5,7 @@ import { useMailEnabled } from '../mail/sending';
 import { t } from '../text/t';
 import { Dialog, Form, TextField, toast } from '../ui';
 import { detailName } from './cards';
-import { explainConflict, placeIn, type ChangeProps } from './order';
+import { byPlace, explainConflict, grouped, samePlaceIn, type ChangeProps } from './order';
 
 type Texts = Map<string, string>;
 
@@ -20,7 +20,7 @@ function useTexts(entries: [string, unknown][]) {
   return {
     keys: [...before.keys()],
     patch: changes(before, now),
-    field: (key: string) => ({ value: now.get(key)!, onChange: (text: string) => setNow(new Map(now).set(key, text)) }),
+    field: (...keys: string[]) => ({ value: now.get(keys[0])!, onChange: (text: string) => setNow(new Map([...now, ...keys.map((key) => [key, text] as const)])) }),
   };
 }
 
@@ -49,7 +49,9 @@ export function EditDialog({ order, onDone, onClose }: ChangeProps) {
         {tickets.length > 0 && (
           <fieldset>
             <legend>{t('Names on the tickets')}</legend>
-            {tickets.map((ticket) => <TextField key={ticket.ticket_id} label={placeIn(order, ticket)} name={`names.${ticket.ticket_id}`} maxLength={128} {...names.field(ticket.ticket_id)} />)}
+            {byPlace(order, tickets).flatMap((same) => grouped(same, (ticket) => ticket.name ?? '')).map((same) => (
+              <TextField key={same[0].ticket_id} label={samePlaceIn(order, same)} name={`names.${same[0].ticket_id}`} maxLength={128} {...names.field(...same.map((ticket) => ticket.ticket_id))} />
+            ))}
           </fieldset>
         )}
       </Form>

@@ -6,12 +6,13 @@ import { feeName } from '../counter/names';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Card, Loaded } from '../ui';
-import { placeIn, type Order } from './order';
+import { byPlace, samePlaceIn, type Order } from './order';
 import { methodName, sellerName } from './words';
 
 type Item = Api['HistoryItem'];
 
-function titleOf({ type, door }: Item): string {
+function titleOf({ type, door, at }: Item, { ledger }: Api['Booking']): string {
+  if (type === 'moved' && ledger?.entries.some((entry) => entry.type === 'transfer_in' && entry.at === at)) return t('Exchanged for another date');
   const titles: Record<Item['type'], string> = {
     booked: t('Sold'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
     tickets_cancelled: t('Tickets cancelled'), cancelled: t('Order cancelled'), returned: t('Surcharge returned'), paid_out: t('Paid out'),
@@ -45,7 +46,7 @@ export function History({ order }: { order: Order }) {
     if (shown.current !== order) reload();
     shown.current = order;
   }, [order, reload]);
-  const places = (all: Api['HistoryPlace'][] = []) => all.map((place) => placeIn(order, place)).join('; ');
+  const places = (all: Api['HistoryPlace'][] = []) => byPlace(order, all).map((same) => samePlaceIn(order, same)).join('; ');
   const waived = (fees?: string[]) => fees && t('Waived fees: {fees}', { fees: fees.map((fee) => feeName(order.event, fee)).join(', ') });
   return (
     <Card title={t('History')}>
@@ -57,7 +58,7 @@ export function History({ order }: { order: Order }) {
                 <li key={i}>
                   <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
                   <div>
-                    <p><strong>{titleOf(item)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
+                    <p><strong>{titleOf(item, order.booking)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
                     {[moneyOf(item), waived(item.waived_fees), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
                     {item.reason && <p><q>{item.reason}</q></p>}
                   </div>

@@ -1,4 +1,4 @@
-// The dialog that gives an order's tickets other seats or ticket types within their event, and settles the price difference.
+// The dialogs that give an order's tickets other seats, ticket types or another date of their series, and settle the difference.
 import { useRef, useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
@@ -7,9 +7,13 @@ import type { Api } from '../api/types';
 import { hasCode } from '../counter/holding';
 import { PaymentChoice, paymentOf, tillName, useTenders, type Tender } from '../counter/payment';
 import { withTypeNames } from '../counter/Refusal';
+import { isOnSale } from '../events/typeStates';
+import { loadChart } from '../map/seats';
+import { nightLabel, useNights } from '../series/nights';
 import { plural, t } from '../text/t';
 import { taxAmounts } from '../text/tax';
-import { CheckField, Dialog, Form, Loaded, Notice, TextField, toast } from '../ui';
+import { CheckField, Dialog, Form, Loaded, Notice, SelectField, TextField, toast } from '../ui';
+import { WhichNight } from './Nights';
 import { explainConflict, splitsTable, type ChangeProps, type Order, type Venue } from './order';
 import { refundRoute, warnOfRules } from './RefundDialog';
 import { Targets } from './Targets';
@@ -18,16 +22,18 @@ import { useSource } from './source';
 import { money } from './words';
 
 /** Returns the request for what differs, the places that it takes, and how many tickets change: none while a seat is not understood. */
-function moveOf({ tickets, chart }: Order, targets: Target[]) {
+function moveOf({ tickets, event }: Order, target: Venue, targets: Target[]) {
   const [seats, ticket_types]: Record<string, string>[] = [{}, {}];
-  const places = targets.map(({ text }) => readPlace(chart.chart, text));
+  const event_id = target.event === event ? undefined : target.event.event_id;
+  const places = targets.map(({ text }) => readPlace(target.chart.chart, text));
   tickets.forEach((ticket, i) => {
     const to = places[i].seat_id ?? places[i].area_id;
-    if (to && to !== (ticket.seat_id ?? ticket.area_id)) seats[ticket.ticket_id] = to;
+    if (event_id && !to) return;
+    if (to && (event_id || to !== (ticket.seat_id ?? ticket.area_id))) seats[ticket.ticket_id] = to;
     if (targets[i].type !== (ticket.ticket_type ?? '')) ticket_types[ticket.ticket_id] = targets[i].type;
   });
-  const taken = places.filter(({ seat_id }) => !seat_id || !tickets.some((ticket) => ticket.seat_id === seat_id));
-  return { move: { seats, ticket_types }, taken, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
+  const taken = places.filter(({ seat_id }) => event_id || !seat_id || !tickets.some((ticket) => ticket.seat_id === seat_id));
+  return { move: { event_id, seats, ticket_types }, taken, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
 }
 
 /** Rethrows an error with the names of the seats or ticket types that are not available. */
@@ -45,18 +51,50 @@ export function useTender() {
   return { tender, choice: <Loaded load={tenders}>{(offered) => <PaymentChoice offered={offered} value={tender ?? 'cash'} onChange={choose} />}</Loaded> };
 }
 
-export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
+export function MoveDialog(props: ChangeProps) {
+  return <Dialog wide title={t('Move or change tickets')} onClose={props.onClose}><WhichNight order={props.order} /><MoveForm {...props} to={props.order} /></Dialog>;
+}
+
+export function OtherDateDialog(props: ChangeProps) {
+  const { order } = props;
+  const [event_id, choose] = useState('');
+  const nights = useNights(order.event);
+  const others = nights.value?.filter((night) => !['cancelled', 'sale_over'].includes(night.status) && night.event_id !== order.event.event_id) ?? [];
+  const target = useLoad(async (signal) => {
+    const event = event_id && await call('GET', '/v1/events/{event_id}', { path: { event_id }, signal });
+    return event ? { event, chart: await loadChart(event) } : null;
+  }, [event_id]);
+  const options = others.map((night): [string, string] => [night.event_id, `${nightLabel(night, others)} · ${t('{n} available', { n: night.left })}`]);
+  return (
+    <Dialog wide title={t('Exchange for another date')} onClose={props.onClose}>
+      <WhichNight order={order} />
+      <Loaded load={nights}>
+        {() => (others.length === 0 ? <Notice>{t('No other date of this series is on sale.')}</Notice> : <SelectField label={t('New date')} value={event_id} onChange={choose} options={[['', t('Choose…')], ...options]} />)}
+      </Loaded>
+      {event_id && <Loaded load={target}>{(to) => to && <MoveForm key={event_id} {...props} to={to} />}</Loaded>}
+    </Dialog>
+  );
+}
+
+/** Proposes the same place and type on another date, as far as that has them. A used ticket cannot be exchanged. */
+function sameOn({ event, chart }: Venue, { seat_id, area_id = '', ticket_type = '', checked_in_at }: Api['Ticket']): Target {
+  const text = seat_id ?? area_id;
+  return { proposed: true, text: checked_in_at || readPlace(chart.chart, text).problem ? '' : text, type: Object.hasOwn(event.ticket_types ?? {}, ticket_type) && isOnSale(event, ticket_type) ? ticket_type : '' };
+}
+
+function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
   const { booking } = order;
+  const exchanges = to.event !== order.event;
   const path = { booking_id: booking.booking_id };
-  const [targets, setTargets] = useState(order.tickets.map((ticket) => ({ text: '', type: ticket.ticket_type ?? '' })));
+  const [targets, setTargets] = useState(order.tickets.map((ticket) => (exchanges ? sameOn(to, ticket) : { text: '', type: ticket.ticket_type ?? '' })));
   const [override, setOverride] = useState<boolean>();
   const [reason, setReason] = useState('');
   const { tender, choice } = useTender();
 
-  const { move, taken, count } = moveOf(order, targets);
-  const source = useSource(booking.event_id, taken);
+  const { move, taken, count } = moveOf(order, to, targets);
+  const source = useSource(to.event.event_id, taken);
   const request = { ...move, channel: source.channel, override, if_revision: booking.revision };
-  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(order)).catch(explainConflict);
+  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(to)).catch(explainConflict);
   const preview = useLoad(async (signal) => (count > 0 && source.ready ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count, source.ready]);
   const { due = 0, currency = '' } = preview.value ?? {};
   const exception = splitsTable(preview.error) ? t('Split the table anyway') : hasCode(preview.error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
@@ -77,19 +115,18 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
     onClose();
   }
   return (
-    <Dialog wide title={t('Move or change tickets')} onClose={onClose}>
-      <Form submit={t('Change tickets')} disabled={!preview.value || (due > 0 && !tender)} onSubmit={save} onCancel={onClose}>
-        <Targets order={order} to={order} value={targets} onChange={setTargets}>
-          {(exception || override !== undefined) && <CheckField label={overridden.current} value={Boolean(override)} onChange={setOverride} />}
-          {source.fields}
-          <div class="orders-outcome">
-            <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
-          </div>
-          {due > 0 && choice}
-          <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />
-        </Targets>
-      </Form>
-    </Dialog>
+    <Form submit={exchanges ? t('Exchange tickets') : t('Change tickets')} disabled={!preview.value || (due > 0 && !tender)} onSubmit={save} onCancel={onClose}>
+      <Targets order={order} to={to} value={targets} onChange={setTargets}>
+        {exchanges && targets.length > 1 && <small class="muted">{t('A ticket without a new seat keeps its date.')}</small>}
+        {(exception || override !== undefined) && <CheckField label={overridden.current} value={Boolean(override)} onChange={setOverride} />}
+        {source.fields}
+        <div class="orders-outcome">
+          <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+        </div>
+        {due > 0 && choice}
+        <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />
+      </Targets>
+    </Form>
   );
 }
 

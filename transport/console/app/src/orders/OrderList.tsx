@@ -11,7 +11,7 @@ import { orderPath } from '../shell/paths';
 import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
-import { buyerOf, eventIdsOf, isGuest, OrderStatus, shortPlaces } from './words';
+import { buyerOf, isGuest, OrderStatus, shortPlaces, validEventIds } from './words';
 
 const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
 
@@ -98,7 +98,7 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
 }
 
 function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
-  const places = (b: Api['Booking']) => shortPlaces(b.tickets?.filter((ticket) => !event || ticket.event_id === event.event_id) ?? []);
+  const places = (b: Api['Booking']) => shortPlaces(b.tickets?.filter((ticket) => (!event && !b.package) || ticket.event_id === (event ?? b).event_id) ?? []);
   return [
     { title: t('Order'), cell: (b) => <><Link className="orders-code" href={orderPath(b.booking_id)}>{b.code}</Link><small class="orders-line">{b.order_reference}</small></> },
     { title: t('Buyer'), cell: (b) => <BuyerOf booking={b}>{!event && <EventOf booking={b} />}<small class="orders-line">{places(b)}</small></BuyerOf> },
@@ -123,7 +123,7 @@ function BuyerOf({ booking, children }: { booking: Api['Booking']; children: Com
 
 function EventOf({ booking }: { booking: Api['Booking'] }) {
   const { value: event, error } = useEvent(booking.event_id);
-  const more = eventIdsOf(booking).length - 1;
+  const more = validEventIds(booking).length - 1;
   return (
     <span class="orders-text orders-event">
       {event ? eventName(event) : Boolean(error) && startInId(booking.event_id)}

@@ -1,4 +1,4 @@
-import { ArrowLeftRight, CalendarSync, Pencil, RefreshCcw, Undo2 } from 'lucide-preact';
+import { ArrowLeftRight, CalendarDays, CalendarSync, Pencil, RefreshCcw, Tag, Undo2 } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
@@ -8,23 +8,26 @@ import { PrintButton } from '../counter/print';
 import { OrderMail } from '../mail/OrderMail';
 import { SendDialog } from '../mail/SendDialog';
 import { may } from '../session/caller';
+import { PackageName } from '../shell/names';
 import { NotFound } from '../shell/NotFound';
 import { eventPath } from '../shell/paths';
 import { eventName, eventStart } from '../text/format';
-import { t } from '../text/t';
-import { Button, Card, Loaded, Notice, Page } from '../ui';
+import { plural, t } from '../text/t';
+import { Button, Card, Dialog, Loaded, Notice, Page } from '../ui';
 import { Buyer, Disputes, Payment, Resale, Tickets } from './cards';
 import { counterPayments, KeptRefundDialog, TenderDialog } from './corrections';
 import { EditDialog } from './EditDialog';
 import { ExchangeDialog } from './ExchangeDialog';
 import { History } from './History';
 import { Ledger } from './Ledger';
-import { MoveDialog } from './MoveDialog';
-import { useOrder, type ChangeProps, type Order } from './order';
+import { MoveDialog, OtherDateDialog } from './MoveDialog';
+import { Nights } from './Nights';
+import { nightOf, useOrder, type ChangeProps, type Order } from './order';
 import { PayoutDialog } from './PayoutDialog';
 import { RefundDialog } from './RefundDialog';
 import { reissuable, ReissueDialog } from './ReissueDialog';
-import { money, OrderStatus } from './words';
+import { ResaleDialog, resellable } from './ResaleDialog';
+import { money, OrderStatus, validEventIds } from './words';
 
 interface Open {
   Dialog: ComponentType<ChangeProps>;
@@ -35,6 +38,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
   const load = useOrder(bookingId);
   const [open, setOpen] = useState<Open>();
   const [outdated, setOutdated] = useState<Order>();
+  const [nightId, setNightId] = useState<string>();
   const order = load.value;
   if (load.error instanceof UsherError && load.error.code === 'unknown_booking') return <NotFound />;
   if (!order) return <Page title={t('Order')}><Loaded load={load}>{() => null}</Loaded></Page>;
@@ -43,7 +47,22 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
   const owed = booking.ledger?.owed ?? 0;
   // A dialog keeps the revision that it opens with, so it must not open with the one from before this clerk's own change.
   const busy = load.loading || order === outdated;
-  const opener = (Dialog: Open['Dialog']) => ({ busy, onClick: () => busy || setOpen({ Dialog, order }) });
+  const opener: ActionsProps['opener'] = (Change, of = order) => ({
+    busy,
+    onClick() {
+      if (busy) return;
+      setNightId(undefined);
+      setOpen({ Dialog: Change, order: of });
+    },
+  });
+  const valid = validEventIds(booking);
+  const byNight = Boolean(booking.series) && valid.length > 1;
+  // After an exchange, an order with one date left is changed like any other.
+  const current = booking.series && valid.length === 1 ? { ...order, parts: nightOf(order, valid[0]).parts } : order;
+  const night = nightId && nightOf(order, nightId);
+  const nightButton = ({ event: one }: Order) => byNight && booking.status === 'booked' && valid.includes(one.event_id) && (
+    <Button kind="quiet" aria-label={t('Open {when}', { when: eventStart(one) })} onClick={() => setNightId(one.event_id)}>{t('Open…')}</Button>
+  );
   function done(changed: Api['Booking']) {
     if ((changed.ledger?.owed ?? 0) > owed) setOpen({ Dialog: PayoutDialog, order: { ...order!, booking: changed } });
   }
@@ -52,11 +71,16 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
     setOutdated(order);
     load.reload();
   }
-  const subtitle = <><Link href={eventPath(event.event_id, 'orders')}>{eventName(event)}</Link><span aria-hidden>·</span><span>{eventStart(event)}</span><OrderStatus booking={booking} /></>;
+  const subtitle = (
+    <>
+      <Link href={eventPath(event.event_id, 'orders')}>{booking.package ? <PackageName event={event} name={booking.package} /> : eventName(event)}</Link>
+      <span aria-hidden>·</span><span>{byNight ? plural('{n} date', '{n} dates', valid.length) : eventStart(event)}</span><OrderStatus booking={booking} />
+    </>
+  );
   return (
-    <Page title={t('Order {code}', { code: booking.code ?? '' })} subtitle={subtitle} actions={may('run') && <Actions order={order} opener={opener} />}>
+    <Page title={t('Order {code}', { code: booking.code ?? '' })} subtitle={subtitle} actions={may('run') && <Actions order={current} opener={opener} />}>
       <Loaded load={load}>{() => null}</Loaded>
-      {[...order.parts.values()].filter((part) => part.event.status === 'cancelled').map((part) => (
+      {[...current.parts.values()].filter((part) => part.event.status === 'cancelled').map((part) => (
         <Notice key={part.event.event_id} tone="warn">{t('{event} on {date} is cancelled.', { event: eventName(part.event), date: eventStart(part.event) })} <q>{part.event.cancel_reason}</q></Notice>
       ))}
       {owed > 0 && (
@@ -71,13 +95,20 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
           <Payment order={order} />
         </div>
         <div class="stack orders-main">
-          <Tickets order={order} />
+          {!byNight && <Tickets order={current} />}
+          {booking.series && order.parts.size > 1 && <Nights order={order} action={nightButton} />}
           <OrderMail order={order} sender={opener(SendDialog)} />
-          <Resale order={order} />
+          <Resale order={order} onChange={close} />
           <Ledger order={order} actions={may('run') && <Corrections order={order} opener={opener} />} />
           <History order={order} />
         </div>
       </div>
+      {night && (
+        <Dialog title={`${eventName(night.event)}, ${eventStart(night.event)}`} onClose={() => setNightId(undefined)}>
+          <Tickets order={night} />
+          {may('run') && <div class="row"><Actions order={night} opener={opener} /></div>}
+        </Dialog>
+      )}
       {open && <open.Dialog order={open.order} onDone={done} onClose={close} />}
     </Page>
   );
@@ -85,7 +116,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
 
 interface ActionsProps {
   order: Order;
-  opener: (Dialog: Open['Dialog']) => object;
+  opener: (Change: Open['Dialog'], of?: Order) => object;
 }
 
 function Corrections({ order: { booking }, opener }: ActionsProps) {
@@ -103,11 +134,13 @@ function Actions({ order, opener }: ActionsProps) {
   const admits = reissuable(order).length > 0;
   return (
     <>
-      {admits && <PrintButton bookingId={order.booking.booking_id} />}
-      {single && admits && <Button icon={ArrowLeftRight} {...opener(MoveDialog)}>{t('Move or change')}</Button>}
-      {single && <Button icon={CalendarSync} {...opener(ExchangeDialog)}>{t('Another event')}</Button>}
-      {admits && <Button icon={RefreshCcw} {...opener(ReissueDialog)}>{t('Reissue')}</Button>}
-      <Button icon={Undo2} {...opener(RefundDialog)}>{t('Refund')}</Button>
+      {admits && !order.oneNight && <PrintButton bookingId={order.booking.booking_id} />}
+      {single && admits && <Button icon={ArrowLeftRight} {...opener(MoveDialog, order)}>{t('Move or change')}</Button>}
+      {single && admits && order.booking.series && <Button icon={CalendarDays} {...opener(OtherDateDialog, order)}>{t('Exchange for another date')}</Button>}
+      {single && !order.oneNight && <Button icon={CalendarSync} {...opener(ExchangeDialog, order)}>{t('Another event')}</Button>}
+      {admits && <Button icon={RefreshCcw} {...opener(ReissueDialog, order)}>{t('Reissue')}</Button>}
+      {(single || order.booking.series) && resellable(order).length > 0 && <Button icon={Tag} {...opener(ResaleDialog, order)}>{t('Resell')}</Button>}
+      <Button icon={Undo2} {...opener(RefundDialog, order)}>{t('Refund')}</Button>
     </>
   );
 }

@@ -8,6 +8,7 @@ import { warningText } from '../text/server';
 import { plural, t } from '../text/t';
 import { taxAmounts, type Breakdown } from '../text/tax';
 import { AmountField, CheckField, Confirm, Loaded, Notice, SelectField, toast } from '../ui';
+import { WhichNight } from './Nights';
 import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
 import { TicketChoice } from './TicketChoice';
 import { isByHand, methodsOf, money } from './words';
@@ -17,7 +18,6 @@ type Keep = 'nothing' | 'fees' | 'amount' | 'all';
 export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const { booking, tickets } = order;
   const path = { booking_id: booking.booking_id };
-  const listed = order.resale.filter((item) => item.status === 'on_sale').length;
   const [chosen, setChosen] = useState(tickets.map((ticket) => ticket.ticket_id));
   const [withListed, setWithListed] = useState(true);
   const [override, setOverride] = useState<boolean>();
@@ -25,9 +25,14 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const [amount, setAmount] = useState<number>();
 
   const all = chosen.length === tickets.length;
-  const whole = all && (listed === 0 || withListed);
-  const selection = { ticket_ids: whole ? undefined : chosen, override, if_revision: booking.revision };
-  const preview = useLoad(async (signal) => (whole || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
+  const nights = all ? [...order.parts.keys()] : [...new Set(tickets.filter((ticket) => chosen.includes(ticket.ticket_id)).map((ticket) => ticket.event_id))];
+  const listed = order.resale.filter((item) => item.status === 'on_sale' && (all || nights.includes(item.event_id ?? ''))).length;
+  const allOfNights = nights.length > 0 && tickets.every((ticket) => chosen.includes(ticket.ticket_id) || !nights.includes(ticket.event_id));
+  const endsNights = allOfNights && (listed === 0 || withListed);
+  const whole = endsNights && all && !order.oneNight;
+  const selection = { ...(!whole && (endsNights ? { event_ids: nights } : { ticket_ids: chosen })), override, if_revision: booking.revision };
+  const count = chosen.length + (endsNights ? listed : 0);
+  const preview = useLoad(async (signal) => (endsNights || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
   // `covered` is the part that a chargeback returns to the buyer, and that is therefore not refunded.
   const { refund: toBuyer = 0, covered = 0, fees = 0 } = preview.value ?? {};
   const most = toBuyer + covered;
@@ -41,17 +46,18 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
 
   async function refund(attempt: Attempt) {
     const changed = await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, ...attempt }).catch(explainConflict);
-    toast(whole ? t('The order is cancelled.') : plural('{n} ticket is cancelled.', '{n} tickets are cancelled.', chosen.length));
+    toast(whole ? t('The order is cancelled.') : plural('{n} ticket is cancelled.', '{n} tickets are cancelled.', count));
     warnOfRules(changed);
     onDone(changed);
   }
   const inside = tickets.filter((ticket) => ticket.checked_in_at && chosen.includes(ticket.ticket_id)).length;
   return (
     <Confirm title={t('Refund tickets')} confirm={t('Refund')} disabled={!preview.value || kept > most} onConfirm={refund} onClose={onClose}>
-      {order.parts.size > 1
+      <WhichNight order={order} />
+      {order.parts.size > 1 && !booking.series
         ? <p>{plural('This order is for {n} event.', 'This order is for {n} events, and can only be refunded as a whole.', order.parts.size)}</p>
         : tickets.length > 0 && <TicketChoice order={order} tickets={tickets} value={chosen} onChange={setChosen} />}
-      {listed > 0 && all && <CheckField label={plural('Also the ticket that is listed for resale', 'Also the {n} tickets that are listed for resale', listed)} value={withListed} onChange={setWithListed} />}
+      {listed > 0 && allOfNights && <CheckField label={plural('Also the ticket that is listed for resale', 'Also the {n} tickets that are listed for resale', listed)} value={withListed} onChange={setWithListed} />}
       {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
       {Boolean(booking.ledger?.paid) && (
         <div class="fields">
@@ -64,7 +70,7 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
         <Loaded load={preview}>
           {(loaded) => (!loaded ? <p class="muted">{t('Choose the tickets to refund.')}</p>
             : kept > most ? <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>
-            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={Math.max(toBuyer - kept, 0)} {...{ covered, kept, tax }} />)}
+            : <Consequences order={order} count={count} refund={Math.max(toBuyer - kept, 0)} {...{ covered, kept, tax }} />)}
         </Loaded>
       </div>
     </Confirm>
@@ -82,7 +88,7 @@ function Consequences({ order, count, refund, covered, kept, tax }: { order: Ord
         {kept > 0 && ` ${t('You keep {amount}.', { amount: money(kept, ledger!.currency) })}`}
       </p>
       {tax?.rates && <p>{t('The refund includes {taxes}', { taxes: taxAmounts(tax, ledger?.currency) })}</p>}
-      <p>{order.event.status === 'open' && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
+      <p>{[...order.parts.values()].some((part) => part.event.status === 'open') && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
       {covered > 0 && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
     </Notice>
   );

@@ -54,7 +54,7 @@ export function Targets({ order, to: { event, chart }, value, onChange, children
                 <div class="orders-target">
                   <div onFocusIn={(e) => e.relatedTarget && (row.current = i)}>
                     <TextField
-                      label={t('New seat for {seat}', { seat: from })} hideLabel placeholder={t('New seat')} list={areas} value={value[i].text} onChange={(text) => set(i, { text })}
+                      label={t('New seat for {seat}', { seat: from })} hideLabel placeholder={t('New seat')} list={areas} value={value[i].text} onChange={(text) => set(i, { text, proposed: false })}
                       hint={problem ? <span class="orders-problem">{problem}</span> : (seat_id ?? area_id) && `→ ${placeName(chart, places[i])}`}
                     />
                   </div>

@@ -1,9 +1,12 @@
-// The parts of the order page that only show what the booking has.
+// The parts of the order page that show what the booking has.
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
 import type { Api } from '../api/types';
 import { placeName, typeName } from '../counter/names';
+import { may } from '../session/caller';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Card, Details, Facts, Table } from '../ui';
+import { ActionButton, Badge, Card, Details, Facts, Table, toast } from '../ui';
 import { eventIn, placeIn, type Order } from './order';
 import { isGuest, methodName, money, reasonText, refundsIn, sellerName } from './words';
 
@@ -86,8 +89,17 @@ export function Disputes({ order: { booking, event } }: { order: Order }) {
   );
 }
 
-export function Resale({ order }: { order: Order }) {
+export function Resale({ order, onChange }: { order: Order; onChange: () => void }) {
   if (order.resale.length === 0) return null;
+  async function withdraw({ event_id, seat_id, area_id }: Api['ResaleItem'], attempt: Attempt) {
+    const query = { seat_id, area_id, event_id: order.parts.size > 1 ? event_id : undefined };
+    await call('DELETE', '/v1/bookings/{booking_id}/resale', { path: { booking_id: order.booking.booking_id }, query, ...attempt });
+    toast(t('The ticket is valid again.'));
+    onChange();
+  }
+  const withdrawal = (item: Api['ResaleItem']) => item.status === 'on_sale' && may('run') && (
+    <ActionButton kind="quiet" aria-label={t('Withdraw {seat}', { seat: placeIn(order, item) })} action={(attempt) => withdraw(item, attempt)}>{t('Withdraw')}</ActionButton>
+  );
   const states = { on_sale: <Badge tone="info">{t('On sale')}</Badge>, sold: <Badge tone="good">{t('Resold')}</Badge>, taken_back: <Badge>{t('Withdrawn')}</Badge>, cancelled: <Badge>{t('Cancelled')}</Badge> };
   return (
     <Card title={t('Resale')}>
@@ -96,8 +108,8 @@ export function Resale({ order }: { order: Order }) {
         columns={[
           { title: t('Seat'), cell: (item) => placeIn(order, item) },
           { title: t('Listed'), minor: true, cell: (item) => formatDateTime(item.given_at, order.event.timezone) },
-          { title: t('Status'), cell: (item) => states[item.status] },
-          { title: t('Refund'), end: true, cell: (item) => item.amount && formatMoney(item.amount) },
+          { title: t('Status'), cell: (item) => <span class="row orders-badges">{states[item.status]}{withdrawal(item)}</span> },
+          { title: t('Refund'), end: true, minor: true, cell: (item) => item.amount && formatMoney(item.amount) },
         ]}
       />
     </Card>

@@ -1,11 +1,12 @@
 // A booking with all that its page needs.
 import { call, UsherError } from '../api/client';
 import { useLoad, type Load } from '../api/load';
+import { recently } from '../api/recent';
 import type { Api } from '../api/types';
 import { placeName } from '../counter/names';
 import { loadChart, type NamedChart } from '../map/seats';
 import { eventName, eventStart } from '../text/format';
-import { t } from '../text/t';
+import { plural, t } from '../text/t';
 import { eventIdsOf } from './words';
 
 /** An event with its chart. */
@@ -14,38 +15,76 @@ export interface Venue {
   chart: NamedChart;
 }
 
-/** The event and the chart are those of its first event. */
+/** The event and the chart are those of its first event that has not ended. */
 export interface Order extends Venue {
   booking: Api['Booking'];
   tickets: Api['Ticket'][];
   resale: Api['ResaleItem'][];
-  /** All its events, by id. */
+  /** All its events, by id, in the order of their dates. */
   parts: Map<string, Venue>;
+  /** Set by `nightOf`. */
+  oneNight?: true;
 }
 
 async function loadOrder(booking_id: string, signal: AbortSignal): Promise<Order> {
   const options = { path: { booking_id }, query: { consistency: 'linearizable' as const }, signal };
   const [booking, resale] = await Promise.all([call('GET', '/v1/bookings/{booking_id}', options), call('GET', '/v1/bookings/{booking_id}/resale', options)]);
   const parts = await Promise.all(eventIdsOf(booking).map(async (event_id) => {
-    const event = await call('GET', '/v1/events/{event_id}', { path: { event_id }, signal });
+    const read = () => call('GET', '/v1/events/{event_id}', { path: { event_id } });
+    const event = await (booking.package ? recently(`event ${event_id} ${booking_id} ${booking.revision}`, read) : read()); // up to 60 for each poll
     return { event, chart: await loadChart(event) };
   }));
-  return { ...parts[0], booking, tickets: booking.tickets ?? [], resale: resale.items, parts: new Map(parts.map((part) => [part.event.event_id, part])) };
+  parts.sort((a, b) => Date.parse(a.event.starts_at) - Date.parse(b.event.starts_at));
+  return { ...parts.find((part) => part.event.event_id === booking.event_id)!, booking, tickets: booking.tickets ?? [], resale: resale.items, parts: new Map(parts.map((part) => [part.event.event_id, part])) };
 }
 
 /** Reloads the order, so that it shows a colleague's changes and the progress of refunds. */
 export const useOrder = (bookingId: string): Load<Order> => useLoad((signal) => loadOrder(bookingId, signal), [bookingId], { every: 5000 });
 
+/** Narrows an order to one of its events, for the dialogs that change only that. */
+export function nightOf(order: Order, eventId: string): Order {
+  const part = order.parts.get(eventId)!;
+  const here = ({ event_id }: { event_id?: string }) => event_id === eventId;
+  return { ...order, ...part, tickets: order.tickets.filter(here), resale: order.resale.filter(here), parts: new Map([[eventId, part]]), oneNight: true };
+}
+
+/** Splits a list by a key, in the order in which the keys first appear. */
+export function grouped<T>(items: T[], keyOf: (item: T, index: number) => unknown): T[][] {
+  const groups = new Map<string, T[]>();
+  items.forEach((item, i) => {
+    const key = JSON.stringify(keyOf(item, i));
+    groups.set(key, [...(groups.get(key) ?? []), item]);
+  });
+  return [...groups.values()];
+}
+
+type Placed = { event_id?: string; seat_id?: string; area_id?: string };
+
+/** Groups what is the same place on several dates of a series. Standing places are matched by their order. */
+export function byPlace<T extends Placed>({ booking }: Pick<Order, 'booking'>, places: T[]): T[][] {
+  const nth = (place: T, i: number) => places.slice(0, i).filter((other) => other.event_id === place.event_id && other.seat_id === place.seat_id && other.area_id === place.area_id).length;
+  return grouped(places, (place, i) => (booking.series ? [place.seat_id, place.area_id, nth(place, i)] : i));
+}
+
+export const namesDiffer = (order: Order) => [...order.parts.values()].some((part) => eventName(part.event) !== eventName(order.event));
+
 /** Names one of an order's events, if it has several. */
 export function eventIn(order: Order, eventId = ''): string {
   const part = order.parts.size > 1 && order.parts.get(eventId);
-  return part ? `${eventName(part.event)}, ${eventStart(part.event)}` : '';
+  if (!part) return '';
+  return namesDiffer(order) ? `${eventName(part.event)}, ${eventStart(part.event)}` : eventStart(part.event);
 }
 
 /** Names a ticket's place, and its event if the order has several. */
-export function placeIn(order: Order, place: { event_id?: string; seat_id?: string; area_id?: string }): string {
+export function placeIn(order: Order, place: Placed): string {
   const { chart } = order.parts.get(place.event_id ?? '') ?? order;
   return [eventIn(order, place.event_id), placeName(chart, place)].filter(Boolean).join(': ');
+}
+
+/** Names a group of `byPlace`. */
+export function samePlaceIn(order: Order, same: Placed[]): string {
+  if (same.length === 1) return placeIn(order, same[0]);
+  return plural('{place} on {n} date', '{place} on {n} dates', same.length, { place: placeName((order.parts.get(same[0].event_id ?? '') ?? order).chart, same[0]) });
 }
 
 /** What the dialogs that change an order get. */

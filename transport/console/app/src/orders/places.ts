@@ -8,6 +8,8 @@ export interface Target {
   /** A seat or an area, as it was typed; '' for none. */
   text: string;
   type: string;
+  /** The console has filled it in, so a click on the map may replace it. */
+  proposed?: boolean;
 }
 
 export interface Place {
@@ -28,9 +30,9 @@ export function readPlace(chart: Chart, typed: string): Place {
   return 'seatIds' in read && read.seatIds.length === 1 ? { seat_id: read.seatIds[0] } : { problem: t('There is no such seat.') };
 }
 
-/** Returns the targets after a click on the map. It goes to the row that the clerk was in, or else to the first without a place. */
+/** Returns the targets after a click on the map. It goes to the row that the clerk was in, or else to the first without a chosen place. */
 export function withClicked(targets: Target[], id: string, row: number | undefined): Target[] {
-  const free = targets.findIndex((target) => !target.text.trim());
-  const at = row ?? (free < 0 ? targets.length - 1 : free);
-  return targets.map((target, i) => (i === at ? { ...target, text: id } : target));
+  const candidates = [targets.findIndex((target) => !target.text.trim()), targets.findIndex((target) => target.proposed), targets.length - 1];
+  const at = row ?? candidates.find((i) => i >= 0);
+  return targets.map((target, i) => (i === at ? { type: target.type, text: id } : target));
 }

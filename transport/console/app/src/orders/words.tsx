@@ -9,6 +9,9 @@ export const money = (amount: number, currency = '') => formatMoney({ amount, cu
 
 export const eventIdsOf = (booking: Api['Booking']) => booking.items?.map((item) => item.event_id) ?? [booking.event_id];
 
+/** Returns the events of a booking that were neither cancelled nor exchanged for others. */
+export const validEventIds = (booking: Api['Booking']) => booking.items?.filter((item) => !item.status).map((item) => item.event_id) ?? [booking.event_id];
+
 export const buyerOf = (booking: Api['Booking']) => booking.buyer_name || Object.values(booking.names ?? {})[0] || '';
 
 export const isGuest = (holderId = '') => holderId.startsWith('usher-guest-');

@@ -29,6 +29,7 @@ export function SalesTable({ by, sales: { total, items: listed, omitted = 0, res
     priced && figure(t('Refunded'), (row) => formatMoney(paidBack(row))),
     total.owed.amount !== 0 && money(t('To pay out'), 'owed'),
     items.some((item) => item.charged_back.amount !== 0) && money(t('Charged back'), 'charged_back'),
+    items.some((item) => item.transferred?.amount) && figure(t('Transferred'), (row) => formatMoney({ ...row.net, amount: row.transferred?.amount ?? 0 })),
     money(t('Net'), 'net'),
     total.fees.amount !== 0 && money(t('Of which fees'), 'fees'),
     items.some((item) => item.tax) && figure(t('Of which tax'), (row) => formatMoney({ ...row.net, amount: row.tax?.amount ?? 0 })),

@@ -6,7 +6,7 @@ import { NO_CURRENCY, paidBack } from './keys';
 
 /** The large figures above a report. */
 export function Totals({ total }: { total: Api['ReportTotal'] }) {
-  const { tickets, capacity, bookings, paid, charged_back, net, owed, kept, fees, discounts, tax } = total;
+  const { tickets, capacity, bookings, paid, charged_back, transferred, net, owed, kept, fees, discounts, tax } = total;
   const note = (...parts: [Api['Money'], string][]) => parts.filter(([money]) => money.amount !== 0).map(([, text]) => <div key={text}>{text}</div>);
   const amount = (money: Api['Money']) => ({ amount: formatMoney(money) });
   return (
@@ -27,6 +27,7 @@ export function Totals({ total }: { total: Api['ReportTotal'] }) {
           <Stat label={t('Refunded')} value={formatMoney(paidBack(total))} />
           {owed.amount !== 0 && <Stat label={t('To pay out')} value={formatMoney(owed)} tone="warn" note={t('still owed to buyers')} />}
           {charged_back.amount !== 0 && <Stat label={t('Charged back')} value={formatMoney(charged_back)} tone="warn" />}
+          {transferred && transferred.amount !== 0 && <Stat label={t('Transferred')} value={formatMoney(transferred)} note={t('by exchanges between dates')} />}
           <Stat label={t('Net')} value={formatMoney(net)} note={note([fees, t('with {amount} in fees', amount(fees))], [kept, t('with {amount} kept from cancellations', amount(kept))])} />
           {tax && <Stat label={t('Tax')} value={formatMoney({ ...net, amount: tax.amount })} note={t('{amount} before tax', amount({ ...net, amount: tax.net }))} />}
         </>

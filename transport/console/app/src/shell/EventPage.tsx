@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import { EventStatus } from '../events/EventStatus';
+import { Rejections } from '../series/Outcomes';
 import { worksFor } from '../session/caller';
 import { eventName, eventStart } from '../text/format';
 import { t } from '../text/t';
@@ -22,12 +23,13 @@ export function EventPage({ eventId, tab }: { eventId: string; tab: string }) {
   }, [tab, reload]);
   if (event && !worksFor(event.venue_id)) return <NotFound />;
 
-  const tabs = eventTabs();
+  const tabs = eventTabs(event);
   const Screen = tabs.find((one) => one.tab === tab)?.Screen;
   return (
     <Page title={event ? eventName(event) : t('Event')} subtitle={event && <><span>{eventStart(event)}</span><span aria-hidden>·</span><span>{venueName(event.venue_id)}</span><EventStatus event={event} /></>}>
       <Tabs label={t('Event')} tabs={tabs.map((one) => [eventPath(eventId, one.tab), one.label])} />
       <Loaded load={load}>{(loaded) => (Screen ? <Screen event={loaded} onChange={(changed) => (changed ? load.set(changed) : reload())} /> : <NotOffered />)}</Loaded>
+      {event && <Rejections event={event} />}
     </Page>
   );
 }

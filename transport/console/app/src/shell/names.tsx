@@ -26,6 +26,12 @@ export function ChartName({ id }: { id: string }) {
   return <>{useRecent(`chart ${id}`, () => findChart(id)).value?.name || id}</>;
 }
 
+/** Of a package that was removed, only its short name is known. */
+export function PackageName({ event: { event_id }, name }: { event: { event_id: string }; name: string }) {
+  const { value } = useRecent(`packages ${event_id}`, () => call('GET', '/v1/events/{event_id}/packages', { path: { event_id } }));
+  return <>{value?.items.find((one) => one.name === name)?.display_name || name}</>;
+}
+
 export function VenueName({ id }: { id: string }) {
   return <>{venueName(id)}</>;
 }

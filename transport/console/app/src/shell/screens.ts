@@ -17,6 +17,7 @@ import { EventOrders } from '../orders/EventOrders';
 import { Orders } from '../orders/Orders';
 import { EventReport } from '../reports/EventReport';
 import { Reports } from '../reports/Reports';
+import { Series } from '../series/Series';
 import { hasWholeVenues, may, type Permission } from '../session/caller';
 import { t } from '../text/t';
 import { Venues } from '../venues/Venues';
@@ -60,7 +61,7 @@ interface EventTab {
   Screen: ComponentType<EventTabProps>;
 }
 
-export function eventTabs(): EventTab[] {
+export function eventTabs(event?: Api['Event']): EventTab[] {
   const all: EventTab[] = [
     { tab: '', label: t('Overview'), needs: 'read', Screen: Overview },
     { tab: 'map', label: t('Map'), needs: 'read', Screen: LiveMap },
@@ -68,8 +69,9 @@ export function eventTabs(): EventTab[] {
     { tab: 'counter', label: t('Counter'), needs: 'run', Screen: Counter },
     { tab: 'orders', label: t('Orders'), needs: 'read', Screen: EventOrders },
     { tab: 'report', label: t('Report'), needs: 'read', Screen: EventReport },
+    { tab: 'series', label: t('Series'), needs: 'read', Screen: Series },
     { tab: 'prices', label: t('Prices'), needs: 'make', Screen: Prices },
     { tab: 'settings', label: t('Settings'), needs: 'make', Screen: Settings },
   ];
-  return all.filter((tab) => may(tab.needs));
+  return all.filter((tab) => may(tab.needs) && (tab.Screen !== Series || event?.series));
 }

@@ -37,6 +37,8 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'unknown_draft': return t('This chart has no draft.');
     case 'chart_in_use': return t('An event uses this chart. Move the event to another chart, or delete it first.');
     case 'unknown_seat': case 'unknown_area': case 'unknown_section': return t('The event’s chart does not have some of these places.');
+    case 'unknown_package': return t('This package does not exist.');
+    case 'not_in_package': return t('The package is not sold for some of these places.');
 
     case 'seats_unavailable': return t('Some of these places are not available.');
     case 'no_seating_plan': return t('This chart cannot be searched for the best seats. Name the seats instead.');

@@ -56,6 +56,7 @@ export function fieldName(path: string): string {
 export function warningText({ where, problem }: Api['Warning']): string {
   const text = inStaffWords(problem.replace(/^overridden: /, ''));
   if (where === 'waiting_room') return `${t('The waiting room')} ${text}`;
+  if (where === 'vouchers' || where === 'blocks') return `${fieldName(where)}: ${text}`;
   const name = /^channels\.(.+)\.presale$/.exec(where)?.[1];
   if (name) return `${t('Presale for {name}', { name })} ${text}`;
   return /^(is|has|cannot) /.test(text) ? `${fieldName(where)} ${text}` : capitalized(text);

@@ -4,13 +4,13 @@ import { may } from '../session/caller';
 import { t } from '../text/t';
 import { InputError } from '../ui';
 import { listVenues, remember } from './known';
-import { meantBy, newVenueId, tidy, type Named } from './naming';
+import { meantBy, idFromName, tidy, type Named } from './naming';
 
 /** Returns an id for a new venue. An organiser can have access to an id before it has an event or a profile, which only admins see. */
 export async function unusedId(name: string, venues: Named[]): Promise<string> {
   const lists = may('govern') ? await Promise.allSettled([call('GET', '/v1/keys'), call('GET', '/v1/sessions'), call('GET', '/v1/staff')]) : []; // an embedded server may have none
   const granted = lists.flatMap((list) => (list.status === 'fulfilled' ? list.value.items.flatMap((one) => one.venues) : []));
-  return newVenueId(name, [...venues.map((venue) => venue.venue_id), ...granted]);
+  return idFromName(name, [...venues.map((venue) => venue.venue_id), ...granted]);
 }
 
 /** Returns the id of the venue that a person has typed, which it creates if there is none. It is safe to retry. */

@@ -37,11 +37,11 @@ const SPELLED: Record<string, string> = { ß: 'ss', æ: 'ae', œ: 'oe', ø: 'o',
 const LONGEST_STEM = 40;
 
 /** Makes an id of a name. A name in another script gets a hash, so that two people who create venues at once get different ids. */
-export function newVenueId(name: string, taken: string[]): string {
+export function idFromName(name: string, taken: string[], kind = 'venue'): string {
   const plain = folded(name).normalize('NFKD').replace(/[\p{M}']/gu, '').replace(/\p{L}/gu, (letter) => SPELLED[letter] ?? letter);
   const latin = plain.replace(/[^a-z0-9]+/g, '-').slice(0, LONGEST_STEM).replace(/^-|-$/g, '');
   const hash = [...plain].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)!) % 36 ** 5, 0).toString(36);
-  const stem = latin && !/(?![a-z])\p{L}/u.test(plain) ? latin : `${latin || 'venue'}-${hash}`;
+  const stem = latin && !/(?![a-z])\p{L}/u.test(plain) ? latin : `${latin || kind}-${hash}`;
   const used = new Set(taken.map((id) => id.toLowerCase().split('.')[0])); // the venue "hall" would own the charts of "hall.studio"
   let id = stem;
   for (let n = 2; used.has(id); n++) id = `${stem}-${n}`;
