@@ -26,7 +26,8 @@ func (s *State) MoveDeadline(event, hold uint32, until int64) {
 		c, _ := s.CheckoutOf(event, hold)
 		r := *s.checkouts.Get(c.Number)
 		r.pending = new(*r.pending)
-		r.pending.ends, until = until, max(until, h.Expires())
+		r.pending.ends, r.until = until, max(until, r.until)
+		until = r.until
 		s.putCheckout(c.Number, r)
 	}
 	s.moveExpiry(e, hold, until)

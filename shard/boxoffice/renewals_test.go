@@ -25,6 +25,14 @@ func TestRenewalsResumeAndExpireInSteps(t *testing.T) {
 		w.do(step)
 		w.s, w.o = w.restore(nil)
 	}
+	paying := apply(&shard.Pay{Hold: 1, Token: w.s.Event(0).Token(1), Amount: 2, Parts: []int64{1, 1}, Currency: [3]byte([]byte("EUR")), Method: []byte("card"), Grace: 1000})
+	deadline, step.Round = deadline+inventory.Retention, 2
+	w.do(&StartRenewals{Campaign: Campaign{Nights: []uint32{0, 1}, Deadline: deadline}})
+	w.do(step)
+	apply(&shard.Settle{Checkout: paying.Number, Word: shard.ReportDeclined})
+	if h, _ := w.s.Event(1).HoldInfo(1); paying.Err != nil || h.Expires != deadline {
+		t.Fatalf("the deadline was moved during a payment, and the hold is %+v: %v", h, paying.Err)
+	}
 	w.now = deadline
 	if out := apply(&shard.Hold{Event: 1, Seats: []uint32{0}, TTL: 1000, Holder: []byte("bob"), Buyer: true}); out.Err != inventory.ErrSeatsUnavailable {
 		t.Errorf("a claim has ended renewals: %v", out.Err)
