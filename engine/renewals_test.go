@@ -222,9 +222,9 @@ func TestRenewalsFindEachSubscribersSeat(t *testing.T) {
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: c.subscribe("fewer", "A-5", "A-6").BookingID, EventIDs: c.last, SeatIDs: []string{"A-5"}}))(t)
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: c.subscribe("left", "A-7").BookingID, EventIDs: c.last[2:]}))(t)
 	enginetest.Drain(t, c.e)
+	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t) // spares a season that is running
 	c.clock.Advance(must(c.e.Event(ctx, c.last[2]))(t).StartsAt.Sub(c.clock.Now()) - time.Hour)
 	c.subscribe("joined", "A-7")
-	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t) // spares a season that is running
 	c.plan(nil)
 	c.renew(c.request(3), "exchanged held A-3", "fewer held A-6", "joined held A-7", "left not_held A-7:taken", "mostly held B-2", "once held A-1", "resold held A-4")
 }
@@ -267,6 +267,21 @@ func TestRenewalsAreChecked(t *testing.T) {
 	c.renew(c.request(3), "ada held A-1")
 	if len(must(c.e.Renewals(as(access.Admin, "rival"), q))(t).Items) > 0 || must(c.e.Renewals(as(access.Viewer), q))(t).Items[0].Link != "" {
 		t.Error("another organizer sees a subscriber, or a viewer a link")
+	}
+}
+
+func TestErasureFollowsTheNightsOfABooking(t *testing.T) {
+	c, ctx := newRenewalClub(t), t.Context()
+	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], HolderID: "ada", SeatIDs: []string{"A-1"}})
+	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, EventID: c.last[3]}))(t)
+	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-2"}}))(t)
+	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t)
+	if b = must(c.e.BookingByID(ctx, b.BookingID))(t); b.Email == "" {
+		t.Error("it was erased with the night that it has left")
+	}
+	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
+	if left := must(c.e.Erase(ctx, engine.EraseRequest{HolderID: "ada"}))(t); left.Erased.Holds+left.Erased.Bookings > 0 {
+		t.Errorf("the erasure has missed %+v", left.Erased)
 	}
 }
 

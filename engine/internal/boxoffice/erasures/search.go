@@ -82,7 +82,11 @@ func (f *findings) search(ctx context.Context) error {
 	if err := walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.LastParty(no) }, f.visitParty); err != nil {
 		return err
 	}
-	return walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).LastHold() }, f.visitHold)
+	return f.searchHolds(ctx, f.visitHold)
+}
+
+func (f *findings) searchHolds(ctx context.Context, visit func(*boxoffice.Office, uint32)) error {
+	return walk(ctx, f.at.group, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(f.at.event).LastHold() }, visit)
 }
 
 // commitAll erases bookings last. Their orders have the e-mail addresses, so an attempt that fails earlier can find the rest again.
@@ -90,10 +94,8 @@ func (f *findings) commitAll(ctx context.Context) error {
 	if err := f.note(ctx); err != nil { // first, because erased records cannot be found again
 		return err
 	}
-	for _, n := range f.bundles {
-		if err := f.eraseOtherParts(ctx, n); err != nil {
-			return err
-		}
+	if err := f.eraseOtherParts(ctx); err != nil {
+		return err
 	}
 	if err := f.eraseRenewals(ctx); err != nil {
 		return err
@@ -177,8 +179,16 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
-	if ok && !f.inRunningSeason(o, h.Bundle()) && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()] ||
-		f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "")) {
+	if ok && (f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())) {
+		f.addHold(h, n)
+	} else {
+		f.visitLinkedHold(o, n)
+	}
+}
+
+// visitLinkedHold finds the holds of what was found before. Each move gives a booking another one.
+func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
+	if h, ok := o.Seats().Event(f.at.event).Hold(n); ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()]) {
 		f.addHold(h, n)
 	}
 }
@@ -190,8 +200,34 @@ func (f *findings) addHold(h inventory.Hold, n uint32) {
 	}
 }
 
-// eraseOtherParts erases the holds and bookings that bundle n of this group has in the other events of the erasure's venues.
-func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
+// eraseOtherParts erases what the bundles that were found have in the other events of the erasure's venues.
+func (f *findings) eraseOtherParts(ctx context.Context) error {
+	var others []*findings
+	in := func(at eventRef) *findings {
+		i := slices.IndexFunc(others, func(other *findings) bool { return other.at == at })
+		if i < 0 {
+			i, others = len(others), append(others, f.newFindings(at))
+		}
+		return others[i]
+	}
+	for _, n := range f.bundles {
+		if err := f.findOtherParts(n, in); err != nil {
+			return err
+		}
+	}
+	for _, other := range others {
+		if err := other.searchHolds(ctx, other.visitLinkedHold); err != nil {
+			return err
+		}
+		if err := other.commitAll(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findOtherParts adds the parts of bundle n of this group to the findings of their events.
+func (f *findings) findOtherParts(n uint32, in func(eventRef) *findings) error {
 	var b shard.BundleInfo
 	if err := f.viewOffice(f.at.group, func(o *boxoffice.Office) { b, _ = o.Seats().Bundle(n) }); err != nil {
 		return err
@@ -203,14 +239,13 @@ func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
 	groups := []int{int(home.Home)} // the home group coordinates the bundle, and knows its other groups
 	for i := 0; i < len(groups); i++ {
 		g := groups[i]
-		var parts []*findings
 		if err := f.viewOffice(g, func(o *boxoffice.Office) {
 			if b, _ = o.Seats().JoinedBundle(home); i == 0 {
 				b, _ = o.Seats().Bundle(home.Bundle)
 			}
 			for _, p := range b.Parts {
 				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" { // Group 0 means g itself
-					parts = append(parts, f.newFindings(at).addPart(o, p))
+					in(at).addPart(o, p)
 				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
 					groups = append(groups, int(p.Group))
 				}
@@ -218,23 +253,16 @@ func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
 		}); err != nil {
 			return err
 		}
-		for _, part := range parts {
-			if err := part.commitAll(ctx); err != nil {
-				return err
-			}
-		}
 	}
 	return nil
 }
 
-func (f *findings) addPart(o *boxoffice.Office, p shard.Part) *findings {
-	if h, ok := o.Seats().Event(p.Event).Hold(p.Hold); ok {
-		f.addHold(h, p.Hold)
+func (f *findings) addPart(o *boxoffice.Office, p shard.Part) {
+	if f.linkedHolds[p.Hold] = true; p.Booking != 0 {
+		for _, n := range append(slices.Clip(o.PaymentsOf(p.Event, p.Booking)), p.Booking) {
+			f.addBooking(o, n)
+		}
 	}
-	if p.Booking != 0 {
-		f.addBooking(o, p.Booking)
-	}
-	return f
 }
 
 // eraseCheckouts erases the orders of payments that have made no booking, with their holds. Options stay while their payment is in

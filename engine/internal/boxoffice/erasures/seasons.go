@@ -10,19 +10,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// inRunningSeason reports whether the erasure of an event spares a bundle: that of a package with a night that is still on sale. Its
-// buyer is erased with that night.
+// inRunningSeason reports whether the erasure of an event spares a bundle, since it has another night that is still on sale. That
+// applies to packages, and to bookings whose nights have changed alone. Their buyers are erased with their last night.
 func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	b, _ := o.Seats().Bundle(bundle)
-	if f.Kind != directory.OfEvent || !b.InOneGroup() {
+	if f.Kind != directory.OfEvent || !b.InOneGroup() || b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return false
 	}
 	first := b.Parts[0]
 	if first.Booking != 0 {
 		first.Hold = o.SoldAs(first.Event, first.Booking)
 	}
-	return o.PriceTerms(first.Event, first.Hold).Package != nil && slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
-		return p.Event != f.at.event && f.isOnSale(o, eventRef{f.at.group, p.Event})
+	return (b.IsSplit() || o.PriceTerms(first.Event, first.Hold).Package != nil) && slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
+		return p.Event != f.at.event && p.End == 0 && f.isOnSale(o, eventRef{f.at.group, p.Event})
 	})
 }
 
