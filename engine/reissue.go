@@ -25,7 +25,7 @@ type ReissueRequest struct {
 // ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
 // and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
 //
-// The nights of a package change atomically. A request that names no tickets and no events also replaces its season passes.
+// The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes.
 // Any other takes the tickets off their passes.
 //
 // Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
@@ -38,6 +38,14 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 		return Booking{}, err
 	}
 	name, err := tickets.PackageOf(ctx, ref, n)
+	atOnce := name != ""
+	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
+		// Night by night, a retry would also reissue what an exchange has added since.
+		err = txn.WithNights(WithConsistency(ctx, Linearizable), ref, n, nil, func(v txn.View) error {
+			atOnce = v.InOneSeries(new(v.Bundle(n)))
+			return nil
+		})
+	}
 	if err != nil {
 		return Booking{}, err
 	}
@@ -47,7 +55,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
 	}
 	reissue := e.reissueEach
-	if name != "" {
+	if atOnce {
 		reissue = reissueSeason
 	}
 	version, err := reissue(ctx, op, n, &r)
@@ -87,7 +95,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 	return version, nil
 }
 
-// reissueSeason commits op for all nights of a package's booking at once.
+// reissueSeason commits op for all nights of a booking in a series at once.
 func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {

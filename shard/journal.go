@@ -49,7 +49,8 @@ const (
 	TenderCash RefundReason = 4
 	TenderCard RefundReason = 5
 
-	RefundOfKept RefundReason = 6 // a JournalRefund of money that was kept, from cluster version 17 on
+	RefundOfKept      RefundReason = 6 // a JournalRefund of money that was kept, from cluster version 17 on
+	RefundForExchange RefundReason = 7 // the new tickets for another night cost less
 )
 
 // JournalEntry is a fact about one payment.
@@ -69,7 +70,7 @@ type JournalEntry struct {
 func (e *JournalEntry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
 	fields.Enum(f, &e.Kind, JournalTransferIn)
-	fields.Enum(f, &e.Reason, RefundOfKept)
+	fields.Enum(f, &e.Reason, RefundForExchange)
 	f.I64(&e.Amount)
 	f.I64(&e.At)
 	f.I64(&e.From)

@@ -23,8 +23,9 @@ type booking struct {
 	tickets []soldTicket // never empty, because the booking's money is divided among them
 	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
 
-	imported bool
-	charges  billing.Charges
+	imported     bool
+	charges      billing.Charges
+	forExchanges int64 // see billing.RefundedByExchanges
 }
 
 // soldTicket is a ticket that a booking has or had.
@@ -75,7 +76,7 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 		if account, err = billing.TaxedAccountOf(v, n); account.Ledger != nil {
 			b.ledger = account.Ledger.OfEvent(v.ID)
 		}
-		b.part, b.sale = partOf(v, record), billing.SaleOf(v.First(n))
+		b.part, b.sale, b.forExchanges = partOf(v, record), billing.SaleOf(v.First(n)), billing.RefundedByExchanges(v, n)
 	case record.Bundle != 0:
 		if b.part = partOf(v, record); mayHaveTax {
 			b.part.tax, err = billing.TaxOfPart(v, n)
@@ -209,7 +210,7 @@ func (a *adder) addBooking(b *booking) {
 	currency := a.currency
 	if b.ledger != nil {
 		currency = b.ledger.Currency
-		splitMoney(b.ledger, b.tickets)
+		splitMoney(b.ledger, b.tickets, b.forExchanges)
 	}
 	add := func(by By, key string, s *sums) { a.add(heading{by, key, currency}, s) }
 	addPayment := func(e *ledger.Entry, s *sums) {

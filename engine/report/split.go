@@ -2,7 +2,6 @@ package report
 
 import (
 	"math/bits"
-	"slices"
 
 	"github.com/usherhq/usher/engine/ledger"
 )
@@ -11,7 +10,7 @@ import (
 // ticket an entry is for, so the shares are inferred from each ticket's amount and state, and each refund's reason.
 
 // splitMoney gives each ticket its share of the ledger's totals. The shares add up to the totals.
-func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
+func splitMoney(l *ledger.Ledger, tickets []soldTicket, forExchanges int64) {
 	if len(tickets) == 1 {
 		tickets[0].setMoney(l)
 		return
@@ -24,8 +23,8 @@ func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
 	// The tickets' amounts do not include what moves have refunded, so that is divided separately, among the exchanged tickets. The
 	// fees per booking are divided in proportion to the amounts.
 	// An exchange for another night ends its old tickets with their amounts, so the refund for it counts like one for a cancellation.
-	in, out, forExchanges := transfersOf(l)
-	forMoves -= forExchanges
+	in, out := transfersOf(l)
+	forMoves = max(forMoves-forExchanges, 0)
 	d.all(l.Paid+in-forMoves, paid, func(t *soldTicket) int64 { return t.amount })
 	d.all(forMoves, func(t *soldTicket, share int64) { t.paid, t.refunded, t.forMoves = t.paid+share, share, share },
 		func(t *soldTicket) int64 { return onlyIf(t.exchanged, 1) })
@@ -36,21 +35,18 @@ func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
 	d.takeBack(l.Kept, func(t *soldTicket, share int64) { t.kept += share })
 	d.takeBack(l.ChargedBack, func(t *soldTicket, share int64) { t.chargedBack += share })
 	d.all(l.Owed, func(t *soldTicket, share int64) { t.owed += share }, func(t *soldTicket) int64 { return t.refunded })
-	d.all(in, func(t *soldTicket, share int64) { t.paid, t.transferred = t.paid-share, t.transferred+share },
-		func(t *soldTicket) int64 { return onlyIf(t.arrived, t.paid) })
+	transferred := func(t *soldTicket, share int64) { t.paid, t.transferred = t.paid-share, t.transferred+share }
+	rest = d.upTo(in, transferred, func(t *soldTicket) int64 { return onlyIf(t.arrived, t.paid) })
+	d.all(rest, transferred, func(t *soldTicket) int64 { return t.paid })
 }
 
-// transfersOf returns what exchanges have brought to an event's share and taken from it, and what the latter have refunded.
-func transfersOf(l *ledger.Ledger) (in, out, refunded int64) {
+// transfersOf returns what exchanges have brought to an event's share and taken from it.
+func transfersOf(l *ledger.Ledger) (in, out int64) {
 	for i := range l.Entries {
 		e := &l.Entries[i]
 		in, out = in+onlyIf(e.Type == ledger.TransferIn, e.Amount), out+onlyIf(e.Type == ledger.TransferOut, e.Amount)
-		if e.Type == ledger.Refund && e.Reason == ledger.Move && e.State != ledger.Cancelled &&
-			slices.ContainsFunc(l.Entries, func(t ledger.Entry) bool { return t.Type == ledger.TransferOut && t.At.Equal(e.At) }) {
-			refunded += e.Amount
-		}
 	}
-	return in, out, refunded
+	return in, out
 }
 
 func refundsFor(l *ledger.Ledger, why ledger.Reason) (sum int64) {

@@ -95,7 +95,7 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.recordTax(now, from.Event, from.Booking, JournalRecord{Tax: from.Tax})
 	o.recordForNight(now, source, c.Booking, shard.JournalTransferOut, transfer, "")
 	o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, transfer, c.To.Tax)
-	o.seats.Refund(now, from.Event, from.Booking, from.Refund, shard.RefundForMove)
+	o.seats.Refund(now, from.Event, from.Booking, from.Refund, shard.RefundForExchange)
 
 	left := old.List.End(from.Changes)
 	o.write(from.Event).paid.setTickets(o.gen, from.Booking, old.next(left))

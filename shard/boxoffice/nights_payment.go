@@ -25,6 +25,9 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	if o.beginMove(now, r, &c.Payment, nil, "", out); out.Err != nil {
 		return
 	}
+	if o.seats.BundleOf(c.Event, c.Booking).Number != 0 { // only a split bundle can have a second payment in its ledger
+		o.seats.SplitBooking(c.Event, c.Booking)
+	}
 	r = *o.moves.get(out.PendingMove())
 	paid, _ := o.seats.Checkout(r.Checkout)
 	r.Holds = nil

@@ -142,6 +142,7 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 
 var reasons = map[shard.RefundReason]ledger.Reason{
 	shard.RefundForCancellation: ledger.Cancellation, shard.RefundForMove: ledger.Move, shard.RefundForResale: ledger.Resale, shard.RefundOfKept: ledger.Waived,
+	shard.RefundForExchange: ledger.Move,
 }
 
 // addPayment adds the entries of a payment. spent says whether it is part of the booking's Amount.

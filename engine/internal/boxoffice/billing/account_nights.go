@@ -22,8 +22,9 @@ func (a *Account) setNights(v txn.View, bundle *shard.BundleInfo) {
 func (a *Account) addShares(v txn.View, p *paymentRecord, e ledger.Entry) {
 	before := len(a.entries)
 	share := func(night uint8, amount int64) {
-		e.EventID, e.Amount = a.nights[night], amount
-		e.Tax, _ = a.taxOfPayment(night, p.number)
+		if e.EventID, e.Amount = a.nights[night], amount; len(a.trails) > 1 { // otherwise the shares draw on one pool
+			e.Tax, _ = a.taxOfPayment(night, p.number)
+		}
 		a.entries = append(a.entries, e)
 	}
 	if a.nights != nil {
@@ -117,4 +118,15 @@ func (a *Account) divideChargebacks() {
 		}
 	}
 	a.entries = divided
+}
+
+// RefundedByExchanges returns what a night has refunded for tickets that went to cheaper nights. Its ledger has that as moves.
+func RefundedByExchanges(v txn.View, booking uint32) (sum int64) {
+	at := v.Seats().NightOf(v.No, booking)
+	for _, r := range v.Office.JournalOfAll(at.Event, Payments(v.First(booking))) {
+		if r.Reason == shard.RefundForExchange && r.Night == at.Index {
+			sum += r.Amount
+		}
+	}
+	return sum
 }

@@ -25,9 +25,9 @@ func (s taxSources) token(p pool) *tax.Breakdown {
 // other bookings over several events, call AddTaxOfPart for each event, after SplitByEvent.
 func TaxedAccountOf(v txn.View, booking uint32) (*Account, error) {
 	nights := []shard.Part{{Event: v.No, Booking: booking}}
-	if b := v.Bundle(booking); b.IsSplit() {
+	if b := v.Bundle(booking); b.IsSplit() && !hasOneTrail(v, booking) {
 		nights = b.Parts
-	} else if b.Number != 0 {
+	} else if b.Number != 0 && !b.IsSplit() {
 		return AccountOf(v, booking), nil
 	}
 	a := new(Account)
@@ -50,6 +50,9 @@ func TaxedAccountOf(v txn.View, booking uint32) (*Account, error) {
 	}
 	for i := range trails {
 		if t, id := &trails[i], v.Seats().Facts(nights[i].Event).ID; t.payments != nil {
+			if len(trails) == 1 {
+				id = ""
+			}
 			a.shareKept(t, id)
 			a.sources.resolve(a.Ledger, id)
 		}
@@ -64,7 +67,7 @@ func (a *Account) trailOf(night uint8) *trail {
 	if a.trails == nil {
 		return &noTrail
 	}
-	return &a.trails[night]
+	return &a.trails[min(int(night), len(a.trails)-1)]
 }
 
 // shareKept makes an event's entries of kept money share the tax that its refunds have left. A ledger cancels the last such entries,
@@ -75,11 +78,14 @@ func (a *Account) shareKept(t *trail, eventID string) {
 	}
 	token := a.sources.token(t.kept)
 	for i := range a.Ledger.Entries {
-		if e := &a.Ledger.Entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.Tax != nil && e.EventID == eventID {
+		if e := &a.Ledger.Entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled && e.Tax != nil && isOf(e, eventID) {
 			e.Tax = token
 		}
 	}
 }
+
+// isOf reports whether an entry is of an event; empty: of any.
+func isOf(e *ledger.Entry, eventID string) bool { return eventID == "" || e.EventID == eventID }
 
 // taxOfPayment returns the tokens of a night's share of a payment, and of its entries that the journal lacks. Both are nil if it has no tax.
 func (a *Account) taxOfPayment(night uint8, n uint32) (payment, others *tax.Breakdown) {
@@ -153,7 +159,7 @@ func (a *Account) AddTaxOfPart(part PartTax) {
 func (s taxSources) resolve(l *ledger.Ledger, eventID string) {
 	var entries []*ledger.Entry
 	for i := range l.Entries {
-		if e := &l.Entries[i]; s[e.Tax] != nil && e.EventID == eventID {
+		if e := &l.Entries[i]; s[e.Tax] != nil && isOf(e, eventID) {
 			entries = append(entries, e)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // trail follows a booking's tax from its sale through its journal. The tax of the sale follows from the settings of its hold. A
@@ -92,7 +93,7 @@ func trailOf(v txn.View, booking uint32) (trail, error) {
 	at := v.Seats().NightOf(v.No, booking)
 	spent := v.Seats().ExtraPayments(at.Event, at.Booking)
 	for _, r := range v.Office.JournalOfAll(at.Event, Payments(v.First(booking))) {
-		if r.Night != at.Index {
+		if r.Night != at.Index && !hasOneTrail(v, booking) {
 			continue
 		}
 		change, err := readNote(r.Tax)
@@ -121,6 +122,12 @@ func trailOf(v txn.View, booking uint32) (trail, error) {
 	return t, nil
 }
 
+// hasOneTrail reports whether the nights of a booking share a trail. The tax of an import belongs to its surcharges, and not to
+// tickets that could take it to another night.
+func hasOneTrail(v txn.View, booking uint32) bool {
+	return v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere
+}
+
 // change applies the note of a shard.JournalTax.
 func (t *trail) change(r *boxoffice.JournalRecord, change pool) {
 	switch more := change.gross(); {
@@ -138,7 +145,12 @@ func (t *trail) pay(payment uint32, p pool) {
 	if t.payments == nil {
 		t.payments, t.journaled = make(map[uint32]pool), make(map[journalKey][]pool)
 	}
-	t.payments[payment] = p
+	if earlier := t.payments[payment]; earlier == nil {
+		t.payments[payment] = p
+	} else { // see hasOneTrail
+		earlier.add(p, 1)
+		t.payments[payment] = earlier
+	}
 	t.open.add(p, 1)
 }
 

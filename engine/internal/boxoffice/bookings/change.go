@@ -97,8 +97,7 @@ type planner struct {
 	to         txn.View // of the night that has the new seats
 }
 
-// ErrWholeBooking means that a cancellation names all nights of its booking. PlanChange returns it for an event without a
-// series, and Preview for others: see PreviewWhole.
+// ErrWholeBooking means that a cancellation names the only event of its booking, which has no series.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
 // PlanChange works out a change. Except for a reissue, v must be from txn.WithNights. The errors are those that the log would give,

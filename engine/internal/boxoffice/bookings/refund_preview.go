@@ -35,37 +35,56 @@ func Preview(v txn.View, plan *PlannedChange) (p ledger.Preview, err error) {
 // previewNights adds up the nights of a change. With a refund for some and a payment for others, Tax is that of the payment.
 func previewNights(v txn.View, plan *PlannedChange, p ledger.Preview) (ledger.Preview, error) {
 	cmd := plan.Nights
-	if plan.Action == boxoffice.ActionCancel && cancelsAll(v, cmd) {
-		return p, ErrWholeBooking
-	}
-	var bare int64
-	var taxes []*tax.Breakdown
 	changes := slices.Clone(cmd.Nights)
-	if cmd.To != nil {
-		changes = append(changes, cmd.To.Night)
-		changes[0].Tax = billing.NoteAfterTransfer(changes[0].Tax, cmd.To.Transfer)
-	}
+	var bare int64
 	for _, c := range changes {
-		night := v.At(c.Event)
-		if p.Refund, p.Kept = p.Refund+c.Refund, p.Kept+c.Keep; c.Payment.Amount > 0 && c.Tax != "" || p.Due == 0 && c.Refund > 0 {
-			part, err := billing.TaxOfChange(night, c.Booking, c.Tax, c.Keep, c.Refund)
-			if taxes = append(taxes, part); err != nil {
-				return p, err
-			}
-		}
-		if plan.Action == boxoffice.ActionCancel {
-			part, err := bareCancelled(night, &c)
+		if p.Refund, p.Kept = p.Refund+c.Refund, p.Kept+c.Keep; plan.Action == boxoffice.ActionCancel {
+			part, err := bareCancelled(v.At(c.Event), &c)
 			if bare += part; err != nil {
 				return p, err
 			}
 		}
 	}
 	if plan.Action == boxoffice.ActionCancel {
+		if cancelsAll(v, cmd) {
+			changes, p.Kept = withLastFees(v, cmd), p.Kept+cmd.Keep
+			p.Refund = v.Seats().Refundable(v.No, cmd.Booking) - p.Kept
+		}
 		p.Fees = max(p.Refund+p.Kept-bare, 0)
+	} else if cmd.To != nil {
+		changes = append(changes, cmd.To.Night)
+		changes[0].Tax = billing.NoteAfterTransfer(changes[0].Tax, cmd.To.Transfer)
 	}
 	offsetChargebacks(v, cmd.Booking, &p)
+	var taxes []*tax.Breakdown
+	left := p.Refund // a chargeback has covered the first nights
+	for _, c := range slices.Backward(changes) {
+		refund := min(c.Refund, left)
+		if left -= refund; c.Payment.Amount > 0 && c.Tax != "" || p.Due == 0 && refund > 0 {
+			part, err := billing.TaxOfChange(v.At(c.Event), c.Booking, c.Tax, c.Keep, refund)
+			if taxes = append(taxes, part); err != nil {
+				return p, err
+			}
+		}
+	}
 	p.Currency, p.Tax = cmp.Or(p.Currency, strings.TrimRight(string(cmd.Payment.Currency[:]), "\x00")), tax.Sum(cmp.Or(p.Due, p.Refund), taxes...)
 	return p, nil
+}
+
+// withLastFees returns what each night keeps and refunds when a cancellation ends the last one, and with it the fees per booking.
+func withLastFees(v txn.View, cmd *boxoffice.ChangeNights) (changes []boxoffice.ChangeTickets) {
+	fees, keep := v.Bundle(cmd.Booking).Split.Fees, cmd.Keep
+	for _, n := range NightsOf(v, cmd.Booking) {
+		c := boxoffice.ChangeTickets{Event: n.No, Booking: n.Booking}
+		if i := slices.IndexFunc(cmd.Nights, func(c boxoffice.ChangeTickets) bool { return c.Event == n.No }); i >= 0 {
+			c = cmd.Nights[i]
+		}
+		rest := v.Seats().RefundableFor(n.No, n.Booking) + fees - c.Refund - c.Keep
+		kept := min(keep, rest)
+		c.Keep, c.Refund, keep, fees = c.Keep+kept, c.Refund+rest-kept, keep-kept, 0
+		changes = append(changes, c)
+	}
+	return changes
 }
 
 // bareCancelled returns billing.BarePrice of the tickets that a cancellation ends in one night.
