@@ -134,7 +134,7 @@ func Draw(seed uint64) Plan {
 			p.Disaster = ""
 		}
 	}
-	p.Pricing, p.Requests = r.IntN(5) < 2, r.IntN(5) < 2
+	p.Pricing, p.Requests, p.Exchanges = r.IntN(5) < 2, r.IntN(5) < 2, r.IntN(5) < 2
 	return p
 }
 

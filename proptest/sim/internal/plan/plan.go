@@ -38,6 +38,8 @@ type Plan struct {
 	Pricing bool
 	// Requests adds an event with a presale, whose buyers wait with requests.
 	Requests bool
+	// Exchanges adds a series of two nights, whose buyers exchange tickets for the other night.
+	Exchanges bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
 	Disaster string
 
@@ -111,7 +113,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	for name, v := range map[string]*bool{
 		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
-		"mail": &p.Mail, "pricing": &p.Pricing, "requests": &p.Requests,
+		"mail": &p.Mail, "pricing": &p.Pricing, "requests": &p.Requests, "exchanges": &p.Exchanges,
 	} {
 		s.BoolVar(v, name, *v, "")
 	}

@@ -108,9 +108,20 @@ func (b *buyer) matchesBooking(booking engine.Booking) bool {
 	if b.parts == nil {
 		return booking.Status == engine.BookingCancelled
 	}
-	sorted := func(ids []string) []string { return slices.Sorted(slices.Values(ids)) }
-	i := slices.IndexFunc(b.parts, func(p engine.HoldItem) bool { return p.EventID == booking.EventID })
-	return booking.Status == engine.BookingBooked && i >= 0 && slices.Equal(sorted(booking.SeatIDs), sorted(b.parts[i].SeatIDs))
+	has := partsOf(booking.Items, engine.HoldItem{EventID: booking.EventID, SeatIDs: booking.SeatIDs})
+	differs := func(ev *event) bool { return !slices.Equal(seatsIn(ev, has), seatsIn(ev, b.parts)) }
+	return booking.Status == engine.BookingBooked && !differs(eventByID(booking.EventID)) && !slices.ContainsFunc(series, differs)
+}
+
+// seatsIn returns the seats of some parts in an event, sorted.
+func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
+	for _, p := range parts {
+		if p.EventID == ev.id {
+			ids = append(ids, p.SeatIDs...)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }
 
 // compare checks a seat map against what the buyers have. The pit is their standing area; the lawn has only short test holds.

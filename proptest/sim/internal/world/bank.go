@@ -103,7 +103,7 @@ func checkMoney() error {
 			if cost := cost(booking); paid != cost || booking.Ledger.Net != cost {
 				return fmt.Errorf("%s's tickets cost %d, the provider has kept %d, and the ledger says %+v", b.holder, cost, paid, *booking.Ledger)
 			}
-			if err := checkTax(booking); err != nil {
+			if err := errors.Join(checkTax(booking), checkShares(booking)); err != nil {
 				return fmt.Errorf("%s's booking: %w", b.holder, err)
 			}
 		}

@@ -67,10 +67,12 @@ func (b *buyer) awaitAllNights() {
 	}
 }
 
-// changeBooking may move a ticket or cancel one, and mostly cancels the booking in the end.
+// changeBooking may move, exchange or cancel tickets, and mostly cancels the booking in the end.
 func (b *buyer) changeBooking() {
 	think()
-	if len(b.parts) == 1 && len(b.booking.SeatIDs) == 2 {
+	if b.inSeries() && len(b.booking.SeatIDs) == 2 {
+		b.changeNights()
+	} else if len(b.parts) == 1 && len(b.booking.SeatIDs) == 2 {
 		if kernel.OneIn(3) {
 			b.move()
 		}

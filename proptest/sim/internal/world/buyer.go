@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -34,6 +35,7 @@ type buyer struct {
 	parts     []engine.HoldItem
 	status    engine.SeatStatus
 	earlySeat string // has an early-bird ticket, as long as it is in parts
+	earlyIn   string // the event of that seat
 
 	// A rejected claim or move that began at this time may have taken effect all the same; see span.unsure.
 	unsureClaim, unsureMove time.Duration
@@ -52,12 +54,12 @@ func newBuyer() *buyer {
 // runBuyers lets buyers arrive until the end of the sale, and returns when all have left.
 func runBuyers() {
 	var wg sync.WaitGroup
-	active := 0
+	active, onSale := 0, slices.Concat(nights, series)
 	for ; script.Buyers > 0 && kernel.Now() < saleEnd; time.Sleep(rand.N(2 * time.Second / time.Duration(script.Buyers))) {
 		if active < maxBuyers {
 			active++
 			wg.Go(func() {
-				if b := newBuyer(); b.claim(randomClaim(nights[rand.N(len(nights))], true)) {
+				if b := newBuyer(); b.claim(randomClaim(onSale[rand.N(len(onSale))], true)) {
 					b.proceed()
 				}
 				active--
@@ -172,7 +174,7 @@ func places(areas []engine.AreaRequest) (n int) {
 func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
-		b.earlySeat = t[0].SeatID
+		b.earlySeat, b.earlyIn = t[0].SeatID, h.EventID
 	}
 	b.parts = partsOf(h.Items, engine.HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version})
 	for _, p := range b.parts {
@@ -223,7 +225,7 @@ func (b *buyer) proceed() {
 	if len(b.parts) == 1 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
 		b.exceedLimit()
 	}
-	if kernel.OneIn(2) && b.pay() {
+	if (b.inSeries() || kernel.OneIn(2)) && b.pay() {
 		b.changeBooking()
 		return
 	}

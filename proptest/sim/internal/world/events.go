@@ -60,8 +60,9 @@ type event struct {
 }
 
 var (
-	events []*event // the nights, and then those with a waiting room
+	events []*event // the nights, and then those of the optional workloads
 	nights []*event // without a waiting room
+	series []*event // none unless the plan has exchanges
 
 	roomEvent, requestEvent *event // nil unless the plan has that workload
 )
@@ -98,6 +99,9 @@ func createEvents() {
 	}
 	if script.Requests {
 		requestEvent = createEvent(withPresale)
+	}
+	if script.Exchanges {
+		createSeries()
 	}
 }
 

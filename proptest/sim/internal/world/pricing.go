@@ -30,7 +30,7 @@ func withPricing(spec *engine.EventSpec) {
 }
 
 func (b *buyer) earlyBirdsIn(ev *event) int {
-	if len(b.parts) == 1 && b.parts[0].EventID == ev.id && slices.Contains(b.parts[0].SeatIDs, b.earlySeat) {
+	if b.earlyIn == ev.id && slices.Contains(seatsIn(ev, b.parts), b.earlySeat) {
 		return 1
 	}
 	return 0

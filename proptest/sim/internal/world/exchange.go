@@ -1,0 +1,137 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// exchangeTargets is how many seats exchanges compete for. Half of them are premium seats.
+const exchangeTargets = 12
+
+func createSeries() {
+	for _, date := range []string{"2099-12-29", "2099-12-30"} {
+		series = append(series, createEvent(func(s *engine.EventSpec) { s.VenueID, s.Series, s.EventDate = "theatre", "run", date }))
+	}
+}
+
+func (b *buyer) inSeries() bool { return slices.Contains(series, eventByID(b.hold.EventID)) }
+
+// changeNights exchanges a booking's two tickets back and forth. If they end up on different nights, it may cancel one of these.
+func (b *buyer) changeNights() {
+	for i := range 1 + rand.N(3) {
+		if b.exchange(fmt.Sprint(b.holder, "-exchange-", i)); b.unsureMove != 0 {
+			return
+		}
+		think()
+	}
+	if p := b.parts[0]; len(b.parts) == 2 && kernel.OneIn(2) {
+		b.countTaken(-1)
+		b.giveUp(p.SeatIDs[0], b.cancel(engine.CancelRequest{EventIDs: []string{p.EventID}, IdempotencyKey: b.holder + "-cancel-night"}))
+		b.countTaken(1)
+		count("night cancelled")
+	}
+}
+
+// exchange asks for seats on the other night, for some tickets of the buyer's first part.
+func (b *buyer) exchange(key string) {
+	from := b.parts[0]
+	to := series[1-slices.Index(series, eventByID(from.EventID))]
+	r := engine.MoveRequest{
+		BookingID: b.booking.BookingID, EventIDs: []string{from.EventID}, EventID: to.id, Seats: map[string]string{}, IdempotencyKey: key, PaymentMethod: "bank",
+	}
+	if outcome := paymentOutcomes[rand.N(len(paymentOutcomes))]; outcome != "" {
+		r.PaymentOptions = fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
+	}
+	var wanted []string
+	for i, no := range rand.Perm(exchangeTargets)[:1+rand.N(len(from.SeatIDs))] {
+		wanted = append(wanted, seatID(firstPremium-exchangeTargets/2+no))
+		if r.Seats[from.SeatIDs[i]] = wanted[i]; slices.Contains(seatsIn(to, b.parts), wanted[i]) {
+			return
+		}
+	}
+	b.tryMove = func() (span, error) {
+		defer b.watchTickets()()
+		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		if isAny(err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut) {
+			count("exchange contested")
+			return s, err
+		}
+		if expect(key, err, engine.ErrPaymentDeclined); b.unsureMove != 0 {
+			s.start = b.unsureMove
+		}
+		outcome := book
+		if err == nil {
+			b.exchanged(moved, to, wanted, s)
+		} else {
+			outcome = free
+			count("exchange declined")
+		}
+		to.record(wanted, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
+		to.record(wanted, operation{holder: b.holder, verb: outcome, start: s.start, end: s.end})
+		return s, nil
+	}
+	b.countTaken(-1)
+	if s, err := b.tryMove(); err != nil && s.unsure {
+		b.unsureMove = s.start
+	} else {
+		b.countTaken(1)
+	}
+}
+
+// exchanged records that the first seats of the buyer's first part have become these seats of another night.
+func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s span) {
+	from, there := b.parts[0], engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
+	for i, old := range from.SeatIDs[:len(seats)] {
+		if b.giveUp(old, s); b.earlyIn == from.EventID && b.earlySeat == old {
+			b.earlyIn, b.earlySeat = to.id, seats[i]
+		}
+	}
+	b.parts = slices.DeleteFunc([]engine.HoldItem{b.parts[0], there}, func(p engine.HoldItem) bool { return len(p.SeatIDs) == 0 })
+	if !b.matchesBooking(moved) {
+		fail("exchange", "%s must have %v, but the response has %v", b.holder, b.parts, moved.Items)
+	}
+	if count("exchange"); cost(moved) > cost(b.booking) {
+		count("exchange paid")
+	}
+	if b.booking = moved; s.unsure {
+		count("exchange retried")
+	}
+	eventByID(moved.EventID).acknowledge(moved.Version)
+}
+
+// watchTickets reads the booking at random nodes until stop is called. However far a node lags, it must not show a ticket on both
+// nights, or on neither.
+func (b *buyer) watchTickets() (stop func()) {
+	stopped := false
+	go func() {
+		for delay := 10 * time.Millisecond; !stopped; delay = min(2*delay, time.Second) {
+			got, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
+				return e.BookingByID(engine.WithConsistency(ctx, engine.Stale), b.booking.BookingID)
+			})
+			if err == nil && !stopped && len(got.Tickets) != 2 {
+				fail("exchange", "%s has bought 2 tickets, and has %d during an exchange: %v", b.holder, len(got.Tickets), got.Items)
+			}
+			time.Sleep(rand.N(delay))
+		}
+	}()
+	return func() { stopped = true }
+}
+
+// checkShares checks that each night of a booking in the series has the money of its own tickets.
+func checkShares(b engine.Booking) error {
+	for _, ev := range series {
+		night := engine.Booking{Tickets: slices.DeleteFunc(slices.Clone(b.Tickets), func(t engine.Ticket) bool { return t.EventID != ev.id })}
+		if got := b.Ledger.OfEvent(ev.id).Net; got != cost(night) {
+			return fmt.Errorf("its tickets for %s cost %d, but that night has %d of %+v", ev.id, cost(night), got, *b.Ledger)
+		}
+	}
+	return nil
+}
