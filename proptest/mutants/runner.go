@@ -32,6 +32,7 @@ var suites = []suite{
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
+	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 

@@ -22,6 +22,7 @@ const (
 	chargedBack
 	owed
 	kept
+	transferred
 	columns
 )
 
@@ -35,7 +36,10 @@ func (l line) plus(more line) line {
 }
 
 func lineOf(f report.Figures) line {
-	return line{int64(f.Tickets), int64(f.CheckedIn), int64(f.Bookings), f.Paid.Amount, f.Refunded.Amount, f.ChargedBack.Amount, f.Owed.Amount, f.Kept.Amount}
+	return line{
+		int64(f.Tickets), int64(f.CheckedIn), int64(f.Bookings), f.Paid.Amount, f.Refunded.Amount, f.ChargedBack.Amount, f.Owed.Amount, f.Kept.Amount,
+		f.Transferred.Amount,
+	}
 }
 
 func lineOfEntry(e ledger.Entry) (l line) {
@@ -44,6 +48,10 @@ func lineOfEntry(e ledger.Entry) (l line) {
 	}
 	if e.Type == ledger.ChargebackReversal {
 		l[chargedBack] = -e.Amount
+		return l
+	}
+	if e.Type == ledger.TransferIn || e.Type == ledger.TransferOut {
+		l[transferred] = map[ledger.Type]int64{ledger.TransferIn: e.Amount, ledger.TransferOut: -e.Amount}[e.Type]
 		return l
 	}
 	l[map[ledger.Type]int{ledger.Payment: paid, ledger.TaxAdjustment: paid, ledger.Refund: refunded, ledger.Kept: kept, ledger.Chargeback: chargedBack}[e.Type]] = e.Amount
@@ -94,9 +102,11 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		add(report.BySeller, seller, l)
 		add(report.ByDay, at.In(newYork).Format(time.DateOnly), l)
 	}
+	bought := w.termsOf(b.BookingID, n)
+	code := cmp.Or(bought.voucher, new(voucher)).code
 	var whole line
 	var prices int64
-	if b.Status == engine.BookingBooked {
+	if b.Status == engine.BookingBooked && statusOn(n, b) == "" {
 		whole[bookings] = 1
 	}
 	for _, t := range b.Tickets {
@@ -123,7 +133,7 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 			w.seen[fmt.Sprint(e.Type, " ", e.Reason, " ", e.State)] = 1
 			addPayment(e.Method, e.Seller, e.At, lineOfEntry(e))
 			k.enterTax(currency, e, map[report.By]string{
-				"": "", report.ByEvent: n.id, report.ByVoucher: w.voucherOf(b.BookingID, n),
+				"": "", report.ByEvent: n.id, report.ByVoucher: code,
 				report.ByPaymentMethod: e.Method, report.BySeller: e.Seller, report.ByDay: e.At.In(newYork).Format(time.DateOnly),
 			})
 			whole = whole.plus(lineOfEntry(e))
@@ -131,19 +141,20 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 	}
 	add("", "", whole)
 	add(report.ByEvent, n.id, whole)
-	add(report.ByVoucher, w.voucherOf(b.BookingID, n), whole)
-	rest := whole[paid] - whole[refunded] - whole[kept] - prices
-	k.surplus[currency] += max(rest, 0)
-	k.deficit[currency] += max(-rest, 0)
+	add(report.ByVoucher, code, whole)
+	rest := whole[paid] + whole[transferred] - whole[refunded] - whole[kept] - prices
+	// A report divides the fees of a cancelled night among all its tickets, also those that have arrived since.
+	fees := min(whole[tickets], 1) * bought.endedFees
+	k.surplus[currency] += max(rest, 0) + fees
+	k.deficit[currency] += max(-rest, 0) + fees
 }
 
-func (w *world) voucherOf(bookingID string, n *night) (code string) {
-	for _, o := range w.orders {
-		if o.bookingID == bookingID && o.terms[n].voucher != nil {
-			return o.terms[n].voucher.code
-		}
+// termsOf returns the zero terms for a booking that the model does not know.
+func (w *world) termsOf(bookingID string, n *night) (bought terms) {
+	if i := slices.IndexFunc(w.orders, func(o *order) bool { return o.bookingID == bookingID }); i >= 0 {
+		bought = w.orders[i].terms[n]
 	}
-	return ""
+	return bought
 }
 
 // compare checks one report.
@@ -185,8 +196,8 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 	if at.by == report.ByTax {
 		clear(got[:paid]) // only the sums of its counts are checked
 	}
-	negative := slices.Min(got[:]) < 0 && at.by != report.ByDay && at.by != report.ByTax
-	if f.Net.Amount != got[paid]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || negative {
+	negative := slices.Min(got[:transferred]) < 0 && at.by != report.ByDay && at.by != report.ByTax
+	if f.Net.Amount != got[paid]+got[transferred]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || negative {
 		return fmt.Errorf("it is %+v", f)
 	}
 	if !slices.Contains(byTicket, at.by) {
@@ -195,7 +206,7 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 		}
 		return nil
 	}
-	rest, surplus, deficit := got[paid]-got[refunded]-got[kept]-k.prices[at], k.surplus[at.currency], k.deficit[at.currency]
+	rest, surplus, deficit := got[paid]+got[transferred]-got[refunded]-got[kept]-k.prices[at], k.surplus[at.currency], k.deficit[at.currency]
 	if got[tickets] != want[tickets] || got[checkedIn] != want[checkedIn] || rest > surplus || rest < -deficit || got[owed] > got[refunded] {
 		return fmt.Errorf("it is %v; want the counts of %v, and money for tickets of %d (+%d, -%d)", got, want, k.prices[at], surplus, deficit)
 	}

@@ -13,6 +13,9 @@
 // Every few steps an auditor adds up the bookings, with arithmetic of its own, and compares the result with every report.
 // TestReportsFromSeeds also audits what the model cannot predict, such as other currencies, failing refunds and erasures.
 //
+// If the nights are a series, they have a package, change alone, and exchange tickets. TestSeasonsFromSeeds has four of them, and
+// renewals. Each night's share of a booking and of its tax must be what the model's tickets for that night cost: see nights_test.go.
+//
 // TestRequestsFromSeeds plays an on-sale with requests, a presale and a waiting list: see onsale_test.go. There the model also
 // predicts who is admitted when, and the seats of every offer.
 //

@@ -85,6 +85,26 @@ func TestTaxesFromSeeds(t *testing.T) {
 	}))
 }
 
+// TestSeasonsFromSeeds plays a series of four nights, three of which are a package.
+func TestSeasonsFromSeeds(t *testing.T) {
+	t.Parallel()
+	property.Seeds(t, 1, 60, seasonReach(), inWorld(t, func(w *world) error {
+		w.longRun, w.plainOdds = true, 4
+		w.open()
+		for range 6 {
+			w.buy()
+		}
+		if w.verify(); property.OneIn(w, 2) {
+			w.renew()
+		}
+		for range 100 {
+			w.pickStep(slices.Concat(steps, nightSteps)).take(w)
+			w.verify()
+		}
+		return w.Thaw()
+	}))
+}
+
 // inWorld returns a function that calls play with a new world.
 func inWorld(t *testing.T, play func(*world) error) func(property.Dice) (property.Tally, error) {
 	return func(d property.Dice) (_ property.Tally, err error) {
@@ -96,10 +116,12 @@ func inWorld(t *testing.T, play func(*world) error) func(property.Dice) (propert
 }
 
 // inBubble is inWorld in a bubble of synctest, where the engine's timers fire only while the test waits, however busy the machine is.
-// play must not reopen the engine: on disk, a purge sleeps with a mutex held, which can stop the bubble's time forever.
+// The engine is not reopened there: on disk, a purge sleeps with a mutex held, which can stop the bubble's time forever.
 func inBubble(t *testing.T, play func(*world) error) func(property.Dice) (property.Tally, error) {
 	return func(d property.Dice) (seen property.Tally, err error) {
-		synctest.Test(t, func(t *testing.T) { seen, err = inWorld(t, play)(d) })
+		synctest.Test(t, func(t *testing.T) {
+			seen, err = inWorld(t, func(w *world) error { w.inBubble = true; return play(w) })(d)
+		})
 		return seen, err
 	}
 }
@@ -110,7 +132,7 @@ func reach() property.Tally {
 		"offline scan of a moved ticket", "ticket named by its type", "override", "category renamed while a party waits",
 		"import beyond a cap", "offer without its type",
 	)
-	for what, with := range map[string][]string{
+	return withPairs(cases, map[string][]string{
 		"sale": {
 			"area", "table", "channel", "type", "voucher", "fees", "two nights", "waiting room", "offer",
 			"tax in EUR", "tax in JPY", "tax in KWD", "counter fees", "waiver", "skipped fee",
@@ -151,7 +173,36 @@ func reach() property.Tally {
 		"no move":           {"type sold_out", "type ended"},
 		"late sale":         {"old rates", "waiver", "two nights", "cap", "ended type"},
 		"no late sale":      {"type sold_out"},
-	} {
+	})
+}
+
+func seasonReach() property.Tally {
+	cases := property.Once(
+		"restart", "restore", "package in mid-season", "the last night is cancelled", "seats named on several nights",
+		"exchange for a night that was cancelled", "exchange for a night that was exchanged", "a move charges one night and refunds another",
+		"a series voucher is short of several nights", "a renewal misses a place", "a renewal is paid with a cancelled night",
+	)
+	return withPairs(cases, map[string][]string{
+		"sale":             {"package", "series voucher", "renewal"},
+		"late sale":        {"package"},
+		"change of hold":   {"package", "renewal"},
+		"exchange":         {"package", "area", "table", "channel", "voucher", "fees", "tax", "waiver", "cap", "import", "resale", "chargeback", "arrived"},
+		"no exchange":      {"taken", "declined", "unpaid", "inside", "limit", "cancelled", "payment open", "overtaken"},
+		"pending exchange": {"new prices", "reopen", "check-in", "cancelled night", "cancelled event"},
+		"cancel a night":   {"package", "tax", "kept money", "chargeback", "import", "arrived"},
+		"event ends":       {"package", "later night", "arrived"},
+		"move":             {"package", "several nights", "arrived"},
+		"resold":           {"package", "later night", "arrived"},
+		"take back":        {"package", "later night"},
+		"reissue":          {"package", "arrived"},
+		"pass":             {"area", "later night", "resale"},
+		"no pass":          {"ended", "inside"},
+		"retry":            {"exchange", "pass"},
+	})
+}
+
+func withPairs(cases property.Tally, pairs map[string][]string) property.Tally {
+	for what, with := range pairs {
 		for _, other := range with {
 			cases[what+": "+other] = 1
 		}

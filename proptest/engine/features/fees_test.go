@@ -53,6 +53,12 @@ type desk struct {
 	waived  []string // ascending
 }
 
+// recorded returns what a sale remembers of its desk: only what has made a difference to its own fees.
+func (s terms) recorded() desk {
+	waived := where(s.waived, s.prices.hasFee)
+	return desk{s.counter && (waived != nil || slices.ContainsFunc(s.prices.fees, func(f fee) bool { return f.only != "" })), waived}
+}
+
 // pickWaivers picks some of a night's fees, or none.
 func (w *world) pickWaivers(n *night) (waived []string) {
 	for _, f := range n.prices.fees {
@@ -80,14 +86,20 @@ func (s terms) withFees(price int64, kind string) cost {
 	return s.prices.line(price, s.prices.typeTaxes[kind]).plus(s.feesOn(price, engine.PerTicket))
 }
 
-// bookingFees returns the fees that belong to none of an order's tickets. Those that have ended count.
-func (o *order) bookingFees(tickets []*ticket) (fees cost) {
-	for n, bought := range o.terms {
+// bookingFees returns the money of some nights that belongs to none of an order's tickets. Those that have ended count.
+func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees cost) {
+	for _, n := range nights {
 		sum := int64(0)
-		for _, t := range where(tickets, func(t *ticket) bool { return t.night == n }) {
+		for _, t := range where(n.of(tickets), wasSold) {
 			sum += t.price - t.off
 		}
-		if !o.imported {
+		switch bought := o.terms[n]; {
+		case bought.feeless:
+		case o.imported:
+			fees = fees.plus(untaxed(o.surplus))
+		case bought.share != nil:
+			fees = fees.plus(bought.feesOn(bought.share.total, engine.PerBooking))
+		default:
 			fees = fees.plus(bought.feesOn(sum, engine.PerBooking))
 		}
 	}
@@ -101,11 +113,9 @@ func (t *ticket) cost() cost {
 	return t.order.terms[t.night].withFees(t.price-t.off, t.kind)
 }
 
-// worth returns what some of an order's tickets cost, with the fees per booking if whole is set, and how much of that is fees.
-func (o *order) worth(tickets []*ticket, whole bool) (all, fees cost) {
-	if whole {
-		fees = o.bookingFees(o.tickets)
-	}
+// worth returns what some of an order's tickets cost, with the fees per booking of some nights, and how much of that is fees.
+func (o *order) worth(tickets []*ticket, nights ...*night) (all, fees cost) {
+	fees = o.bookingFees(o.tickets, nights...)
 	all = fees
 	for _, t := range tickets {
 		all, fees = all.plus(t.cost()), fees.plus(o.terms[t.night].feesOn(t.price-t.off, engine.PerTicket))
@@ -114,7 +124,17 @@ func (o *order) worth(tickets []*ticket, whole bool) (all, fees cost) {
 }
 
 // cost returns the money of an order that is neither refunded nor kept.
-func (o *order) cost() cost {
-	all, _ := o.worth(o.with(held, valid, listed), !o.cancelled)
-	return all
+func (o *order) cost() (sum cost) {
+	for _, n := range o.nights {
+		sum = sum.plus(o.costOn(n))
+	}
+	return sum
+}
+
+// costOn returns a night's share of cost.
+func (o *order) costOn(n *night) (share cost) {
+	if !o.cancelled {
+		share, _ = o.worth(n.of(o.with(held, valid, listed)), n)
+	}
+	return share
 }

@@ -73,10 +73,18 @@ func firstLayout() layout {
 
 func (l layout) places() []*place { return where(hall, func(p *place) bool { return l[p] != "" }) }
 
+// lookup returns nil if the chart lacks the id.
+func (l layout) lookup(id string) *place {
+	if i := slices.IndexFunc(hall, func(p *place) bool { return l[p] == id }); i >= 0 && id != "" {
+		return hall[i]
+	}
+	return nil
+}
+
 func (l layout) find(id string) *place {
-	found := where(hall, func(p *place) bool { return l[p] == id })
-	need(id != "" && len(found) == 1, "the chart has no place %q", id)
-	return found[0]
+	p := l.lookup(id)
+	need(p != nil, "the chart has no place %q", id)
+	return p
 }
 
 // chart lists the rows from the last to the first, if lateRow is among them: adding it gives every seat another position.

@@ -30,7 +30,7 @@ type night struct {
 	parties []*party
 }
 
-// room is a waiting room, which both nights may share.
+// room is a waiting room, which the nights may share.
 type room struct {
 	invited map[string]int  // the seats of each holder's invitation, 0 for any number; nil: the room is open to all
 	used    map[string]bool // whose invitation has been used
@@ -51,6 +51,9 @@ type ticket struct {
 	checkin string // the id of the check-in that counts
 	door    string // of that check-in
 	channel string // of the place that it was sold with
+	arrived bool   // from another night
+	pass    *pass  // nil unless it was sold in a package
+	offPass bool   // it was reissued alone
 }
 
 type ticketState string
@@ -85,14 +88,18 @@ type order struct {
 	holder  string
 	tickets []*ticket
 	terms   map[*night]terms
+	nights  []*night                     // in the order of its items
+	ends    map[*night]engine.ItemStatus // of the nights that have ended alone
 
 	holdID  string
 	hold    engine.HoldStatus
 	expires time.Time // of the hold, or when it ended
+	renewal bool      // the hold outlasts a declined card and a cancelled night
 
 	bookingID string
 	code      string // of the booking, as it was first read
 	imported  bool
+	surplus   int64 // what an import has paid beyond its tickets
 	cancelled bool
 	payments  []*charge
 	charged   cost  // the sum of the payments, and of the moves that have changed only the tax
@@ -105,6 +112,9 @@ type terms struct {
 	prices  *priceList
 	voucher *voucher
 	desk
+	share     *packageShare // nil: single tickets
+	feeless   bool          // the night has no fees per booking, or they have been refunded
+	endedFees int64         // those that went with the cancellation of the night
 }
 
 func (o *order) with(states ...ticketState) []*ticket { return where(o.tickets, is(states...)) }
@@ -172,10 +182,33 @@ func (n *night) childrenAlone(tickets []*ticket) int {
 	return len(tickets)
 }
 
-// usage returns how many holds and bookings have a voucher, and how many tickets they have for the night.
+// usage returns how many holds and bookings have a voucher, and how many tickets they have: for the night, or for its series.
 func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
-	uses = len(where(w.orders, func(o *order) bool { return o.terms[n].voucher == v && (o.hold == engine.HoldHeld || o.isBooked()) }))
-	return uses, len(where(n.tickets, func(t *ticket) bool { return t.order.terms[n].voucher == v && t.state != ended }))
+	for _, o := range where(w.orders, func(o *order) bool { return o.hold == engine.HoldHeld || o.isBooked() }) {
+		all := o.discounted(n, v)
+		uses += min(len(all), 1)
+		for _, each := range nightsOf(all) { // tickets from other nights only take the place of those that have left
+			tickets += min(len(where(each.of(all), is(held, valid, listed))), len(where(each.of(all), wasSold)))
+		}
+	}
+	return uses, tickets
+}
+
+// discounted returns the tickets of an order that count against a night's voucher until they end.
+func (o *order) discounted(n *night, v *voucher) []*ticket {
+	return where(o.tickets, func(t *ticket) bool { return o.terms[t.night].voucher == v && (t.night == n || v.spans(n)) })
+}
+
+// unusableFor returns why a new order cannot have its vouchers.
+func (w *world) unusableFor(o *order, at time.Time) (why reasons) {
+	for _, n := range o.nights {
+		v := o.terms[n].voucher
+		against := w.unusable(n, v, len(o.discounted(n, v)), at)
+		why = append(why, against...)
+		why.add(against != nil && v.spans(n), "less than a place is left", engine.ErrVoucherUsedUp)
+		w.sawIf(against != nil && v.spans(n) && len(o.nights) > 1, "a series voucher is short of several nights")
+	}
+	return why
 }
 
 // unusable returns why a voucher cannot be used for more tickets that are claimed at a given time. v may be nil.
@@ -207,7 +240,7 @@ func (o *order) endHold(status engine.HoldStatus, at time.Time) {
 func (o *order) cancel() {
 	end(o.tickets)
 	o.cancelled = true
-	o.refund(o.refundable())
+	o.refund(nil, o.refundable())
 }
 
 // settleResale refunds the listed tickets whose places have been sold. In an area, the organizer's own places are sold first.
@@ -216,7 +249,7 @@ func (w *world) settleResale(n *night) {
 		if countPlaces(n.resale)[t.place] > t.place.capacity-n.taken(t.place, valid) {
 			w.saw("resold", t.order, t)
 			end([]*ticket{t})
-			t.order.refund(t.amount)
+			t.order.refund(n, t.amount)
 		}
 	}
 }
@@ -247,14 +280,20 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 			until := t.night.typeLimits[t.kind].until
 			return !until.IsZero() && w.isPast(until)
 		}),
-		"old prices":   bought.prices != n.prices,
-		"import":       o.imported,
-		"two nights":   len(o.terms) > 1,
-		"two methods":  slices.ContainsFunc(o.payments, func(c *charge) bool { return c.method != o.payments[0].method }),
-		"chargeback":   o.total().chargedBack > 0,
-		"kept money":   o.kept() > 0,
-		"waiting room": n.room != nil,
-		"offer":        slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
+		"old prices":     bought.prices != n.prices,
+		"import":         o.imported,
+		"two nights":     len(o.terms) > 1,
+		"package":        bought.share != nil,
+		"renewal":        o.renewal,
+		"later night":    some(func(t *ticket) bool { return t.night != n }),
+		"several nights": len(nightsOf(tickets)) > 1,
+		"arrived":        some(func(t *ticket) bool { return t.arrived }),
+		"series voucher": bought.voucher.spans(n),
+		"two methods":    slices.ContainsFunc(o.payments, func(c *charge) bool { return c.method != o.payments[0].method }),
+		"chargeback":     o.total().chargedBack > 0,
+		"kept money":     o.kept() > 0,
+		"waiting room":   n.room != nil,
+		"offer":          slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
 	} {
 		w.sawIf(present, step+": "+feature)
 	}

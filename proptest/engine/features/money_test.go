@@ -25,6 +25,7 @@ const (
 // charge is a payment for a booking.
 type charge struct {
 	method         string
+	nights         []*night // that a surcharge is for; nil: it is the sale
 	paid, refunded int64
 	kept           int64                 // for cancelled tickets
 	dispute        payment.DisputeStatus // of the whole payment, before any refund; empty: none
@@ -46,22 +47,24 @@ func atBank(orders []*order) (sum books) {
 	return sum
 }
 
-func (o *order) pay(method string, amount int64) {
-	o.payments = append(o.payments, &charge{method: method, paid: amount})
+func (o *order) pay(method string, amount int64, nights ...*night) {
+	o.payments = append(o.payments, &charge{method: method, paid: amount, nights: nights})
 }
 
 func (c *charge) refundable() int64 { return c.paid - c.refunded - c.kept }
 
-// lastFirst returns an order's payments from the last to the first, but those that are charged back before all others.
-func (o *order) lastFirst() []*charge {
-	all := slices.Clone(o.payments)
-	slices.Reverse(all)
-	disputed := where(all, (*charge).isChargedBack)
-	return append(disputed, without(all, disputed)...)
+// paymentsFor returns the sale and a night's surcharges, and apart from them those of other nights. nil means all nights.
+func (o *order) paymentsFor(n *night) (own, others []*charge) {
+	own = where(o.payments, func(c *charge) bool { return n == nil || c.nights == nil || slices.Contains(c.nights, n) })
+	return own, without(o.payments, own)
 }
 
-func (o *order) refund(amount int64) {
-	for _, c := range o.lastFirst() {
+// refund draws on what is charged back, then on the night's own payments, and then on the others, each from the last to the first.
+func (o *order) refund(n *night, amount int64) {
+	own, others := o.paymentsFor(n)
+	all := append(others, own...)
+	slices.Reverse(all)
+	for _, c := range append(where(all, (*charge).isChargedBack), all...) {
 		part := min(amount, c.refundable())
 		c.refunded += part
 		amount -= part
@@ -69,9 +72,10 @@ func (o *order) refund(amount int64) {
 	need(amount == 0, "the model refunds %d more than was paid for %s", amount, o.bookingID)
 }
 
-// keep keeps the money that would be refunded last.
-func (o *order) keep(amount int64) {
-	for _, c := range slices.Backward(o.lastFirst()) {
+// keep keeps the night's own payments first, from the first on, and last what is charged back.
+func (o *order) keep(n *night, amount int64) {
+	all := slices.Concat(o.paymentsFor(n))
+	for _, c := range append(without(all, where(all, (*charge).isChargedBack)), all...) {
 		part := min(amount, c.refundable())
 		c.kept += part
 		amount -= part

@@ -95,20 +95,34 @@ func (l *priceList) apply(s *engine.EventSpec, called names) {
 	s.Taxes = *l.taxes.setting()
 }
 
-// shares returns each ticket's share of a voucher, which may be nil. They are in proportion to the prices, and the cents that
-// rounding leaves go to later places of the hall.
+// shares returns each ticket's share of a voucher, which may be nil.
 func (c currency) shares(tickets []*ticket, v *voucher) map[*ticket]int64 {
-	var sum, before, shared int64
+	var prices []int64
+	tickets = inHallOrder(tickets)
 	for _, t := range tickets {
-		sum += t.price
+		prices = append(prices, t.price)
 	}
 	each := make(map[*ticket]int64)
-	for _, t := range inHallOrder(tickets) {
-		before += t.price
-		each[t] = before*v.off(sum, c)/sum/c.step*c.step - shared
-		shared += each[t]
+	for i, share := range c.spread(v, prices) {
+		each[tickets[i]] = share
 	}
 	return each
+}
+
+// spread divides a discount in proportion to some prices. The cents that rounding leaves go to the later ones.
+func (c currency) spread(v *voucher, prices []int64) (shares []int64) {
+	sum := sumOf(prices)
+	for i := range prices {
+		shares = append(shares, sumOf(prices[:i+1])*v.off(sum, c)/max(sum, 1)/c.step*c.step-sumOf(shares))
+	}
+	return shares
+}
+
+func sumOf(amounts []int64) (sum int64) {
+	for _, amount := range amounts {
+		sum += amount
+	}
+	return sum
 }
 
 func inHallOrder(tickets []*ticket) []*ticket {
@@ -124,6 +138,7 @@ type voucher struct {
 	uses, tickets   int // at a time
 	perUse          int // tickets
 	until           time.Time
+	ofSeries        bool
 }
 
 var vouchers = []*voucher{
@@ -133,7 +148,11 @@ var vouchers = []*voucher{
 	{code: "THIRTY", amount: 3000},
 	{code: "PAIRS", percent: 20, tickets: 4, perUse: 2},
 	{code: "EARLY", amount: 1000, until: start.Add(10 * time.Minute)},
+	{code: "RUN", percent: 15, uses: 2, tickets: 7, ofSeries: true},
 }
+
+// spans reports whether the limits of a night's voucher count over its series. v may be nil.
+func (v *voucher) spans(n *night) bool { return v != nil && v.ofSeries && n.series != "" }
 
 // off returns the discount on a sum. v may be nil.
 func (v *voucher) off(sum int64, c currency) int64 {
@@ -143,9 +162,11 @@ func (v *voucher) off(sum int64, c currency) int64 {
 	return min(v.amount, sum) + c.divide(sum*v.percent, 100)
 }
 
-func (v *voucher) setting(c currency) engine.Voucher {
+func (v *voucher) setting(n *night, c currency) engine.Voucher {
 	s := engine.Voucher{Percent: engine.Percent(100 * v.percent), Uses: v.uses, Tickets: v.tickets, TicketsPerUse: v.perUse}
-	s.ValidUntil = timeSetting(v.until)
+	if s.ValidUntil = timeSetting(v.until); v.spans(n) {
+		s.Scope = "series"
+	}
 	if v.amount > 0 {
 		s.Amount = new(c.money(v.amount))
 	}

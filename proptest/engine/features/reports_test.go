@@ -31,7 +31,7 @@ func TestReportsFromSeeds(t *testing.T) {
 		} else {
 			w.open()
 		}
-		w.playAudited(where(steps, func(s step) bool { return s.name != "reopen" }), w.catchUp)
+		w.playAudited(steps, w.catchUp)
 		w.addNight("2030-05-22", w.code)
 		w.addNight("2030-05-23", property.Pick(w, "USD", ""))
 		w.playAudited(unpredictedSteps, func() { enginetest.Drain(w.t, w.e) })

@@ -9,11 +9,11 @@ import (
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
-// quote asks for the price of a claim for one night, which the engine is about to grant.
+// quote asks for the price of a claim for one night or a package, which the engine is about to grant.
 func (w *world) quote(by context.Context, o *order, r *engine.HoldRequest) {
 	q := must(w.e.Quote(by, engine.QuoteRequest{
 		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Tickets: r.Tickets, Voucher: r.Voucher, ChannelKey: r.ChannelKey,
-		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees,
+		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees, Package: r.Package,
 	}))
 	verifyPrice(o, q.Amount.Amount, q.Price, "a quote")
 }
@@ -78,15 +78,16 @@ func (w *world) changeOutdatedHold() {
 
 // replaceHold sends the change of a hold. If it succeeds, the model has a new order in place of the old one.
 func (w *world) replaceHold(old *order, admission string) {
+	if old.terms[old.night()].share != nil {
+		w.replacePackageHold(old)
+		return
+	}
 	n, next := old.night(), &order{holder: old.holder, terms: make(map[*night]terms)}
-	has := where(old.tickets, func(t *ticket) bool { return t.night == n })
+	has := n.of(old.tickets)
 	tickets, bought := w.changedTickets(next, n, has), terms{prices: n.prices, voucher: old.terms[n].voucher}
 	r := engine.HoldChange{HoldID: old.holdID, AdmissionToken: admission, Reprice: property.OneIn(w, 3), IdempotencyKey: w.unique("key")}
 	seats, areas := n.layout.request(tickets)
-	r.SeatIDs, r.Areas, r.Tickets = &seats, &areas, typesOf(tickets)
-	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" && !t.place.isArea() }) {
-		r.Tickets = append(r.Tickets, engine.TicketRequest{SeatID: n.layout[t.place]})
-	}
+	r.SeatIDs, r.Areas, r.Tickets = &seats, &areas, allTypesOf(tickets)
 	switch w.Roll(6) {
 	case 0:
 		bought.voucher = property.Pick(w, vouchers...)
@@ -163,6 +164,15 @@ func (w *world) replaceHold(old *order, admission string) {
 	w.catchUp()
 }
 
+// allTypesOf is typesOf for a change, in which a seat that is not named keeps its type.
+func allTypesOf(tickets []*ticket) []engine.TicketRequest {
+	types := typesOf(tickets)
+	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" && !t.place.isArea() }) {
+		types = append(types, engine.TicketRequest{SeatID: t.night.layout[t.place]})
+	}
+	return types
+}
+
 func isInChannel(t *ticket) bool { return t.place.channel != "" }
 
 // isPartOf reports whether some tickets are fewer than all, and each has the place and the type of one of these.
@@ -209,7 +219,7 @@ func hasRisen(o *order, n *night, next terms) bool {
 	}
 	at := func(bought terms) *order {
 		var copies []*ticket
-		for _, t := range where(o.tickets, func(t *ticket) bool { return t.night == n }) {
+		for _, t := range n.of(o.tickets) {
 			copies = append(copies, new(*t))
 		}
 		priced := &order{terms: make(map[*night]terms)}

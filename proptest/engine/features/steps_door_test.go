@@ -14,12 +14,15 @@ type checkin struct {
 	undoneAt time.Time
 }
 
-// scan presents any code that a ticket ever had, at the door or in the upload of an offline scanner.
 func (w *world) scan() {
 	t, ok := pick(w, where(w.pickNight().tickets, func(t *ticket) bool { return t.state == valid || len(t.codes) > 0 && property.OneIn(w, 4) }))
-	if !ok {
-		return
+	if ok {
+		w.scanTicket(t)
 	}
+}
+
+// scanTicket presents any code or pass that a ticket ever had, at the door or in the upload of an offline scanner.
+func (w *world) scanTicket(t *ticket) {
 	i := len(t.codes) - 1
 	if property.OneIn(w, 2) {
 		i = w.Roll(len(t.codes))
@@ -31,17 +34,22 @@ func (w *world) scan() {
 		r.ScannedAt = w.clock.Now().Add(time.Second) // after every change so far
 		admits = !slices.ContainsFunc(later, func(c code) bool { return c.reissue })
 	}
+	what := "check-in"
+	if t.pass != nil && !property.OneIn(w, 3) {
+		what, later, r.Ticket, r.EventID = "pass", nil, property.Pick(w, t.pass.ids...), t.night.id
+		admits = r.Ticket == t.pass.id() && !t.offPass
+	}
 	var why reasons
 	why.add(t.night.cancelled, "cancelled", engine.ErrEventCancelled)
 	why.add(t.state != valid || !admits, "ended", engine.ErrTicketEnded)
 	why.add(isInside(t), "inside", engine.ErrAlreadyCheckedIn)
-	c, ok := send(staff, w, "check-in", (*engine.Engine).CheckIn, r, why)
+	c, ok := send(staff, w, what, (*engine.Engine).CheckIn, r, why)
 	if !ok {
 		return
 	}
 	same(c.TicketID, t.id(), "the ticket of a check-in")
 	t.checkin, t.door, w.checkins = c.CheckinID, r.Door, append(w.checkins, &checkin{id: c.CheckinID, ticket: t})
-	w.saw("check-in", t.order, t)
+	w.saw(what, t.order, t)
 	if len(later) > 0 {
 		w.seen["offline scan of a moved ticket"]++
 	}
@@ -64,14 +72,30 @@ func (w *world) reissue() {
 	}
 	tickets := pickSome(w, o.with(valid))
 	r := engine.ReissueRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
-	var why reasons
-	for _, t := range tickets {
-		r.TicketIDs = append(r.TicketIDs, t.id())
-		why.add(t.night.cancelled, "cancelled", engine.ErrEventCancelled)
+	all := false
+	switch w.Roll(3) {
+	case 0:
+		r.EventIDs = idsOf(nightsOf(tickets))
+		tickets = where(o.with(valid), func(t *ticket) bool { return slices.Contains(r.EventIDs, t.night.id) })
+	case 1:
+		if all = o.with(listed) == nil; all { // the model could not read the new codes of listed tickets
+			tickets = o.with(valid)
+			break
+		}
+		fallthrough
+	default:
+		for _, t := range tickets {
+			r.TicketIDs = append(r.TicketIDs, t.id())
+		}
 	}
-	if b, ok := send(staff, w, "reissue", (*engine.Engine).ReissueTickets, r, why); ok {
-		w.issue(tickets, &b, true)
-		w.saw("reissue", o, tickets...)
+	b, _ := send(staff, w, "reissue", (*engine.Engine).ReissueTickets, r, nil)
+	w.issue(tickets, &b, true)
+	w.saw("reissue", o, tickets...)
+	for _, t := range tickets {
+		t.offPass = !all
+	}
+	if all {
+		w.notePasses(o)
 	}
 }
 

@@ -139,7 +139,7 @@ func (w *world) endSale(n *night) {
 	w.pass(time.Minute)
 }
 
-// cancelEvent cancels a night with its holds and bookings, including their tickets for the other night.
+// cancelEvent cancels a night with its holds. Bookings lose their other nights too, unless these are of its series.
 func (w *world) cancelEvent(n *night) {
 	w.log("cancel the event", n.id)
 	must(w.e.CancelEvent(staff, engine.EventCancellation{EventID: n.id, Reason: "flood"}))
@@ -149,14 +149,14 @@ func (w *world) cancelEvent(n *night) {
 	})
 	// The scans come first, while the cancellation is still on its way to the other night. It travels when the engine next polls,
 	// so with inBubble they always win.
-	for _, o := range where(orders, (*order).isBooked) {
+	for _, o := range where(orders, (*order).isFrozen) {
 		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
 			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
 			need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
 		}
 	}
 	for _, o := range orders {
-		if o.hold == engine.HoldHeld {
+		if o.hold == engine.HoldHeld && !o.renewal {
 			if slices.ContainsFunc(o.tickets, (*ticket).isRemote) { // a hold that another group decides outlasts the event
 				check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
 			}
@@ -165,8 +165,11 @@ func (w *world) cancelEvent(n *night) {
 		if !o.isBooked() {
 			continue
 		}
-		w.saw("event ends", o)
-		o.cancel()
+		if w.saw("event ends", o, n.of(o.with(valid))...); o.isFrozen() {
+			o.cancel()
+		} else {
+			o.cancellingNights(n).carryOut(0)
+		}
 	}
 	w.pass(time.Minute)
 }

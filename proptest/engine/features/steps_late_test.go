@@ -24,10 +24,10 @@ func (w *world) payLate() {
 		w.limitType(t.night, t.kind)
 	}
 	w.sendSettings(t.night)
-	var why reasons
-	for n, bought := range o.terms {
-		tickets := where(o.tickets, func(t *ticket) bool { return t.night == n })
-		why = slices.Concat(why, n.unavailable(tickets, nil, anyTime), n.limits(o.holder, len(tickets)), w.unusable(n, bought.voucher, len(tickets), anyTime))
+	why := w.unusableFor(o, anyTime)
+	for _, n := range o.nights {
+		tickets := n.of(o.tickets)
+		why = slices.Concat(why, n.unavailable(tickets, nil, anyTime), n.limits(o.holder, len(tickets)))
 		why.add(n.lacks(tickets, nil), "taken", engine.ErrSeatsUnavailable)
 	}
 	w.log("the money arrives", o.holdID)

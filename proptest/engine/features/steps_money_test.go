@@ -31,29 +31,38 @@ func (w *world) cancelTickets() {
 	}
 	s, tickets := w.choose(o, tickets)
 	r := engine.CancelRequest{
-		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed,
+		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed, EventIDs: s.eventIDs,
 		Override: property.OneIn(w, 2), IdempotencyKey: w.unique("key"),
 	}
 	before, after := o.with(valid), without(o.with(valid), tickets)
-	last, refund := len(o.with(valid, listed)) == len(tickets), amountOf(tickets)
-	if last { // the fee of the booking goes with its last ticket
-		refund = o.refundable()
-	}
-	kept := w.keep(&r, refund)
 	var why reasons
 	if !r.Override {
-		why = splitTables(before, after)
+		why = w.splitTables(before, after)
 	}
-	b, ok := w.sendCancel(o, r, tickets, kept, why)
-	if !ok {
-		return
+	c := o.cancelling(tickets)
+	if b, kept, ok := w.sendCancel(c, r, why); ok {
+		c.carryOut(kept)
+		w.saw("cancel", o, tickets...)
+		w.warned(len(b.Warnings), w.broken(before, after), o)
 	}
-	o.keep(kept)
-	w.saw("cancel", o, tickets...)
-	end(tickets)
-	o.refund(refund - kept)
-	o.cancelled = last
-	w.warned(len(b.Warnings), o.night().broken(before, after), o)
+}
+
+func (w *world) cancelNights() {
+	if o, ok := pick(w, where(w.orders, func(o *order) bool { return o.isBooked() && len(o.nights) > 1 })); ok {
+		w.cancelNightsOf(o, pickSome(w, o.nights)...)
+	}
+}
+
+// cancelNightsOf may name nights that have ended.
+func (w *world) cancelNightsOf(o *order, nights ...*night) {
+	var why reasons
+	why.add(o.isFrozen(), "no series", errInvalid)
+	c, r := o.cancellingNights(nights...), engine.CancelRequest{BookingID: o.bookingID, EventIDs: idsOf(nights), IdempotencyKey: w.unique("key")}
+	if _, kept, ok := w.sendCancel(c, r, why); ok {
+		w.sawIf(c.isLast() && len(c.emptied) < len(o.nights), "the last night is cancelled")
+		c.carryOut(kept)
+		w.saw("cancel a night", o, c.gone...)
+	}
 }
 
 func (w *world) cancelBooking() {
@@ -62,9 +71,8 @@ func (w *world) cancelBooking() {
 		return
 	}
 	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
-	kept := w.keep(&r, o.refundable())
-	w.sendCancel(o, r, o.with(valid, listed), kept, nil)
-	o.keep(kept)
+	_, kept, _ := w.sendCancel(o.cancellingNights(o.nights...), r, nil)
+	o.keep(nil, kept)
 	w.saw("cancel", o, o.with(valid)...)
 	o.cancel()
 }
@@ -85,7 +93,7 @@ func (w *world) dispute() {
 	status := property.Pick(w, payment.DisputeWon, payment.DisputeLost)
 	if len(candidates) == 0 {
 		status, candidates = payment.DisputeOpen, where(w.orders, func(o *order) bool {
-			return o.bookingID != "" && o.payments[0].paid > 0 && *o.payments[0] == charge{method: sandbox, paid: o.payments[0].paid, kept: o.payments[0].kept}
+			return o.bookingID != "" && o.payments[0].paid > 0 && o.payments[0].method == sandbox && o.payments[0].refunded == 0 && o.payments[0].dispute == ""
 		})
 		if rare := where(candidates, func(o *order) bool { return len(o.terms) > 1 || o.kept() > 0 }); len(rare) > 0 {
 			candidates = rare
@@ -111,11 +119,11 @@ func (w *world) recordDispute(o *order, status payment.DisputeStatus) {
 	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
 	w.saw("dispute", o)
 	o.payments[0].dispute = status
-	cancels := func(t *ticket) bool {
-		return t.night.onDispute == status || t.night.onDispute != "" && status == payment.DisputeLost
+	cancels := func(n *night) bool {
+		return n.onDispute == status || n.onDispute != "" && status == payment.DisputeLost
 	}
-	if o.isBooked() && slices.ContainsFunc(o.tickets, cancels) {
-		if !cancels(o.tickets[0]) {
+	if o.isBooked() && slices.ContainsFunc(o.nightsLeft(), cancels) {
+		if !cancels(o.night()) {
 			w.seen["the second night cancels on a dispute"]++
 		}
 		o.cancel()

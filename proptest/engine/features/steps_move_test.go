@@ -1,9 +1,11 @@
 package features
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
@@ -13,80 +15,117 @@ func (w *world) move() {
 	if !ok {
 		return
 	}
-	n := o.night()
-	r := engine.MoveRequest{
-		BookingID: o.bookingID, Seats: map[string]string{}, TicketTypes: map[string]string{}, Override: property.OneIn(w, 2), IdempotencyKey: w.unique("key"),
-	}
+	r := w.moveRequest(o)
 	next, tickets := w.replace(o, tickets, &r)
 	if len(tickets) == 0 {
 		return
 	}
-	o.reprice(next)
-	before, after := o.with(valid), where(next, is(valid))
-	difference := amountOf(after) - amountOf(before) + o.bookingFees(next).gross - o.bookingFees(o.tickets).gross
-	var why reasons
-	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
-	why.add(n.lacks(after, before), "taken", engine.ErrSeatsUnavailable)
-	enters, leaves := takesChannelSeat(before, after), takesChannelSeat(after, before)
+	before, after, nights := o.with(valid), where(next, is(valid)), nightsOf(tickets)
+	enters := slices.ContainsFunc(nights, func(n *night) bool { return takesChannelSeat(n.of(before), n.of(after)) })
 	if enters {
 		r.Channel = property.Pick(w, fanClub, fanClub, "")
-		why.add(r.Channel == "" && !leaves, "channel", engine.ErrSeatsUnavailable)
 	}
-	if r.Override {
-		why = append(why, n.unavailable(after, before, anyTime)...)
-	} else {
-		why = slices.Concat(why, splitTables(before, after), n.unavailable(after, before, w.clock.Now()))
+	why, more, due := w.againstMove(&r, before, after, nights...), make(map[*night]cost), int64(0)
+	for _, n := range nights { // what one night costs less does not pay for another
+		w.reprice(o, n, next)
+		moved := *o
+		moved.tickets = next
+		more[n] = moved.costOn(n).minus(o.costOn(n))
+		due += max(more[n].gross, 0)
+		why.add(r.Channel == "" && takesChannelSeat(n.of(before), n.of(after)) && !takesChannelSeat(n.of(after), n.of(before)), "channel", engine.ErrSeatsUnavailable)
 	}
-	pay := w.tender(difference)
-	if difference > 0 && why != nil && !property.OneIn(w, 4) {
-		pay = w.prepaid(difference)
+	why = w.payFor(&r, due, why)
+	b, preview, ok := w.sendMove("move", o, r, why)
+	if !ok {
+		return
 	}
-	if difference > 0 && property.OneIn(w, 10) {
+	if surcharge := costOf(preview.Tax, cmp.Or(due, preview.Refund)); o.imported && due > 0 {
+		if o.charged = o.charged.plus(surcharge); len(nights) == 1 {
+			w.verifySurcharge(o, next, surcharge)
+		}
+	}
+	broken := w.broken(before, after)
+	for what, present := range map[string]bool{"move": len(r.Seats) > 0, "move to channel": enters, "type change": len(r.TicketTypes) > 0} {
+		if present {
+			w.saw(what, o, tickets...)
+		}
+	}
+	for i, t := range o.tickets {
+		*t = *next[i]
+	}
+	w.issue(tickets, &b, false)
+	w.settleMove(o, r.PaymentMethod, due, more)
+	w.warned(len(b.Warnings), broken, o)
+	for _, rejected := range where(w.remembered(), func(r *request) bool { return r.what == "rejection" }) {
+		rejected.retry() // this move may have freed its seats
+		w.seen["retry: rejection"]++
+	}
+}
+
+func (w *world) moveRequest(o *order) engine.MoveRequest {
+	return engine.MoveRequest{
+		BookingID: o.bookingID, Seats: map[string]string{}, TicketTypes: map[string]string{}, Override: property.OneIn(w, 2), IdempotencyKey: w.unique("key"),
+	}
+}
+
+// againstMove returns why a booking cannot have other tickets on some nights.
+func (w *world) againstMove(r *engine.MoveRequest, before, after []*ticket, nights ...*night) (why reasons) {
+	at := anyTime
+	if !r.Override {
+		at, why = w.clock.Now(), w.splitTables(before, after)
+	}
+	for _, n := range nights {
+		why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
+		why.add(n.lacks(n.of(after), n.of(before)), "taken", engine.ErrSeatsUnavailable)
+		why = append(why, n.unavailable(n.of(after), n.of(before), at)...)
+	}
+	return why
+}
+
+// payFor mostly gives a move a payment, and adds to the reasons against it.
+func (w *world) payFor(r *engine.MoveRequest, due int64, why reasons) reasons {
+	pay := w.tender(due)
+	if due > 0 && why != nil && !property.OneIn(w, 4) {
+		pay = w.prepaid(due)
+	}
+	if due > 0 && property.OneIn(w, 10) {
 		why.add(true, "unpaid", engine.ErrPaymentRequired)
 	} else {
 		r.PaymentMethod, r.PaymentOptions, r.Seller = pay.method, pay.options, w.inTurn(sellers...)
 		why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	}
-	was, oldCost := w.flows(o), o.cost()
+	return why
+}
+
+// sendMove also checks the preview.
+func (w *world) sendMove(what string, o *order, r engine.MoveRequest, why reasons) (engine.Booking, ledger.Preview, bool) {
+	before := w.flows(o)
 	preview, err := w.e.PreviewMove(staff, r)
-	b, ok := send(staff, w, "move", (*engine.Engine).MoveBooking, r, why)
-	if !ok {
-		return
+	b, ok := send(staff, w, what, (*engine.Engine).MoveBooking, r, why)
+	if ok {
+		verifyPreview(o, must(preview, err), before, flowsOf(&b))
 	}
-	verifyPreview(o, must(preview, err), was, flowsOf(&b))
-	if o.imported && difference > 0 {
-		surcharge := costOf(preview.Tax, difference)
-		w.verifySurcharge(o, next, surcharge)
-		o.charged = o.charged.plus(surcharge)
+	return b, preview, ok
+}
+
+// settleMove books how much more each night costs.
+func (w *world) settleMove(o *order, method string, due int64, more map[*night]cost) {
+	if len(o.nights) == 1 { // the move may buy a place that the booking has listed, before its own payment can be refunded
+		w.settleResale(o.night())
 	}
-	broken := n.broken(before, after)
-	if len(r.Seats) > 0 {
-		w.saw("move", o, tickets...)
+	if due > 0 {
+		o.pay(method, due, where(o.nights, func(n *night) bool { return more[n].gross > 0 })...)
 	}
-	if enters {
-		w.saw("move to channel", o, tickets...)
-	}
-	if len(r.TicketTypes) > 0 {
-		w.saw("type change", o, tickets...)
-	}
-	for i, t := range o.tickets {
-		*t = *next[i]
-	}
-	if more := o.cost().minus(oldCost); !o.imported && difference >= 0 {
-		o.charged = o.charged.plus(more)
-		w.sawIf(difference == 0 && more != cost{}, "a move changes only the tax")
-		w.sawIf(difference > 0 && slices.Min(more.tax[:]) < 0, "a surcharge lowers a tax")
-	}
-	w.issue(tickets, &b, false)
-	o.refund(max(-difference, 0))
-	w.settleResale(n) // the move may buy a place that the booking has listed, before its own payment can be refunded
-	if difference > 0 {
-		o.pay(pay.method, difference)
-	}
-	w.warned(len(b.Warnings), broken, o)
-	for _, rejected := range where(w.remembered(), func(r *request) bool { return r.what == "rejection" }) {
-		rejected.retry() // this move may have freed its seats
-		w.seen["retry: rejection"]++
+	for _, n := range o.nights {
+		if c := more[n]; c.gross < 0 {
+			o.refund(n, -c.gross)
+			w.sawIf(due > 0, "a move charges one night and refunds another")
+		} else if !o.imported {
+			o.charged = o.charged.plus(c)
+			w.sawIf(c.gross == 0 && c != cost{}, "a move changes only the tax")
+			w.sawIf(c.gross > 0 && slices.Min(c.tax[:]) < 0, "a surcharge lowers a tax")
+		}
+		w.settleResale(n)
 	}
 }
 
@@ -98,11 +137,11 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 	}
 	for _, old := range some {
 		t, key := next[slices.Index(o.tickets, old)], old.id()
-		if !t.place.isArea() && property.OneIn(w, 2) {
-			key = t.night.layout[t.place]
+		if !t.place.isArea() && len(nightsOf(some)) == 1 && property.OneIn(w, 2) {
+			key, r.EventIDs = t.night.layout[t.place], w.nameNight(old)
 		}
 		to := w.pickPlace(t.night)
-		if to != t.place && (to.isArea() || countPlaces(where(next, is(valid)))[to] == 0) && !property.OneIn(w, 4) {
+		if to != t.place && (to.isArea() || countPlaces(t.night.of(where(next, is(valid))))[to] == 0) && !property.OneIn(w, 4) {
 			t.place, r.Seats[key] = to, t.night.layout[to]
 		}
 		if kind := w.pickKind(); kind != t.kind && property.OneIn(w, 3) {
@@ -115,32 +154,32 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 	return next, changed
 }
 
-// reprice gives the changed ones in the next version of an order's tickets what they would cost today, with the fees, the taxes and
+// reprice gives the changed ones in the next version of a night's tickets what they would cost today, with the fees, the taxes and
 // the voucher of the sale. Tickets that have ended keep their share of the voucher.
-func (o *order) reprice(next []*ticket) {
-	today, sale := o.night().prices, o.terms[o.night()]
+func (w *world) reprice(o *order, n *night, next []*ticket) {
+	today, sale, next := n.prices, o.terms[n], n.of(next)
 	var repriced []*ticket
-	for i, old := range o.tickets {
+	anyPrice := false
+	for i, old := range n.of(o.tickets) {
 		t := next[i]
-		enters := takesChannelSeat(o.with(valid), next[i:i+1])
-		joined := old.place.channel != "" && old.channel == ""
-		if today.of(t) == today.of(old) || !enters && !joined && t.kind == old.kind && today.general(t) == today.general(old) {
-			t.amount = t.cost().gross // another type may have other taxes
-			continue
+		price, differs := w.priceAfterMove(old, t)
+		switch anyPrice = anyPrice || differs; {
+		case !differs:
+		case o.imported:
+			t.keepDiscount(old)
+		case t.arrived:
+			t.price, t.off = price, min(t.off, price)
+		default:
+			t.price, repriced = price, append(repriced, t)
 		}
-		if o.imported {
-			t.off = max(t.off, terms{prices: today}.withFees(today.of(old), old.kind).gross-old.amount)
-			t.amount = max(terms{prices: today}.withFees(today.of(t), t.kind).gross-t.off, 0)
-			continue
-		}
-		t.price, repriced = today.of(t), append(repriced, t)
+		t.amount = t.cost().gross // another type may have other taxes
 	}
-	if len(repriced) == 0 {
+	if !anyPrice {
 		return
 	}
-	v := sale.voucher
+	v, next := sale.voucher, where(next, wasSold)
 	if v != nil && v.amount > 0 {
-		v, repriced = &voucher{amount: v.amount}, where(next, is(valid))
+		v, repriced = &voucher{amount: sale.discount().amount}, where(next, is(valid))
 		for _, t := range where(next, is(listed, ended)) {
 			v.amount -= t.off
 		}
@@ -149,6 +188,29 @@ func (o *order) reprice(next []*ticket) {
 	for _, t := range repriced {
 		t.off, t.amount = each[t], sale.withFees(t.price-each[t], t.kind).gross
 	}
+}
+
+// priceAfterMove returns the price of a changed ticket before its discount; false: it keeps the one that it has.
+func (w *world) priceAfterMove(old, t *ticket) (price int64, differs bool) {
+	n, today := t.night, t.night.prices
+	switch {
+	case t.pass != nil && w.season.sells(t):
+		return w.season.share(t), !w.season.sells(old) || w.season.share(t) != w.season.share(old)
+	case t.pass != nil:
+		return max(old.price+today.general(t)-today.general(old), min(old.price, today.general(t))), today.general(t) != today.general(old)
+	}
+	enters := t.place != old.place && takesChannelSeat(n.of(t.order.with(valid)), []*ticket{t})
+	joined := old.place.channel != "" && old.channel == ""
+	return today.of(t), today.of(t) != today.of(old) && (enters || joined || t.kind != old.kind || today.general(t) != today.general(old))
+}
+
+// keepDiscount prices the next version of an imported ticket.
+func (t *ticket) keepDiscount(old *ticket) {
+	today := func(t *ticket) int64 {
+		return terms{prices: t.night.prices}.withFees(t.night.prices.of(t), t.kind).gross
+	}
+	t.off = max(old.off, today(old)-old.amount)
+	t.amount = max(today(t)-t.off, 0)
 }
 
 // takesChannelSeat reports whether a move takes a seat that is not on general sale.

@@ -12,7 +12,8 @@ import (
 // calls apply to change the model.
 func (w *world) resell(what string, method resaleMethod, o *order, s selection, why, broken reasons, apply func()) {
 	r := engine.ResaleRequest{
-		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed, IdempotencyKey: w.unique("key"),
+		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed, EventIDs: s.eventIDs,
+		IdempotencyKey: w.unique("key"),
 	}
 	caller := staff
 	if r.Override = property.OneIn(w, 5); !r.Override {
@@ -31,15 +32,17 @@ func (w *world) giveBack() {
 	if !ok {
 		return
 	}
-	n := o.night()
 	s, tickets := w.choose(o, tickets)
-	why := w.closed(n)
+	var why reasons
+	for _, n := range nightsOf(tickets) {
+		why = append(why, w.closed(n)...)
+	}
 	why.add(slices.ContainsFunc(tickets, isInside), "inside", engine.ErrAlreadyCheckedIn)
-	w.resell("give back", (*engine.Engine).GiveBack, o, s, why, n.broken(o.with(valid), without(o.with(valid), tickets)), func() {
+	w.resell("give back", (*engine.Engine).GiveBack, o, s, why, w.broken(o.with(valid), without(o.with(valid), tickets)), func() {
 		w.saw("give back", o, tickets...)
 		for _, t := range o.tickets {
 			if slices.Contains(tickets, t) {
-				t.state, n.resale = listed, append(n.resale, t)
+				t.state, t.night.resale = listed, append(t.night.resale, t)
 			}
 		}
 	})
@@ -51,7 +54,8 @@ func (w *world) takeBack() {
 	if !ok {
 		return
 	}
-	n, wanted := o.night(), countPlaces(some)
+	n := some[0].night
+	wanted := countPlaces(n.of(some))
 	var tickets []*ticket
 	for _, t := range slices.Backward(n.resale) {
 		if t.order == o && wanted[t.place] > 0 {
@@ -59,11 +63,11 @@ func (w *world) takeBack() {
 			tickets = append(tickets, t)
 		}
 	}
-	var s selection
+	s := selection{eventIDs: w.nameNight(some[0])}
 	s.seatIDs, s.areas = n.layout.request(tickets)
 	var why reasons
 	why.add(n.lacks(tickets, nil), "taken", engine.ErrSeatsUnavailable)
-	broken := n.broken(o.with(valid), append(o.with(valid), tickets...), restOfTables(o.with(valid, listed))...)
+	broken := w.broken(o.with(valid), append(o.with(valid), tickets...), restOfTables(n.of(o.with(valid, listed)))...)
 	w.resell("take back", (*engine.Engine).TakeBack, o, s, why, append(broken, n.limits(o.holder, len(tickets))...), func() {
 		n.resale = without(n.resale, tickets)
 		for _, t := range tickets {

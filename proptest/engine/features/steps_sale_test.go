@@ -99,12 +99,15 @@ func (w *world) admit(n *night, holder string) engine.Place {
 	return p
 }
 
-// hold claims places for one night or both. It returns nil if the claim is rejected.
+// hold claims places for one night, for two, or as a package. It returns nil if the claim is rejected.
 func (w *world) hold() *order {
 	o := &order{holder: property.Pick(w, holders...), terms: make(map[*night]terms)}
 	nights := []*night{w.pickNight()}
-	if property.OneIn(w, 7) {
-		nights = w.nights
+	asPackage := w.toCome() != nil && (property.OneIn(w, 6) || w.longRun && property.OneIn(w, 2))
+	if asPackage {
+		nights = w.toCome()[:1]
+	} else if property.OneIn(w, 7) {
+		nights = w.nights[len(w.nights)-2:]
 	}
 	admission := w.admit(nights[0], o.holder)
 	r := engine.HoldRequest{HolderID: o.holder, AdmissionToken: admission.AdmissionToken, IdempotencyKey: w.unique("key")}
@@ -112,13 +115,17 @@ func (w *world) hold() *order {
 	if property.OneIn(w, w.counterOdds) {
 		by, r.AdmissionToken, r.AtCounter, r.WaiveFees = staff, "", true, w.pickWaivers(nights[0])
 	}
+	claim := w.claim
+	if asPackage {
+		claim, r.Package = w.claimPackage, packageName
+	}
 	var why reasons
 	for _, n := range nights {
-		item, against := w.claim(o, n, desk{r.AtCounter, r.WaiveFees})
+		item, against := claim(o, n, desk{r.AtCounter, r.WaiveFees})
 		r.Items, why = append(r.Items, item), append(why, against...)
 		why.add(n.room != nil && r.AdmissionToken == "" && !r.AtCounter, "no admission", engine.ErrAdmissionRequired)
 	}
-	if len(nights) == 1 {
+	if why = append(why, w.unusableFor(o, w.clock.Now())...); len(nights) == 1 {
 		it := r.Items[0]
 		r.Items, r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nil, it.EventID, it.SeatIDs, it.Areas, it.Tickets, it.Voucher, it.ChannelKey
 		if len(why) == 0 {
@@ -141,39 +148,56 @@ func (w *world) hold() *order {
 
 // claim adds tickets for a night to an order. It returns their part of the request, and the reasons against it.
 func (w *world) claim(o *order, n *night, at desk) (engine.ItemRequest, reasons) {
-	tickets, bought := w.wish(o, n), terms{prices: n.prices, desk: at}
-	item := engine.ItemRequest{EventID: n.id, Tickets: typesOf(tickets)}
+	tickets := w.wish(o, n)
+	item, v, why := w.itemFor(tickets)
+	o.add(n, terms{prices: n.prices, voucher: v, desk: at}, tickets)
+	return item, append(why, w.againstClaim(o, n, nil)...)
+}
+
+// itemFor asks for some tickets of one night. It may name a voucher, and lack a channel's key.
+func (w *world) itemFor(tickets []*ticket) (item engine.ItemRequest, v *voucher, why reasons) {
+	n := tickets[0].night
+	item = engine.ItemRequest{EventID: n.id, Tickets: typesOf(tickets)}
 	item.SeatIDs, item.Areas = n.layout.request(tickets)
-	why := slices.Concat(w.closed(n), n.limits(o.holder, len(tickets)), n.unavailable(tickets, nil, w.clock.Now()))
-	why.add(n.lacks(tickets, nil), "taken", engine.ErrSeatsUnavailable)
-	why.add(restOfTables(tickets) != nil, "table", engine.ErrPartOfWhole)
-	why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
-	if slices.ContainsFunc(tickets, func(t *ticket) bool { return t.place.channel != "" }) {
+	if slices.ContainsFunc(tickets, isInChannel) {
 		item.ChannelKey = property.Pick(w, fanClubKey, fanClubKey, fanClubKey, "")
 		why.add(item.ChannelKey == "", "channel", engine.ErrSeatsUnavailable)
 	}
 	if property.OneIn(w, 2) {
-		v := property.Pick(w, vouchers...)
-		bought.voucher, item.Voucher = v, v.code
-		why = append(why, w.unusable(n, v, len(tickets), w.clock.Now())...)
+		v = property.Pick(w, vouchers...)
+		item.Voucher = v.code
 	}
-	o.add(n, bought, tickets)
-	return item, why
+	return item, v, why
+}
+
+// againstClaim returns why an order cannot have its tickets for a night, in place of those that its holder has.
+func (w *world) againstClaim(o *order, n *night, has []*ticket) reasons {
+	tickets := n.of(o.tickets)
+	why := append(w.closed(n), n.unavailable(tickets, has, w.clock.Now())...)
+	if len(tickets) > len(has) {
+		why = append(why, n.limits(o.holder, len(tickets)-len(has))...)
+	}
+	why.add(n.lacks(tickets, has), "taken", engine.ErrSeatsUnavailable)
+	why.add(restOfTables(tickets) != nil, "table", engine.ErrPartOfWhole)
+	why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
+	return why
 }
 
 // add prices the tickets of an order for one night.
 func (o *order) add(n *night, bought terms, tickets []*ticket) {
 	for _, t := range tickets {
-		t.price = bought.prices.of(t)
+		if t.price = bought.prices.of(t); bought.share != nil {
+			t.price = bought.share.share(t)
+		}
 	}
-	for t, share := range bought.prices.shares(tickets, bought.voucher) {
+	for t, share := range bought.prices.shares(tickets, bought.discount()) {
 		t.off, t.amount = share, bought.withFees(t.price-share, t.kind).gross
 	}
-	o.terms[n], o.tickets = bought, append(o.tickets, tickets...)
+	o.terms[n], o.nights, o.tickets = bought, append(o.nights, n), append(o.tickets, tickets...)
 }
 
 // due returns what a hold costs.
-func (o *order) due() int64 { return amountOf(o.tickets) + o.bookingFees(o.tickets).gross }
+func (o *order) due() int64 { return amountOf(o.tickets) + o.bookingFees(o.tickets, o.nights...).gross }
 
 func (w *world) noteHold(o *order, h *engine.Hold) {
 	o.holdID, o.hold, o.expires = h.HoldID, engine.HoldHeld, h.ExpiresAt
@@ -184,9 +208,15 @@ func (w *world) noteHold(o *order, h *engine.Hold) {
 }
 
 func (w *world) noteOrder(o *order) {
-	w.orders = append(w.orders, o)
-	for _, t := range o.tickets {
-		t.channel, t.night.tickets = t.place.channel, append(t.night.tickets, t)
+	w.orders, o.ends = append(w.orders, o), make(map[*night]engine.ItemStatus)
+	noteTickets(o.tickets)
+}
+
+func noteTickets(tickets []*ticket) {
+	for _, t := range tickets {
+		if t.night.tickets = append(t.night.tickets, t); !t.arrived {
+			t.channel = t.place.channel
+		}
 	}
 }
 
@@ -224,7 +254,9 @@ func (w *world) book(o *order) {
 	why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	b, ok := send(staff, w, "book", (*engine.Engine).Book, r, why)
 	if !ok {
-		o.endHold(engine.HoldReleased, w.clock.Now())
+		if !o.renewal {
+			o.endHold(engine.HoldReleased, w.clock.Now())
+		}
 		return
 	}
 	o.hold, o.charged = engine.HoldBooked, o.cost()
@@ -247,7 +279,15 @@ func (w *world) nameSeat(o *order, seatID string) map[string]string {
 
 func (w *world) noteBooking(o *order, b *engine.Booking) {
 	o.bookingID = b.BookingID
-	w.issue(o.tickets, b, false)
+	for _, n := range where(o.nights, func(n *night) bool { return n.cancelled }) {
+		cancellation{o, n.of(o.tickets), []*night{n}}.carryOut(0)
+		w.seen["a renewal is paid with a cancelled night"]++
+	}
+	if o.cancelled {
+		return
+	}
+	w.issue(where(o.tickets, func(t *ticket) bool { return !t.night.cancelled }), b, false)
+	w.notePasses(o)
 	for _, n := range w.nights {
 		w.settleResale(n)
 	}
@@ -271,7 +311,7 @@ func (w *world) issue(tickets []*ticket, b *engine.Booking, reissue bool) {
 func (w *world) importBooking() {
 	n := w.pickNight()
 	o := &order{holder: property.Pick(w, holders...), imported: true, terms: map[*night]terms{n: {prices: n.prices}}}
-	o.tickets = w.wish(o, n)
+	o.tickets, o.nights, o.surplus = w.wish(o, n), []*night{n}, property.Pick[int64](w, 0, 300)
 	item := engine.ImportItem{EventID: n.id, HolderID: o.holder, OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")}}
 	item.SeatIDs, item.Areas = n.layout.request(o.tickets)
 	for _, t := range o.tickets {
@@ -282,7 +322,7 @@ func (w *world) importBooking() {
 		}
 		item.Tickets = append(item.Tickets, it)
 	}
-	item.Amount = new(w.money(amountOf(o.tickets) + property.Pick[int64](w, 0, 300)))
+	item.Amount = new(w.money(amountOf(o.tickets) + o.surplus))
 	var why reasons
 	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
 	why.add(n.lacks(o.tickets, nil), "taken", engine.ErrSeatsUnavailable)

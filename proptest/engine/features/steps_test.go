@@ -26,6 +26,8 @@ var steps = []step{
 	{"cancel tickets", 3, (*world).cancelTickets},
 	{"cancel a booking", 2, (*world).cancelBooking},
 	{"move", 6, (*world).move},
+	{"exchange", 2, (*world).exchange},
+	{"cancel nights", 1, (*world).cancelNights},
 	{"give back", 4, (*world).giveBack},
 	{"take back", 3, (*world).takeBack},
 	{"reissue", 1, changesNoFigure((*world).reissue)},
@@ -63,6 +65,16 @@ var moneySteps = []step{
 	{"dispute", 1, (*world).dispute},
 	{"refund kept money", 2, (*world).refundKept},
 	{"change the settings", 3, (*world).changeSettings},
+}
+
+// nightSteps are what a long run has more of.
+var nightSteps = []step{
+	{"buy", 6, (*world).buy},
+	{"exchange", 24, (*world).exchange},
+	{"move", 6, (*world).move},
+	{"cancel nights", 3, (*world).cancelNights},
+	{"reissue", 2, (*world).reissue},
+	{"change the package", 1, (*world).putPackage},
 }
 
 func (w *world) pickStep(from []step) step {

@@ -10,7 +10,7 @@ import (
 
 // This file has the model's arithmetic of tax. Of package tax it uses only the types.
 
-// currency is that of both nights.
+// currency is that of all nights.
 type currency struct {
 	code string
 	step int64 // a card can be charged only multiples of it

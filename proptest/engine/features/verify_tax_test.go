@@ -9,7 +9,7 @@ import (
 
 // verifyPrice compares the price of a quote or a new hold.
 func verifyPrice(o *order, amount int64, p *engine.Price, of string) {
-	all, fees := o.worth(o.tickets, true)
+	all, fees := o.worth(o.tickets, o.nights...)
 	if p == nil {
 		p = new(engine.Price)
 	}
@@ -35,7 +35,7 @@ func netOf(e ledger.Entry) cost {
 	switch c := costOf(e.Tax, e.Amount); {
 	case e.State == ledger.Cancelled, e.Type == ledger.Kept:
 		return cost{}
-	case e.Type == ledger.Refund, e.Type == ledger.Chargeback:
+	case e.Type == ledger.Refund, e.Type == ledger.Chargeback, e.Type == ledger.TransferOut:
 		return cost{}.minus(c)
 	default:
 		return c
@@ -78,6 +78,7 @@ func (w *world) flows(o *order) flows { return flowsOf(new(must(w.e.BookingByID(
 // verifyTax compares the tax that a booking was charged, and what is left of it.
 func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
 	f := flowsOf(b)
+	verifyNights(o, b, source)
 	same(costOf(b.Tax, cents(b.Amount)), o.charged, "the amount of", source, o.bookingID)
 	if b.Ledger != nil {
 		for _, e := range b.Ledger.Entries {
@@ -88,48 +89,56 @@ func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
 	case o.imported && !o.cancelled: // the tax of its surcharges belongs to no ticket
 	case o.total().chargedBack == 0:
 		same(f.net.minus(f.kept), o.cost(), "what is neither refunded nor kept of", source, o.bookingID)
-	case !slices.ContainsFunc(o.payments, func(c *charge) bool { return c.kept > 0 }):
+	case len(o.nights) == 1 && !slices.ContainsFunc(o.payments, func(c *charge) bool { return c.kept > 0 }):
 		near(f.net, o.cost().share(f.net.gross), "what a chargeback leaves of", source, o.bookingID)
 	}
 }
 
 // verifyPreview compares a preview with what its change has added to the ledger.
 func verifyPreview(o *order, p ledger.Preview, before, after flows) {
-	got, made := costOf(p.Tax, p.Due+p.Refund), after.paid.minus(before.paid).plus(after.refunded.minus(before.refunded))
-	if o.total().chargedBack > 0 {
+	paid, made := after.paid.minus(before.paid), after.refunded.minus(before.refunded)
+	if same([2]int64{p.Due, p.Refund}, [2]int64{paid.gross, made.gross}, "the preview for", o.bookingID); p.Due > 0 {
+		made = paid
+	}
+	switch got, disputed := costOf(p.Tax, made.gross), o.total().chargedBack > 0; {
+	case len(o.nights) > 1 && p.Due == 0 && (o.imported || disputed): // the tax is an estimate
+		need(made.gross > 0 || got == cost{}, "the preview for %s has the tax %v", o.bookingID, got)
+	case disputed:
 		near(got, made, "the preview for", o.bookingID)
-	} else {
+	default:
 		same(got, made, "the preview for", o.bookingID)
 	}
 }
 
-// sendCancel cancels tickets, or the whole booking with them, and checks its preview and the tax of what it keeps.
-func (w *world) sendCancel(o *order, r engine.CancelRequest, tickets []*ticket, kept int64, why reasons) (engine.Booking, bool) {
-	before := w.flows(o)
+// sendCancel sends a cancellation that may keep money, and checks its preview and the tax of what it keeps.
+func (w *world) sendCancel(c cancellation, r engine.CancelRequest, why reasons) (_ engine.Booking, kept int64, ok bool) {
+	o, before := c.order, w.flows(c.order)
+	all, fees := c.released()
+	kept = w.keep(&r, all.gross)
 	preview, err := w.e.PreviewCancel(staff, r)
 	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
 	if !ok {
-		return b, false
+		return b, 0, false
 	}
 	after := flowsOf(&b)
 	verifyPreview(o, must(preview, err), before, after)
-	if all, fees := o.worth(tickets, len(tickets) == len(o.with(valid, listed))); !o.imported && o.total().chargedBack == 0 {
-		if same(preview.Fees, fees.gross, "the fees in the preview for", o.bookingID); len(o.terms) == 1 {
+	if !o.imported && o.total().chargedBack == 0 {
+		if same(preview.Fees, fees.gross, "the fees in the preview for", o.bookingID); len(o.nights) == 1 || len(nightsOf(c.gone)) == 1 && !c.isLast() && without(c.emptied, nightsOf(c.gone)) == nil {
 			near(after.kept.minus(before.kept), all.keeping(kept, fees), "what is kept of", o.bookingID)
 			o.keptFees = o.keptFees.plus(fees.share(min(kept, fees.gross)))
 		}
 	}
-	return b, true
+	return b, kept, true
 }
 
 // verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the more expensive tickets.
 func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
-	today := terms{prices: o.night().prices}
 	var upgraded cost
 	for i, t := range next {
 		if t.amount <= o.tickets[i].amount {
 			continue
 		}
+		today := terms{prices: t.night.prices}
 		price := t.amount // the lowest at which a ticket would cost that much
 		for jump := price; jump > 0; jump /= 2 {
 			for price >= jump && today.withFees(price-jump, t.kind).gross >= t.amount {

@@ -34,10 +34,12 @@ func (w *world) verify() {
 			verifyMoney(o, &b, "the feed's copy of")
 			w.verifyTax(o, &b, "the feed's copy of")
 			w.verifyResale(o)
+			w.verifyPasses(o)
 			w.verifyEndedCodes(o)
 		}
 	}
 	same(w.bank.total(), atBank(w.orders), "the provider's books")
+	w.verifyPackageSeats()
 	for _, n := range w.nights {
 		w.verifySeats(n)
 		w.verifyDoor(n)
@@ -138,12 +140,12 @@ func (w *world) verifyDebts(n *night) {
 		return
 	}
 	ev := must(w.e.Event(staff, n.id))
-	owing := where(orders, func(o *order) bool {
-		b := w.feed.bookings[o.bookingID]
-		return o.owed() > 0 && b.Ledger.OfEvent(n.id).Paid > 0
+	share := func(o *order) *ledger.Ledger { return w.feed.bookings[o.bookingID].Ledger.OfEvent(n.id) }
+	owing := where(orders, func(o *order) bool { return o.owed() > 0 && (share(o).Paid > 0 || share(o).Owed > 0) })
+	// An order that also waits for its provider is unfinished in Total. In a series, the debt may be that of another night.
+	waiting := where(owing, func(o *order) bool {
+		return o.payments[0].dispute == payment.DisputeOpen || !o.isFrozen() && share(o).Owed == 0
 	})
-	// An order that also waits for its provider is unfinished in Total.
-	waiting := where(owing, func(o *order) bool { return o.payments[0].dispute == payment.DisputeOpen })
 	counted, ofShop := ev.Refunds.Owed+ev.Refunds.WithShop, where(owing, func(o *order) bool { return o.total(external).refunded > 0 })
 	need(len(owing)-len(waiting) <= counted && counted <= len(owing) && ev.Refunds.WithShop <= len(ofShop),
 		"%s has the refunds %+v, and owes %d", n.id, *ev.Refunds, len(owing))
@@ -163,17 +165,17 @@ func (w *world) verifyHold(o *order) {
 }
 
 func (w *world) verifyResale(o *order) {
-	if len(o.terms) > 1 {
+	if o.isFrozen() {
 		return
 	}
 	var got, want []string
 	for _, item := range must(w.e.Resale(staff, o.bookingID)).Items {
 		if item.Status == engine.ResaleOnSale {
-			got = append(got, fmt.Sprintf("%s for %d", item.SeatID+item.AreaID, cents(item.Amount)))
+			got = append(got, fmt.Sprintf("%s of %s for %d", item.SeatID+item.AreaID, cmp.Or(item.EventID, o.night().id), cents(item.Amount)))
 		}
 	}
 	for _, t := range o.with(listed) {
-		want = append(want, fmt.Sprintf("%s for %d", t.night.layout[t.place], t.amount))
+		want = append(want, fmt.Sprintf("%s of %s for %d", t.night.layout[t.place], t.night.id, t.amount))
 	}
 	slices.Sort(got)
 	slices.Sort(want)

@@ -28,10 +28,13 @@ type world struct {
 	dir   string // empty while the engine is in memory
 
 	currency
-	plainOdds   int // one in so many price lists has no fees, and one in so many no taxes
-	counterOdds int // one in so many holds is made at the counter
+	plainOdds   int  // one in so many price lists has no fees, and one in so many no taxes
+	counterOdds int  // one in so many holds is made at the counter
+	longRun     bool // the nights are a series of four
+	inBubble    bool // of synctest, so the engine must stay in memory
 
 	nights   []*night
+	season   *season // nil without a series
 	orders   []*order
 	codes    map[string]*ticket // by every ticket_id that was ever issued
 	checkins []*checkin
@@ -82,11 +85,14 @@ func (w *world) options() []enginetest.Option {
 	return []enginetest.Option{enginetest.WithConfig(engine.Config{Dir: w.dir, Groups: 2, Payments: providers}), enginetest.WithClock(w.clock)}
 }
 
-// open creates two nights. Those of a series are in one group and share a waiting room; others are in two groups.
+// open creates the nights. Those of a series are in one group, and share a waiting room and a package; others are in two groups.
 func (w *world) open() {
 	w.e = enginetest.Open(w.t, w.options()...)
 	w.currency = property.Pick(w, currencies...)
-	series := property.Pick(w, "", "run")
+	series, dates := property.Pick(w, "", "run"), []string{"2030-05-20", "2030-05-21"}
+	if w.longRun {
+		series, dates = "run", append(dates, "2030-05-27", "2030-05-28")
+	}
 	var shared *room
 	if property.OneIn(w, 2) {
 		shared = &room{used: make(map[string]bool)}
@@ -94,7 +100,7 @@ func (w *world) open() {
 			shared.invited = make(map[string]int)
 		}
 	}
-	for _, date := range []string{"2030-05-20", "2030-05-21"} {
+	for _, date := range dates {
 		n := &night{layout: firstLayout(), prices: w.randomPrices(), limit: property.Pick(w, 0, 3, 5), childRule: property.OneIn(w, 2), series: series}
 		n.onDispute = property.Pick(w, "", "", payment.DisputeOpen, payment.DisputeLost)
 		if n.typeLimits = make(map[string]typeLimit); property.OneIn(w, 3) {
@@ -104,6 +110,9 @@ func (w *world) open() {
 			n.room = shared
 		}
 		w.create(n, engine.EventSpec{EventDate: date, Series: series, CancelOnDispute: n.onDispute}, n.apply)
+	}
+	if series != "" {
+		w.putPackage()
 	}
 	if shared != nil && shared.invited != nil {
 		w.invite(shared)
@@ -126,7 +135,7 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
-		s.Vouchers[v.code] = v.setting(w.currency)
+		s.Vouchers[v.code] = v.setting(n, w.currency)
 	}
 	if n.room != nil {
 		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000, InvitedOnly: n.room.invited != nil}
@@ -195,6 +204,9 @@ func (w *world) close() {
 
 // reopen continues on another engine with the same data. The model does not change.
 func (w *world) reopen() {
+	if w.inBubble {
+		return
+	}
 	how := "restore"
 	if w.dir != "" {
 		how = property.Pick(w, "restart", "recover", "restore")
@@ -270,5 +282,10 @@ func pickSome[T comparable](d property.Dice, from []T) []T {
 	return where(from, func(one T) bool { return one == sure || property.OneIn(d, 3) })
 }
 
-// pickNight prefers the first night, so that it fills up.
-func (w *world) pickNight() *night { return w.nights[property.Pick(w, 0, 0, 0, 1)] }
+// pickNight prefers the first of two nights, so that it fills up.
+func (w *world) pickNight() *night {
+	if w.longRun {
+		return property.Pick(w, w.nights...)
+	}
+	return w.nights[property.Pick(w, 0, 0, 0, 1)]
+}

@@ -1,0 +1,46 @@
+package features
+
+import (
+	"fmt"
+	"slices"
+)
+
+// pass is the season pass for one place of a package.
+type pass struct {
+	ids []string // all that it ever had; the last one is the current one
+}
+
+func (p *pass) id() string { return p.ids[len(p.ids)-1] }
+
+// notePasses reads the new passes of a booking. At the sale, each must stand for the same place on all nights.
+func (w *world) notePasses(o *order) {
+	for _, got := range must(w.e.Passes(staff, o.bookingID)) {
+		first := w.codes[got.TicketIDs[0]]
+		if first.pass == nil {
+			first.pass = new(pass)
+			same(fmt.Sprint(got.EventIDs), fmt.Sprint(idsOf(o.nightsLeft())), "the nights of", got.PassID)
+			for _, id := range got.TicketIDs {
+				t := w.codes[id]
+				same([2]string{got.SeatID + got.AreaID, got.TicketType}, [2]string{t.night.layout[t.place], t.kind}, "the place of", got.PassID)
+				t.pass = first.pass
+			}
+		}
+		need(!slices.Contains(first.pass.ids, got.PassID), "%s is issued again", got.PassID)
+		first.pass.ids = append(first.pass.ids, got.PassID)
+	}
+}
+
+// verifyPasses checks which tickets the passes of a package's booking stand for.
+func (w *world) verifyPasses(o *order) {
+	got, want := make(map[string]string), make(map[string]string)
+	for _, p := range must(w.e.Passes(staff, o.bookingID)) {
+		for _, id := range p.TicketIDs {
+			got[id] = p.PassID
+		}
+	}
+	for _, t := range where(o.with(valid), func(t *ticket) bool { return o.terms[t.night].share != nil && !t.arrived && !t.offPass }) {
+		need(t.pass != nil, "%s was sold without a pass", t.id())
+		want[t.id()] = t.pass.id()
+	}
+	same(fmt.Sprint(got), fmt.Sprint(want), "the passes of", o.bookingID)
+}
