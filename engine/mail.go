@@ -223,3 +223,16 @@ func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
 	}
 	return out
 }
+
+// heldForMail describes each place of a hold.
+func heldForMail(ref *catalog.Event, seats []uint32) (all []mail.Ticket) {
+	for _, seat := range seats {
+		count := uint32(1)
+		if _, places, inArea := inventory.SplitCode(seat); inArea {
+			count = places
+		}
+		t := mailTicket(ref, &SignedTicket{Ticket: ticketForPlace(ref, seat)})
+		all = append(all, slices.Repeat([]mail.Ticket{t}, int(count))...)
+	}
+	return all
+}

@@ -3,13 +3,11 @@ package engine
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -94,14 +92,7 @@ func addHeldPlaces(ctx context.Context, m *mail.Message, ref *catalog.Event, a *
 	if err != nil || h.Status != HoldHeld {
 		return err
 	}
-	for _, seat := range seats {
-		count := uint32(1)
-		if _, places, inArea := inventory.SplitCode(seat); inArea {
-			count = places
-		}
-		t := mailTicket(ref, &SignedTicket{Ticket: ticketForPlace(ref, seat)})
-		m.Event.Tickets = append(m.Event.Tickets, slices.Repeat([]mail.Ticket{t}, int(count))...)
-	}
+	m.Event.Tickets = heldForMail(ref, seats)
 	m.Quantity, m.TypesDropped, m.ExpiresAt = len(m.Event.Tickets), a.TypesDropped, h.ExpiresAt
 	if h.Amount.Currency != "" {
 		m.Amount = &h.Amount

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // renewalLink returns a subscriber's link. It names the first hold, so it survives changes of seats and of the deadline.
@@ -57,8 +58,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 		HoldID: it.HoldID, BookingID: it.BookingID, BuyerName: p.BuyerName,
 	}}
 	t.email, t.scope = p.LinkSubject(), guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
-	if c.Channel != "" && it.Status == renewal.Held {
-		t.scope.Channels = []string{c.Channel}
+	if r.Channel != "" && it.Status == renewal.Held {
+		t.scope.Channels = []string{r.Channel}
 	}
 	series, err := ref.SeriesListings(ctx)
 	for _, night := range series {
@@ -94,10 +95,8 @@ func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32
 	}
 	m, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
 	m.To, m.Name, m.Language, m.Link = p.Email, p.BuyerName, p.Language, it.Link
-	if err = cmp.Or(err, addHeldPlaces(ctx, m, ref, &announcedAdmission{hold: r.Hold})); m.Quantity == 0 { // it is being paid, or has just ended
-		return nil, err
-	}
+	m.Event.Tickets, m.Quantity, m.Amount = heldForMail(ref, r.Seats), int(inventory.People(r.Seats)), it.Amount
 	m.Package, m.TypesDropped, m.Missed = mailPackage(ref, c.Package), r.TypesDropped, min(len(r.Missed), int(r.Places)-m.Quantity)
-	m.ExpiresAt = m.ExpiresAt.In(m.Event.StartsAt.Location())
+	m.ExpiresAt = unixMilli(r.Deadline).In(m.Event.StartsAt.Location())
 	return m, err
 }

@@ -125,7 +125,7 @@ func TestRenewalsFromOfferToDeadline(t *testing.T) {
 	}
 	r := c.request(3)
 	r.Channel = "season"
-	for range 2 {
+	for _, r := range []renewal.Request{r, c.request(3)} { // the renewals keep their channel
 		c.renew(r, "ada held A-1 A-2", "bob held B-1", "cyd held C-1")
 	}
 	for _, m := range c.want("ada renewal_offer 0", "bob renewal_offer 0", "cyd renewal_offer 0") {
@@ -200,6 +200,11 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 	must(c.e.Block(ctx, block))(t)
 	c.renew(c.request(3), erased, ada, "bob held B-1"+rest)
 
+	b := book(t, c.e, must(c.e.HoldByID(ctx, c.items["bob"].HoldID))(t))
+	must(c.e.Erase(ctx, engine.EraseRequest{Email: "bob@example.org"}))(t)
+	if must(c.e.BookingByID(ctx, b.BookingID))(t).HolderID == b.HolderID {
+		t.Error("a renewal that was paid without an address is not erased")
+	}
 	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
 	wantIs(t, "an erased subscriber's link", errOf(c.e.OpenLink(ctx, c.items["ada"].Link)), guest.ErrLinkInvalid)
 	for _, id := range c.next {

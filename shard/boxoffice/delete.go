@@ -41,6 +41,12 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	if out.Err = o.seats.RefuseDeletion(now, event); out.Err != nil {
 		return
 	}
+	for _, h := range o.seats.Event(event).Holds() {
+		if h.Renewal() && h.State() == inventory.HoldHeld { // that of a package's last night has no bundle
+			out.Err = shard.ErrHasBundles
+			return
+		}
+	}
 	charts := o.appendCharts(nil, event)
 	o.seats.DeleteEvent(now, event, c.Placement, c.Key[:])
 	if o.slot(event) != (slot{}) {

@@ -84,6 +84,7 @@ type Renewal struct {
 	Places          uint32 // how many the subscriber had
 	Missed          []MissedPlace
 	TypesDropped    bool
+	Channel         string // whose seats its hold may have
 
 	// The remaining fields are of the hold's first night, and zero if nothing was ever held.
 
@@ -109,6 +110,7 @@ func (r *Renewal) Fields(f *fields.Fields) {
 	f.U32(&r.Hold)
 	f.U32(&r.Booking)
 	f.U32s(&r.Seats, seating.MaxSeatsPerHold)
+	f.Text(&r.Channel, inventory.MaxChannelName)
 }
 
 func (*Renewal) keptUntil() int64 { return never }
@@ -251,15 +253,19 @@ func (o *Office) RenewalOfBooking(event, booking uint32) *Renewal {
 // RenewalChannel returns the channel whose seats a renewal's hold may have; empty: none.
 func (o *Office) RenewalChannel(event, hold uint32) string {
 	if r := o.RenewalOfHold(event, hold); r != nil {
-		return o.Campaign(r.Campaign).Channel
+		return r.Channel
 	}
 	return ""
 }
 
 // RefuseRenewalGrowth returns an error if a subscriber asks for more places than they had, or than staff have given them since.
 func (o *Office) RefuseRenewalGrowth(event, hold uint32, seats []uint32) error {
-	if r := o.RenewalOfHold(event, hold); r == nil || inventory.People(seats) > r.Places {
+	r := o.RenewalOfHold(event, hold)
+	if r == nil || inventory.People(seats) > r.Places {
 		return ErrChangeOfLongHold
+	}
+	if _, added := inventory.Difference(r.Seats, seats); len(added) > 0 && o.Campaign(r.Campaign).Status == CampaignRunning {
+		return ErrOffering // they may be those of a subscriber whose turn is yet to come
 	}
 	return nil
 }
@@ -302,7 +308,7 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 		return
 	}
 	c, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
-	if r := o.RenewalOfHold(sale.Event, c.Hold); r != nil && c.Event == sale.Event && r.Status != RenewalHeld && r.Booking == 0 {
+	if r := o.RenewalOfHold(sale.Event, c.Hold); r != nil && c.Event == sale.Event && r.Event == sale.Event && r.Status != RenewalHeld && r.Booking == 0 {
 		paid := *r
 		paid.Status, paid.Booking = RenewalPaid, sale.Booking
 		o.renewals.store(o.gen, paid)

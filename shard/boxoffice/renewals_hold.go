@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -139,9 +140,15 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
 	} else if old != nil {
 		r = *old
 	}
+	if r.Status == RenewalExpired && !o.seats.Deleted(r.Event) {
+		if paid, _ := o.seats.CheckoutOf(r.Event, r.Hold); paid.State == shard.CheckoutLapsed {
+			return // its payment may still succeed
+		}
+	}
+	r.Channel = cmp.Or(campaign.Channel, r.Channel)
 	isNews := r.Status != RenewalHeld || r.Deadline != campaign.Deadline
 	if r.Round, r.Deadline = c.Round, campaign.Deadline; r.Status != RenewalHeld {
-		c.hold(o, now, campaign.Channel, s, &r)
+		c.hold(o, now, r.Channel, s, &r)
 	} else if isNews {
 		o.seats.MoveDeadline(r.Event, r.Hold, r.Deadline)
 	}

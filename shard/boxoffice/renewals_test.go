@@ -25,6 +25,9 @@ func TestRenewalsResumeAndExpireInSteps(t *testing.T) {
 		w.do(step)
 		w.s, w.o = w.restore(nil)
 	}
+	if err := w.o.RefuseRenewalGrowth(0, 1, []uint32{9}); err != ErrOffering {
+		t.Errorf("another seat before all subscribers have theirs: %v", err)
+	}
 	paying := apply(&shard.Pay{Hold: 1, Token: w.s.Event(0).Token(1), Amount: 2, Parts: []int64{1, 1}, Currency: [3]byte([]byte("EUR")), Method: []byte("card"), Grace: 1000})
 	deadline, step.Round = deadline+inventory.Retention, 2
 	w.do(&StartRenewals{Campaign: Campaign{Nights: []uint32{0, 1}, Deadline: deadline}})
@@ -42,5 +45,14 @@ func TestRenewalsResumeAndExpireInSteps(t *testing.T) {
 		if held := w.s.Event(1).Counts().Held; held != 3-n || n < 3 && !out.More || w.o.Renewal(n).Status != RenewalExpired {
 			t.Fatalf("step %d leaves %d seats held: %+v", n, held, w.o.Renewal(n))
 		}
+	}
+}
+
+func TestARenewalKeepsItsOnlyNight(t *testing.T) {
+	w := newWorld(t)
+	w.do(&StartRenewals{Campaign: Campaign{Nights: []uint32{0}, Deadline: w.now + 1000}})
+	w.do(&Renew{Campaign: 1, Round: 1, Terms: Terms{[]EventTerms{{Settings: 1}}}, Subscribers: []Subscriber{{Holder: []byte("ann"), Places: []WantedPlace{{Codes: []uint32{0}}}}}})
+	if out := w.do(&DeleteEvent{ID: w.s.Event(0).ID()}); out.Err != shard.ErrHasBundles {
+		t.Error(out.Err)
 	}
 }

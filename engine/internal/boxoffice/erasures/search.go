@@ -64,7 +64,7 @@ func (f *findings) predatesErasure(created int64) bool { return created <= f.Unt
 func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	for range 2 {
 		f := r.newFindings(at)
-		if err := f.search(ctx); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
+		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
 			return err
 		}
 		if err := f.commitAll(ctx); err != nil {
@@ -95,9 +95,6 @@ func (f *findings) commitAll(ctx context.Context) error {
 		return err
 	}
 	if err := f.eraseOtherParts(ctx); err != nil {
-		return err
-	}
-	if err := f.eraseRenewals(ctx); err != nil {
 		return err
 	}
 	if err := f.eraseReasonsOfBookings(ctx); err != nil {
@@ -180,7 +177,9 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
 	if ok && (f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())) {
-		f.addHold(h, n)
+		if f.addHold(h, n); f.Kind == directory.OfEvent && h.State() != inventory.HoldBooked && h.Bundle() != 0 && o.PriceTerms(f.at.event, n).Package != nil {
+			f.bundles = append(f.bundles, h.Bundle()) // the erasures of its earlier nights may have spared it
+		}
 	} else {
 		f.visitLinkedHold(o, n)
 	}

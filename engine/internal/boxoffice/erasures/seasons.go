@@ -2,6 +2,7 @@ package erasures
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -26,15 +27,15 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	})
 }
 
-// eraseRenewals erases the unpaid holds that were made for the bookings that a search has found. They have the bookings' holders,
-// but no address by which a search could find them.
+// eraseRenewals erases the renewals of the bookings that a search has found. They have the bookings' holders,
+// but may have no address by which a search could find them.
 func (f *findings) eraseRenewals(ctx context.Context) error {
-	for g := 1; f.Kind == directory.OfEmail && f.shown > 0 && g < len(f.Until); g++ {
+	for g := 1; f.Kind == directory.OfEmail && len(f.linkedBookings) > 0 && g < len(f.Until); g++ {
 		var holds []*findings
-		_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group must not stop the erasure in this one
+		_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group fails its own search, so the erasure is retried
 			for campaign := range o.Campaigns() {
-				for _, b := range f.bookings {
-					holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: b.Number}))
+				for _, n := range slices.Sorted(maps.Keys(f.linkedBookings)) {
+					holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: n}))
 				}
 			}
 		})
@@ -51,8 +52,17 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *b
 	if of == nil {
 		return holds
 	}
+	unaddressed := of.Booking != 0 && o.Order(of.Event, of.Booking).Email == ""
+	if at := (eventRef{g, of.Event}); unaddressed && r.events[at] != "" {
+		f := r.newFindings(at)
+		f.addPart(o, shard.Part{Event: of.Event, Booking: of.Booking})
+		if b := o.Seats().BundleOf(of.Event, of.Booking); b.Number != 0 {
+			f.bundles = append(f.bundles, b.Number)
+		}
+		holds = append(holds, f)
+	}
 	for event, n := range o.HoldsOfRenewal(of) {
-		if h, ok := o.Seats().Event(event).Hold(n); ok && h.State() != inventory.HoldBooked && r.events[eventRef{g, event}] != "" {
+		if h, ok := o.Seats().Event(event).Hold(n); ok && (unaddressed || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
 			f := r.newFindings(eventRef{g, event})
 			if f.addHold(h, n); h.Bundle() != 0 {
 				f.bundles = append(f.bundles, h.Bundle())

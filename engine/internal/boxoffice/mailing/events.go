@@ -121,7 +121,7 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 			e := v.Inventory()
 			for end := min(n+boxoffice.MaxQueuedMail-1, e.Bookings()); n <= end; n++ {
 				// A booking with a later change gets its turn anyway. The order of a bundle may be with another event.
-				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 && !knowsNight(v, n) || b.Bundle == 0 && b.Seq < seq && isFollowed(v, n)) {
+				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 || b.Seq < seq && isFollowed(v, n)) {
 					candidates = append(candidates, n)
 				}
 			}
@@ -132,7 +132,7 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		}); err != nil {
 			return err
 		}
-		if err := s.queueIfDue(ctx, ref, candidates); errors.Is(err, outcome.ErrHalted) {
+		if err := s.queueIfDue(ctx, ref, slices.DeleteFunc(candidates, func(n uint32) bool { return knowsNight(ctx, ref, n) })); errors.Is(err, outcome.ErrHalted) {
 			failed = err
 		} else if err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -48,10 +49,17 @@ func stampOf(v txn.View) uint32 {
 
 // knowsNight reports whether an event is as it was at the last message about its booking record n. That spares reading each season
 // ticket with all its nights whenever a price changes.
-func knowsNight(v txn.View, n uint32) bool {
-	at := v.Seats().NightOf(v.No, n)
-	told := v.Office.MailLog(at.Event, at.Booking).Nights
-	return int(at.Index) < len(told) && told[at.Index].Event == stampOf(v)
+func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
+	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
+	if err != nil {
+		return false // the read of the booking reports it
+	}
+	ref.Catalog.Preload(ref.Group, at.Event)
+	knows, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) {
+		told := v.Office.MailLog(at.Event, at.Booking).Nights
+		return len(told) > max(int(at.Index), 1) && told[at.Index].Event == stampOf(v), nil
+	})
+	return knows
 }
 
 // addParts completes the order, and sets b.nights.

@@ -155,6 +155,8 @@ func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (
 		switch {
 		case person.Erased:
 			w.Reason = boxoffice.MissErased
+		case slices.Contains(sub.lost, had.id):
+			w.Reason, w.Event = boxoffice.MissTaken, p.Nights[0].No
 		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
 			w.Reason = boxoffice.MissTooMany
 		}

@@ -38,7 +38,7 @@ type stay struct {
 type Subscriber struct {
 	from    boxoffice.Subscription
 	tickets [][]stay // by their index, which is the same on all nights
-	last    int      // the last night on which it had all its places
+	lost    []string // seats that another subscriber had later
 }
 
 func (s *Subscriber) note(ticket, night int, p place) {
@@ -91,8 +91,7 @@ func (s *Season) Offers(name string) bool {
 	})
 }
 
-// Subscribers reads the season night by night, since most are evicted. Those who had their seats last come first, so a seat that
-// has changed hands in mid-season goes to its new owner.
+// Subscribers reads the season night by night, since most are evicted.
 func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	known := make(map[boxoffice.Subscription]*Subscriber)
 	of := func(from boxoffice.Subscription) *Subscriber {
@@ -152,10 +151,9 @@ func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	return first, (len(b.Parts) > 1 || b.Home != 0) && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
 }
 
-// complete finds the first records that are in other groups, and sorts. It leaves out the orders that are stored with another venue.
+// complete finds the first records that are in other groups. It leaves out the orders that are stored with another venue.
 func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subscriber, _ error) {
 	for _, sub := range found {
-		sub.last = slices.MinFunc(sub.places(), func(a, b stay) int { return a.last - b.last }).last
 		whole, err := recordOf(ctx, s.From.Catalog, sub.from)
 		if err == nil && s.Package == "" {
 			whole, err = records.WholeBooking(ctx, whole)
@@ -167,8 +165,25 @@ func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subs
 			sub.from, all = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}, append(all, sub)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *Subscriber) int { return b.last - a.last })
+	markLostSeats(all)
 	return all, nil
+}
+
+// markLostSeats gives a seat that has changed hands in mid-season to its later owner.
+func markLostSeats(all []*Subscriber) {
+	last := make(map[string]int)
+	for _, sub := range all {
+		for _, p := range sub.places() {
+			last[p.id] = max(last[p.id], p.last)
+		}
+	}
+	for _, sub := range all {
+		for _, p := range sub.places() {
+			if !p.inArea && p.last < last[p.id] {
+				sub.lost = append(sub.lost, p.id)
+			}
+		}
+	}
 }
 
 func recordOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (records.Ref, error) {
