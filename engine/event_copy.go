@@ -101,6 +101,9 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	if err := c.Change(spec); err != nil {
 		return err
 	}
+	for code, v := range spec.Vouchers {
+		spec.Vouchers[code] = c.scoped(v)
+	}
 	if spec.Limits != nil && *spec.Limits == (Limits{}) {
 		spec.Limits = nil
 	}
@@ -222,6 +225,14 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 	return err
 }
 
+// scoped makes a series' voucher count for the copy alone if that is in no series, which would otherwise reject it.
+func (c *eventCopier) scoped(v Voucher) Voucher {
+	if c.spec.Series == "" && v.Scope == "series" {
+		v.Scope = ""
+	}
+	return v
+}
+
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []CodedVoucher
 	renewed := 0
@@ -232,7 +243,7 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 		}
 		for _, v := range page.Items {
 			if _, decided := c.inSpec[v.Code]; !decided {
-				list = append(list, CodedVoucher{Code: v.Code, Voucher: v.Voucher})
+				list = append(list, CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
 			} else {
 				v.Voucher = ref.Settings.Vouchers[v.Code]
 			}

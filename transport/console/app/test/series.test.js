@@ -168,7 +168,7 @@ test('taxes, lists of vouchers and channels reach all dates, and a package sells
   await shop.sees('Best available');
   await shop.follow('Series');
   await shop.follow('Add dates');
-  await shop.fill({ Date: '2030-06-01', Series: 'A new series', 'Key of the channel club': 'open sesame' });
+  await shop.fill({ Date: '2030-06-01', Series: 'None', 'Key of the channel club': 'open sesame' });
   await shop.press('Create event');
   await shop.sees('Open the buyers’ page');
   await server.call('POST', '/v1/reservations', { event_id: 'playhouse:2030-06-01:19:30', holder_id: 'ada', seat_ids: ['A-1'], channel_key: 'open sesame' });
