@@ -105,7 +105,7 @@ function Subscribers({ event, of, report, onChange }: Props & { report: Report; 
   const who = (item: Subscriber) => (
     <>
       <Link href={orderPath(item.from_booking_id)}>{item.buyer_name || item.from_code}</Link>
-      <small class="orders-line">{item.email || t('No e-mail address')}</small>
+      <small class="orders-line orders-buyer">{item.email || t('No e-mail address')}</small>
       <small class="orders-phone">{places(item)} {badge(item)}</small>
     </>
   );

@@ -28,7 +28,7 @@ export function StartDialog({ event, of, report, onDone, onClose }: { event: Api
   const [deadline, setDeadline] = useState(report.deadline ? localTimeOf(report.deadline, event.timezone) : '');
   const [channel, setChannel] = useState(report.channel ?? '');
   const mail = useMailEnabled();
-  const channels = useFirstNight(of).value?.channels ?? [];
+  const { event: first, channels = [] } = useFirstNight(of).value ?? {};
   const packages = usePackages(from).value;
   const source = from ? { from_event_id: from.event_id, from_package: (packages?.find(({ name }) => name === picked) ?? packages?.[0])?.name } : { from_event_id: report.from_event_id ?? '', from_package: report.from_package };
   const path = { event_id: event.event_id, name: of.name };
@@ -55,7 +55,7 @@ export function StartDialog({ event, of, report, onDone, onClose }: { event: Api
             {(loaded) => loaded && (
               <Notice>
                 <strong>{plural('Last season has {n} subscriber.', 'Last season has {n} subscribers.', loaded.counts.total)}</strong>{' '}
-                {mail ? t('Those who get mail are sent a link to pay, or to choose other seats. The report has all links.') : t('This server sends no mail. Send each subscriber the link from the report.')}
+                {mail && first?.mail_to !== 'nobody' ? t('Each with an e-mail address is sent a link to pay, or to choose other seats. The report has all links.') : t('No mail is sent. Send each subscriber the link from the report.')}
               </Notice>
             )}
           </Loaded>
