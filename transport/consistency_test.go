@@ -53,8 +53,10 @@ func (h *testServer) setStale(d time.Duration) {
 // ETags, so that a cache cannot mix them up.
 func TestStaleIsMarked(t *testing.T) {
 	h := newServer(t, withFaults)
+	_, season := h.season(2040, "hall", "hall")
 	for _, c := range []struct{ path, accept string }{
 		{testSeats, "application/json"}, {testSeats + "?section=S0", "application/json"}, {testSeats, packedType}, {testEvent, "application/json"},
+		{season + "/seats", "application/json"},
 	} {
 		ask := func(behind time.Duration, tag string, status int, seconds string) string {
 			t.Helper()

@@ -124,7 +124,7 @@ func TestExchangeInExports(t *testing.T) {
 
 	const list = "/v1/bookings?format=csv&holder_id=ann"
 	h.get(list).hasColumns("net,price,booking_fee,transferred", "5200,5000,200,0")
-	h.get(list+"&event_id="+nights[0]).hasColumns("net,price,booking_fee,transferred", "200,,200,-3000")
+	h.get(list+"&event_id="+nights[0]).hasColumns("status,net,price,booking_fee,transferred", "cancelled,200,,200,-3000")
 	h.get(list+"&event_id="+nights[1]).hasColumns("net,price,booking_fee,transferred", "5000,5000,0,3000")
 	h.get(list+"&ledger=true&event_id="+nights[0]).hasColumns("type,net,transferred", "payment,3200,0", "transfer_out,-3000,-3000")
 	h.get(list+"&readable=true").hasColumns("Status,Paid,Exchanged,Net", "Paid,20.00,30.00,50.00", "Exchanged,32.00,-30.00,2.00")
@@ -145,7 +145,10 @@ func TestVoucherOfASeries(t *testing.T) {
 	h.claim(nights[1], "bob", `"seat_ids":["s0"],"voucher":"ONCE"`).fails(409, "voucher_used_up")
 	h.get(second + "/vouchers").fields(fields{"items.0.scope": "series", "items.0.used": 1})
 	h.post(first+"/vouchers", `{"count":1,"percent":5,"scope":"series"}`).is(200).field("made.0.scope", "series")
-	h.patch(first, `{"vouchers":{"ALL":{"percent":5,"scope":"series"}}}`).is(200)
+	h.post(first+"/series/vouchers?scope=series&amount=5&currency=EUR&uses=2&valid_until=2040-01-01&tickets=4&tickets_per_use=3", "code\nRUN\n", "Content-Type: text/csv").is(200)
+	h.get(second+"/vouchers?format=csv&code=RUN").hasColumns("amount,uses,tickets,tickets_per_use,scope", "5.00,2,4,3,series")
+	third := h.event("2040-07-01", `,"series":"y2040","vouchers":{"ALL":{"percent":5,"scope":"series"}}`)
+	h.get("/v1/events/"+third+"/vouchers").field("items.0.scope", "series")
 	h.post(testEvent+"/vouchers", `{"count":1,"percent":5,"scope":"series"}`).fails(400, "bad_request")
 }
 

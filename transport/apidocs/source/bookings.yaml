@@ -383,7 +383,7 @@ paths:
         **NDJSON** has one booking per line, with all text unmodified. Use it for automated processing.
 
         **CSV** and **XLSX** have one row per ticket (in an event's list, only that event's tickets and money), and one row
-        for each booking without tickets:
+        for each booking without tickets. In the list of a [night that has ended](#nights-of-a-booking), that row's `status` is `cancelled`:
 
         ```text
         booking_id, event_id, holder_id, status, payment_status,
@@ -957,7 +957,7 @@ paths:
       description: |
         Gives some or all of a booking's tickets other seats, other types, or both: see [Changing tickets](#changing-tickets). The
         move is atomic: all tickets change, or none. The booking keeps its old tickets until the move succeeds. If its seats change,
-        it gets a new `hold_id`.
+        its `hold_id` can change too.
 
         If the tickets then cost less, the difference is refunded. If they cost more, it is charged to `payment`:
 
@@ -1259,7 +1259,7 @@ components:
       properties:
         booking_id: {type: string}
         code: {type: string, description: 'A short [code](#booking-codes) for people, such as `7K3QM-X9TD4`. Every booking has one.'}
-        hold_id: {type: string, description: 'The hold that became this booking. It changes when the booking is moved.'}
+        hold_id: {type: string, description: 'The hold that became this booking. It can change when the booking is moved.'}
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}

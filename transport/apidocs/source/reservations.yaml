@@ -516,6 +516,9 @@ paths:
         | 200 | belong to this hold: held, paying, or booked and not cancelled |
         | 409 [`stale_fencing_token`](/docs/api/errors#stale_fencing_token) | have been granted again, or the token does not match |
         | 410 [`hold_expired`](/docs/api/errors#hold_expired) | were freed, and have not been granted since |
+
+        A booked hold passes until its whole booking is cancelled. After a move, an exchange or a partial cancellation,
+        [read the booking](/docs/api/bookings#read-a-booking) for its seats.
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - name: token

@@ -66,7 +66,7 @@ paths:
       summary: List packages
       description: |
         Returns the packages of the event's series by name, with the nights and prices that a buyer gets now. Only staff see a
-        package that has an unpublished night to come. For callers without credentials, the response can be cached for one second.
+        package that has an unpublished night to come. Once keys exist, the response to a visitor can be cached for one second.
       parameters:
       - {$ref: '#/components/parameters/NightID'}
       - {$ref: '#/components/parameters/Consistency'}

@@ -26,7 +26,7 @@ func (a *API) packageRoutes() []Route {
 		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, b.PutPackage, dispatch.OK).Costly(),
 		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(b.DeletePackage), dispatch.NoContent).Costly(),
 		a.cached(packagePath+"/seats", a.wantPackageSeats).If(b.PackageSeats != nil),
-		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Costly().ForRenewalLinks().If(b.PackageSeats != nil),
+		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Unaudited().Costly().ForRenewalLinks().If(b.PackageSeats != nil),
 	}
 }
 
@@ -81,7 +81,9 @@ func (a *API) packageSeats(ctx context.Context, q engine.PackageSeatsQuery) (*en
 		q.VersionOnly = true
 		_, err = a.Backend.PackageSeats(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), q)
 	}
-	return m, response.State{Name: m.Epoch, Version: m.Version, Stale: m.Stale, Private: err != nil}, nil
+	at, err := a.withStale(ctx, m.EventID, response.State{Name: m.Epoch, Version: m.Version, Private: err != nil})
+	m.Stale = at.Stale
+	return m, at, err
 }
 
 // maxHeaderAreas keeps the header near the 4 KB that proxies allow by default.

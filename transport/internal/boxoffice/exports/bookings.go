@@ -70,11 +70,23 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 	if b.Imported {
 		imported = "true"
 	}
+	status := b.Status
+	if nightStatus(b, t.EventID) != "" { // an import skips such a row
+		status = engine.BookingCancelled
+	}
 	return []any{
-		b.BookingID, t.EventID, b.HolderID, b.Status, b.PaymentStatus, b.PaymentMethod, b.PaymentID, timeCell(&b.BookedAt), timeCell(b.CancelledAt),
+		b.BookingID, t.EventID, b.HolderID, status, b.PaymentStatus, b.PaymentMethod, b.PaymentID, timeCell(&b.BookedAt), timeCell(b.CancelledAt),
 		t.TicketID, t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, price, currency, priceText,
 		t.TicketType, cmp.Or(t.Name, b.Names[t.SeatID]), b.OrderReference, b.Email, metadataCell(b.Metadata), imported, timeCell(t.CheckedInAt), b.Seller,
 	}
+}
+
+// nightStatus says how a night of a booking has ended; "" if it has not.
+func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
+	if i := slices.IndexFunc(b.Items, func(it engine.HoldItem) bool { return it.EventID == eventID }); i >= 0 {
+		return b.Items[i].Status
+	}
+	return ""
 }
 
 // moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher. The fee is computed as the part of the

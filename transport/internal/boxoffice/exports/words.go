@@ -44,14 +44,12 @@ var paymentProblems = map[engine.PaymentStatus]string{
 // orderStatus describes a booking in one of its events. l is that event's share of the ledger.
 func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Ledger) string {
 	has := func(f func(ledger.Entry) bool) bool { return slices.ContainsFunc(l.Entries, f) }
-	ended := func(how engine.ItemStatus) bool {
-		return slices.ContainsFunc(b.Items, func(it engine.HoldItem) bool { return it.EventID == eventID && it.Status == how })
-	}
+	night := nightStatus(b, eventID)
 	status := "Confirmed"
 	switch {
-	case ended(engine.ItemExchanged):
+	case night == engine.ItemExchanged:
 		status = "Exchanged"
-	case b.Status == engine.BookingCancelled || ended(engine.ItemCancelled):
+	case b.Status == engine.BookingCancelled || night == engine.ItemCancelled:
 		status = "Cancelled"
 	case e.cancelled:
 		status = "Event cancelled"
