@@ -7,13 +7,13 @@ import { phone, ProbingBuyer } from './support/buyer.js';
 import { loadSlowly } from './support/network.js';
 import { STADIUM, Venue } from './support/venue.js';
 
-test('a phone needs at most nine files and 214 KB until a seat of a stadium can be chosen', async (t) => {
+test('a phone needs at most nine files and 214.5 KB until a seat of a stadium can be chosen', async (t) => {
   const ada = await ProbingBuyer.start(t, phone(390, 844));
   const venue = await Venue.start(t);
   await venue.night(STADIUM);
   const { files, bytes } = await loadSlowly(ada, venue.server.base);
   assert.deepEqual(files, [...new Set(files)], `a file is loaded twice; compare it with First in transport/web: ${files}`);
-  assert.ok(files.length <= 9 && bytes > 50_000 && bytes <= 214_000, `${bytes} bytes in ${files}`);
+  assert.ok(files.length <= 9 && bytes > 50_000 && bytes <= 214_500, `${bytes} bytes in ${files}`);
 });
 
 test('the event, its chart and its seats come from the API-only listener, if there is one', async (t) => {

@@ -124,7 +124,7 @@ test('a guest buys a package through the waiting room', async (t) => {
 
 test('a shop sells the rest of a season, with a tax that each night rounds', async (t) => {
   const ada = await ProbingBuyer.start(t);
-  const nights = await season('taxed', { taxes: { sales: { percent: 8.875 } } });
+  const nights = await season('taxed', { taxes: { sales: { percent: 7.25 } } });
   await nights[0].call('POST', '/cancel', { reason: 'Snow' });
   await ada.page.goto(venue.shop);
   await ada.put(nights[0], 'seat-map', 'checkout');

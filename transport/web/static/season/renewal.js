@@ -14,7 +14,7 @@ export class Renewal {
   constructor(visit) {
     this.visit = visit;
     this.words = visit.words;
-    /** What the link says; absent without one. */
+    /** What the link says; absent without one. @type {import('../guests/guest.js').Guest['renewal']} */
     this.link = visit.guest?.renewal;
     if (this.link) visit.on('change', () => this.#follow(), visit.signal);
   }

@@ -77,6 +77,7 @@ export class PackageSale {
     const was = this.offered;
     this.offered = await usher.packages(event.event_id, { attempts: 1, signal }).then(({ items }) => this.#find(items), () => this.offered);
     if (signal.aborted || this.leaves() || JSON.stringify(was) === JSON.stringify(this.offered)) return;
+    if (!was && !this.visit.checkout?.held.hold) this.visit.o.renew(); // a visit that begins without a package has no waiting room
     const before = { ...event };
     this.#setPrices();
     this.onChange(before);
@@ -84,7 +85,8 @@ export class PackageSale {
 
   /** Reports whether an estimate differs from another bill only because each night rounds its own taxes. @param {Bill} a @param {Bill} b */
   isRounding(a, b) {
-    const roundings = (this.offered?.nights.length ?? 0) * a.places.length * (a.taxes?.filter((tax) => !tax.included).length ?? 0);
+    const amounts = a.places.length * Object.keys(this.visit.event.fees ?? {}).length; // the fee without a name counts for the price
+    const roundings = (this.offered?.nights.length ?? 0) * amounts * (a.taxes?.filter((tax) => !tax.included).length ?? 0);
     return a.settled !== b.settled && Math.abs(a.amount.amount - b.amount.amount) <= roundings * stepOf(a.amount.currency);
   }
 
