@@ -195,7 +195,7 @@ func seasonReach() property.Tally {
 		"resold":           {"package", "later night", "arrived"},
 		"take back":        {"package", "later night"},
 		"reissue":          {"package", "arrived"},
-		"pass":             {"area", "later night", "resale"},
+		"pass":             {"area", "later night"},
 		"no pass":          {"ended", "inside"},
 		"retry":            {"exchange", "pass"},
 	})

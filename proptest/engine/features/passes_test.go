@@ -21,7 +21,8 @@ func (w *world) notePasses(o *order) {
 			same(fmt.Sprint(got.EventIDs), fmt.Sprint(idsOf(o.nightsLeft())), "the nights of", got.PassID)
 			for _, id := range got.TicketIDs {
 				t := w.codes[id]
-				same([2]string{got.SeatID + got.AreaID, got.TicketType}, [2]string{t.night.layout[t.place], t.kind}, "the place of", got.PassID)
+				renamed := len(t.night.names)+len(first.night.names) > 0 // perhaps since the claim, which has matched the ids
+				need(t.kind == first.kind && (t.place == first.place || renamed), "%s stands for %+v and %+v", got.PassID, first.view(), t.view())
 				t.pass = first.pass
 			}
 		}

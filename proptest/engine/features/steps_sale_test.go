@@ -254,6 +254,9 @@ func (w *world) book(o *order) {
 	why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	b, ok := send(staff, w, "book", (*engine.Engine).Book, r, why)
 	if !ok {
+		for _, t := range o.tickets {
+			t.name = ""
+		}
 		if !o.renewal {
 			o.endHold(engine.HoldReleased, w.clock.Now())
 		}
