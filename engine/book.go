@@ -212,6 +212,14 @@ func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.
 	if len(bundle.Parts) > 0 {
 		parts, err = records.Parts(ctx, a.ref, bundle)
 	}
+	if len(parts) > 1 {
+		err = txn.Local(ctx, a.ref, func(v txn.View) error {
+			if v.Office.PriceTerms(v.No, a.cmd.Hold).Package != nil { // it is one purchase, with the checkout of its first night
+				parts = parts[:1]
+			}
+			return nil
+		})
+	}
 	for i := 0; i < len(parts) && err == nil; i++ {
 		// The buyer may have accepted terms that are newer than this replica's.
 		err = txn.Confirm(ctx, parts[i].Event, func(ref *catalog.Event) error { return billing.CheckAsked(&a.order, ref, i, parts[i].Seats) })

@@ -256,3 +256,14 @@ func TestDisputeOfASurchargeFollowsTheNewNight(t *testing.T) {
 		t.Errorf("the new night's disputes are %+v", all)
 	}
 }
+
+func TestLongHoldOutlastsOneOfItsNights(t *testing.T) {
+	t.Parallel()
+	h := newNightsHouse(t, engine.Config{Groups: 1}, 3, "A-1")
+	long := claim(t, h.e, engine.HoldRequest{Items: items(h.ids[:3], "A-2"), TTL: 24 * time.Hour})
+	for i, keep := range []bool{true, false} {
+		must(h.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: h.ids[i], Reason: "storm", KeepBookings: keep}))(t)
+	}
+	h.b = book(t, h.e, long)
+	h.want("0:cancelled=0 1:cancelled=0 2:A-2=3100")
+}

@@ -174,11 +174,21 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
+// callOffSales refunds the nights that were sold after their event's cancellation, even if that keeps earlier bookings. All nights
+// of the sales must have been recorded.
+func (o *Office) callOffSales(now int64, sales []shard.Sale) {
+	for _, s := range sales {
+		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {
+			o.callOff(now, s.Event, s.Booking)
+		}
+	}
+}
+
 // endCancelled scans up to limit holds and bookings of a cancelled event, and ends them. It returns how many it
 // scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	r := f.header.cancellation
-	// A long hold, such as a renewal, keeps the seats of its other nights. cancelToo refunds this one if the hold is paid.
+	// A long hold, such as a renewal, keeps the seats of its other nights. callOffSales refunds this one if the hold is paid.
 	stays := func(h inventory.Hold) bool {
 		if len(r.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
 			return true // it may pay for a change of another night

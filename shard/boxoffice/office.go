@@ -131,6 +131,7 @@ func (o *Office) Revision() uint64 { return o.taken + uint64(len(o.changed)) }
 // be called after each command that may have sold seats, or put some back on sale.
 func (o *Office) After(now int64) {
 	o.followRenewals()
+	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
 		o.noteSeller(sale)
@@ -148,8 +149,12 @@ func (o *Office) After(now int64) {
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
 		f.cancelToo(sale.Booking)
+		if len(f.header.cancellation.Series) > 0 {
+			tooLate = append(tooLate, sale)
+		}
 		o.noteResold(now, f, e.BookingSeats(sale.Booking))
 	}
+	o.callOffSales(now, tooLate)
 	o.followMoves(now)
 	o.followQueues(now)
 	o.serveFreed(now)
