@@ -199,6 +199,16 @@ const (
 	DisputeRequestStatusWon  DisputeRequestStatus = "won"
 )
 
+// Defines values for DoorPassReason.
+const (
+	DoorPassReasonCancelled DoorPassReason = "cancelled"
+	DoorPassReasonExchanged DoorPassReason = "exchanged"
+	DoorPassReasonListed    DoorPassReason = "listed"
+	DoorPassReasonReissued  DoorPassReason = "reissued"
+	DoorPassReasonReplaced  DoorPassReason = "replaced"
+	DoorPassReasonResold    DoorPassReason = "resold"
+)
+
 // Defines values for ErasureBy.
 const (
 	ErasureByEmail    ErasureBy = "email"
@@ -1445,7 +1455,7 @@ type Booking struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// HoldID The hold that became this booking. It changes when the booking is moved.
+	// HoldID The hold that became this booking. It can change when the booking is moved.
 	HoldID   string `json:"hold_id"`
 	HolderID string `json:"holder_id"`
 
@@ -2321,7 +2331,7 @@ type CheckinRequest struct {
 	// Door The name of the door.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.
+	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a season pass is for that day.
 	EventID string `json:"event_id,omitzero"`
 
 	// Exit The holder leaves.
@@ -2330,7 +2340,7 @@ type CheckinRequest struct {
 	// ScannedAt The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.
 	ScannedAt string `json:"scanned_at,omitzero"`
 
-	// Ticket The scanned text, or a manually entered `ticket_id`.
+	// Ticket The scanned text, or a manually entered `ticket_id` or `pass_id`.
 	Ticket string `json:"ticket"`
 }
 
@@ -2569,6 +2579,9 @@ type DoorBooking struct {
 	BookingID   string `json:"booking_id"`
 	BuyerName   string `json:"buyer_name,omitzero"`
 
+	// Passes The season passes of a package.
+	Passes []DoorPass `json:"passes,omitzero"`
+
 	// Tickets The valid tickets.
 	Tickets []DoorTicket `json:"tickets"`
 }
@@ -2600,6 +2613,20 @@ type DoorList struct {
 	// SoldAfter On the last page. The ids of tickets that are sold later sort after it, and all others before it.
 	SoldAfter string `json:"sold_after,omitzero"`
 }
+
+// DoorPass What a season pass stands for at this event.
+type DoorPass struct {
+	PassHash string `json:"pass_hash"`
+
+	// Reason Why it does not admit.
+	Reason DoorPassReason `json:"reason,omitzero"`
+
+	// TicketID Absent if the pass does not admit.
+	TicketID string `json:"ticket_id,omitzero"`
+}
+
+// DoorPassReason Why it does not admit.
+type DoorPassReason string
 
 // DoorTicket A valid ticket with its newest scan.
 type DoorTicket struct {
@@ -3257,7 +3284,7 @@ type FailedMail struct {
 	// At The last attempt.
 	At time.Time `json:"at"`
 
-	// BookingID Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read.
+	// BookingID Absent for an offer from the waiting list, for a turn in a ballot, for a renewal, and for news of an event that could not be read.
 	BookingID string `json:"booking_id,omitzero"`
 	EventID   string `json:"event_id"`
 
@@ -3543,7 +3570,10 @@ type Guest struct {
 
 	// OrderReference The shop's order number.
 	OrderReference string `json:"order_reference,omitzero"`
-	Row            string `json:"row,omitzero"`
+
+	// PassHash Set if a season pass stands for the ticket.
+	PassHash string `json:"pass_hash,omitzero"`
+	Row      string `json:"row,omitzero"`
 
 	// SeatID Set for a seat.
 	SeatID   string `json:"seat_id,omitzero"`
@@ -4945,6 +4975,41 @@ type PackageSpec struct {
 	TicketTypes map[string]map[string]Money `json:"ticket_types,omitzero"`
 }
 
+// Pass A season pass. If its tickets differ, it has the place on most of the nights that are still to come.
+type Pass struct {
+	// AreaID Set for a place in a standing area.
+	AreaID string `json:"area_id,omitzero"`
+
+	// BookingCode The booking's short code.
+	BookingCode string `json:"booking_code,omitzero"`
+	Category    string `json:"category,omitzero"`
+
+	// EventIDs The nights that the pass admits to.
+	EventIDs []EventID `json:"event_ids"`
+
+	// Name The attendee's name, from the booking's `names`.
+	Name   string `json:"name,omitzero"`
+	Number string `json:"number,omitzero"`
+
+	// Package The name of the package.
+	Package string `json:"package"`
+	PassID  string `json:"pass_id"`
+	Row     string `json:"row,omitzero"`
+
+	// SeatID Set for a seat.
+	SeatID  string `json:"seat_id,omitzero"`
+	Section string `json:"section,omitzero"`
+
+	// Ticket The signed text to encode in the QR code. It changes only when the whole booking is reissued.
+	Ticket string `json:"ticket"`
+
+	// TicketIDs Its tickets on these nights. Any other ticket admits only with its own code.
+	TicketIDs []string `json:"ticket_ids"`
+
+	// TicketType For example, `child`. Absent if the tickets have no type.
+	TicketType string `json:"ticket_type,omitzero"`
+}
+
 // Payment defines model for Payment.
 type Payment struct {
 	BookingID string `json:"booking_id,omitzero"`
@@ -5334,7 +5399,7 @@ type Problem struct {
 	// ReadAs With `bad_chart`, for a spreadsheet: how it was interpreted.
 	ReadAs *ChartReadAs `json:"read_as,omitempty"`
 
-	// Reason With `event_cancelled`: the human-readable reason.
+	// Reason With `event_cancelled`: the human-readable reason. With `ticket_ended`: why a season pass does not admit.
 	Reason string `json:"reason,omitzero"`
 
 	// Retryable Whether the same request may succeed if retried shortly.
@@ -5740,6 +5805,9 @@ type QuoteRequestOrphans string
 
 // ReissueRequest defines model for ReissueRequest.
 type ReissueRequest struct {
+	// EventIDs Only the tickets for these events. Events without valid tickets are skipped, unless none has any.
+	EventIDs []EventID `json:"event_ids,omitzero"`
+
 	// TicketIDs Defaults to all tickets of the booking, except those for its cancelled events.
 	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
@@ -6794,6 +6862,9 @@ type TicketTypeStateStatus string
 // TicketsResult defines model for TicketsResult.
 type TicketsResult struct {
 	Items []SignedTicket `json:"items"`
+
+	// Passes The season passes of a package that admit to some night.
+	Passes []Pass `json:"passes,omitzero"`
 }
 
 // TillBalance A count, with the sums that the ledgers had at the closing.
@@ -7522,8 +7593,8 @@ type TakeBackParams struct {
 	// TicketID Withdraw only the ticket that had this ID.
 	TicketID string `form:"ticket_id" json:"ticket_id,omitzero"`
 
-	// EventID Withdraw only tickets of these nights.
-	EventID []string `form:"event_id" json:"event_id,omitzero"`
+	// EventID Withdraw only tickets of this night.
+	EventID string `form:"event_id" json:"event_id,omitzero"`
 
 	// Override For staff: allows a withdrawal that breaks a rule of the event.
 	Override bool `form:"override" json:"override,omitzero"`
@@ -7795,7 +7866,7 @@ type DoorListParams struct {
 	// Limit The page ends with the booking that reaches this many tickets.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// Name Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`.
+	// Name Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`.
 	Name string `form:"name" json:"name,omitzero"`
 
 	// Consistency The consistency level of the read.

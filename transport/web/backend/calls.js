@@ -28,6 +28,12 @@ export class Backend extends Connection {
   async withdrawVoucher(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/vouchers/${segment('code', code)}`, o, { keyed: true }); }
   async withdrawVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/vouchers/withdraw`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async heat(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/heat`, o); }
+  async calendar(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/series`, o); }
+  async changeSeries(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/series`, o, { body, keyed: true }); }
+  async blockInSeries(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/seats`, o, { body, keyed: true }); }
+  async addSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers`, o, { body, keyed: true, fileType: 'text/csv' }); }
+  async withdrawSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers/withdraw`, o, { body, keyed: true, fileType: 'text/csv' }); }
+  async copyEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/copy`, o, { body, keyed: true }); }
   async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true }); }
   async holds(o) { return this.call('GET', '/v1/reservations', o); }
   async quote(body, o) { return this.call('POST', '/v1/quotes', o, { body }); }
@@ -56,6 +62,13 @@ export class Backend extends Connection {
   async listDisputes(o) { return this.call('GET', '/v1/disputes', o); }
   async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
   async previewMove(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move/preview`, o, { body }); }
+  async putPackage(event_id, name, body, o) { return this.call('PUT', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o, { body }); }
+  async deletePackage(event_id, name, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o); }
+  async packages(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/packages`, o); }
+  async packageSeatList(event_id, name, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/seats`, o); }
+  async packageChannelSeats(event_id, name, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/seats`, o, { body }); }
+  async startRenewals(event_id, name, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/renewals`, o, { body, keyed: true }); }
+  async renewals(event_id, name, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/renewals`, o); }
   async counter(o) { return this.call('GET', '/v1/counter', o); }
   async reserveAtCounter(body, o) { return this.call('POST', '/v1/counter/reservations', o, { body, keyed: true }); }
   async changeHoldAtCounter(hold_id, body, o) { return this.call('PATCH', `/v1/counter/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }

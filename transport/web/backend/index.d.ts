@@ -134,7 +134,7 @@ export class Backend extends Connection {
     /** List blocked seats: `GET /v1/events/{event_id}/blocks` */
     blocks(event_id: string, o?: CallOptions): Promise<BlockList>;
     /** List the vouchers: `GET /v1/events/{event_id}/vouchers` */
-    vouchers(event_id: string, o?: CallOptions & Omit<Query<"vouchers">, "format">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; valid_until?: string; tickets?: number; tickets_per_use?: number; tickets_used?: number; }[]; next?: string; }>;
+    vouchers(event_id: string, o?: CallOptions & Omit<Query<"vouchers">, "format">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; valid_until?: string; tickets?: number; tickets_per_use?: number; scope?: VoucherScope; tickets_used?: number; }[]; next?: string; }>;
     /** Add vouchers: `POST /v1/events/{event_id}/vouchers` */
     addVouchers(event_id: string, body: NewVouchers | string | Uint8Array, o?: WriteOptions & Query<"addVouchers">): Promise<{ added: number; changed: number; made: CodedVoucher[]; warnings: Warning[]; columns?: FileColumn[]; guessed?: Guessed; read?: number; without_discount?: number; preview?: CodedVoucher[]; }>;
     /** Withdraw a voucher: `DELETE /v1/events/{event_id}/vouchers/{code}` */
@@ -143,6 +143,18 @@ export class Backend extends Connection {
     withdrawVouchers(event_id: string, body: { items: CodedVoucher[]; } | string | Uint8Array, o?: WriteOptions & Query<"withdrawVouchers">): Promise<{ withdrawn: number; unknown: number; warnings?: Warning[]; }>;
     /** Read the heat: `GET /v1/events/{event_id}/heat` */
     heat(event_id: string, o?: CallOptions & Query<"heat">): Promise<HeatReport>;
+    /** Read the calendar: `GET /v1/events/{event_id}/series` */
+    calendar(event_id: string, o?: CallOptions & Query<"calendar">): Promise<Calendar>;
+    /** Change several nights: `PATCH /v1/events/{event_id}/series` */
+    changeSeries(event_id: string, body: EventChange, o?: WriteOptions & Query<"changeSeries">): Promise<SeriesResult>;
+    /** Block seats on several nights: `POST /v1/events/{event_id}/series/seats` */
+    blockInSeries(event_id: string, body: BlockRequest, o?: WriteOptions & Query<"blockInSeries">): Promise<SeriesResult>;
+    /** Add vouchers to several nights: `POST /v1/events/{event_id}/series/vouchers` */
+    addSeriesVouchers(event_id: string, body: NewVouchers | string | Uint8Array, o?: WriteOptions & Query<"addSeriesVouchers">): Promise<SeriesResult>;
+    /** Withdraw vouchers from several nights: `POST /v1/events/{event_id}/series/vouchers/withdraw` */
+    withdrawSeriesVouchers(event_id: string, body: { items: CodedVoucher[]; } | string | Uint8Array, o?: WriteOptions & Query<"withdrawSeriesVouchers">): Promise<SeriesResult>;
+    /** Copy an event: `POST /v1/events/{event_id}/copy` */
+    copyEvent(event_id: string, body: EventCopy, o?: WriteOptions): Promise<Event>;
     /** Hold seats: `POST /v1/reservations` */
     reserve(body: HoldRequest, o?: WriteOptions): Promise<Hold>;
     /** List a holder's holds: `GET /v1/reservations` */
@@ -199,6 +211,20 @@ export class Backend extends Connection {
     moveBooking(booking_id: string, body: MoveRequest, o?: WriteOptions & Query<"moveBooking">): Promise<Booking>;
     /** Preview a move: `POST /v1/bookings/{booking_id}/move/preview` */
     previewMove(booking_id: string, body: MoveRequest, o?: CallOptions & Query<"previewMove">): Promise<ChangePreview>;
+    /** Create or replace a package: `PUT /v1/events/{event_id}/packages/{name}` */
+    putPackage(event_id: string, name: string, body: PackageSpec, o?: CallOptions): Promise<Package>;
+    /** Delete a package: `DELETE /v1/events/{event_id}/packages/{name}` */
+    deletePackage(event_id: string, name: string, o?: CallOptions): Promise<void>;
+    /** List packages: `GET /v1/events/{event_id}/packages` */
+    packages(event_id: string, o?: CallOptions & Query<"packages">): Promise<PackageList>;
+    /** Read a package's seats: `GET /v1/events/{event_id}/packages/{name}/seats` */
+    packageSeatList(event_id: string, name: string, o?: CallOptions & Omit<Query<"packageSeatList">, "format">): Promise<SeatList>;
+    /** Read a package's seats for a channel: `POST /v1/events/{event_id}/packages/{name}/seats` */
+    packageChannelSeats(event_id: string, name: string, body: PackageChannelRequest, o?: CallOptions): Promise<PackageSeats>;
+    /** Start renewals: `POST /v1/events/{event_id}/packages/{name}/renewals` */
+    startRenewals(event_id: string, name: string, body: RenewalRequest, o?: WriteOptions): Promise<RenewalReport>;
+    /** Read the renewal report: `GET /v1/events/{event_id}/packages/{name}/renewals` */
+    renewals(event_id: string, name: string, o?: CallOptions & Omit<Query<"renewals">, "format">): Promise<RenewalReport>;
     /** Read the counter's payment methods: `GET /v1/counter` */
     counter(o?: CallOptions): Promise<Counter>;
     /** Hold seats at the counter: `POST /v1/counter/reservations` */
@@ -214,7 +240,7 @@ export class Backend extends Connection {
     /** List a till's closings: `GET /v1/till/closings` */
     tillClosings(o?: CallOptions & Omit<Query<"tillClosings">, "format">): Promise<TillClosingList>;
     /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
-    tickets(booking_id: string, o?: CallOptions & Query<"tickets">): Promise<{ items: SignedTicket[]; }>;
+    tickets(booking_id: string, o?: CallOptions & Query<"tickets">): Promise<{ items: SignedTicket[]; passes?: Pass[]; }>;
     /** Get a ticket's QR code: `GET /v1/tickets/{ticket}/code` */
     ticketCode(ticket: string, o?: CallOptions & Query<"ticketCode">): Promise<Response>;
     /** Get the ticket signing keys: `GET /v1/events/{event_id}/ticket-keys` */
@@ -435,6 +461,8 @@ export type BookRequest = Api["BookRequest"];
 export type Booking = Api["Booking"];
 export type BookingHistory = Api["BookingHistory"];
 export type BookingPage = Api["BookingPage"];
+export type Calendar = Api["Calendar"];
+export type CalendarEntry = Api["CalendarEntry"];
 export type Call = Api["Call"];
 export type Caller = Api["Caller"];
 export type CancelRequest = Api["CancelRequest"];
@@ -476,11 +504,13 @@ export type DeadLetterChoice = Api["DeadLetterChoice"];
 export type DeadLetterPage = Api["DeadLetterPage"];
 export type DeletedEvent = Api["DeletedEvent"];
 export type DeletionItem = Api["DeletionItem"];
+export type Difference = Api["Difference"];
 export type Dispute = Api["Dispute"];
 export type DisputePage = Api["DisputePage"];
 export type DisputeRequest = Api["DisputeRequest"];
 export type DoorBooking = Api["DoorBooking"];
 export type DoorList = Api["DoorList"];
+export type DoorPass = Api["DoorPass"];
 export type DoorTicket = Api["DoorTicket"];
 export type Draft = Api["Draft"];
 export type DraftPage = Api["DraftPage"];
@@ -493,6 +523,7 @@ export type ErasedCounts = Api["ErasedCounts"];
 export type Erasure = Api["Erasure"];
 export type Event = Api["Event"];
 export type EventChange = Api["EventChange"];
+export type EventCopy = Api["EventCopy"];
 export type EventID = Api["EventID"];
 export type EventMovePreview = Api["EventMovePreview"];
 export type EventPage = Api["EventPage"];
@@ -555,6 +586,7 @@ export type MailLogEntry = Api["MailLogEntry"];
 export type MailedLink = Api["MailedLink"];
 export type MessageCount = Api["MessageCount"];
 export type Metadata = Api["Metadata"];
+export type MissedPlace = Api["MissedPlace"];
 export type Money = Api["Money"];
 export type MoveRequest = Api["MoveRequest"];
 export type NewCodes = Api["NewCodes"];
@@ -563,6 +595,7 @@ export type NewKey = Api["NewKey"];
 export type NewVouchers = Api["NewVouchers"];
 export type NewsItem = Api["NewsItem"];
 export type NextStep = Api["NextStep"];
+export type NightResult = Api["NightResult"];
 export type NodeView = Api["NodeView"];
 export type OfferItem = Api["OfferItem"];
 export type OfferTickets = Api["OfferTickets"];
@@ -574,6 +607,15 @@ export type OpenPayment = Api["OpenPayment"];
 export type OpenPaymentPage = Api["OpenPaymentPage"];
 export type OrderChange = Api["OrderChange"];
 export type OrderLinksRequest = Api["OrderLinksRequest"];
+export type Package = Api["Package"];
+export type PackageArea = Api["PackageArea"];
+export type PackageChannelRequest = Api["PackageChannelRequest"];
+export type PackageList = Api["PackageList"];
+export type PackageNight = Api["PackageNight"];
+export type PackageOffer = Api["PackageOffer"];
+export type PackageSeats = Api["PackageSeats"];
+export type PackageSpec = Api["PackageSpec"];
+export type Pass = Api["Pass"];
 export type Payment = Api["Payment"];
 export type PaymentRequest = Api["PaymentRequest"];
 export type PayoutRequest = Api["PayoutRequest"];
@@ -596,6 +638,12 @@ export type QuotaUse = Api["QuotaUse"];
 export type Quote = Api["Quote"];
 export type QuoteRequest = Api["QuoteRequest"];
 export type ReissueRequest = Api["ReissueRequest"];
+export type RenewalCounts = Api["RenewalCounts"];
+export type RenewalItem = Api["RenewalItem"];
+export type RenewalOffer = Api["RenewalOffer"];
+export type RenewalReport = Api["RenewalReport"];
+export type RenewalRequest = Api["RenewalRequest"];
+export type RenewalStatus = Api["RenewalStatus"];
 export type Report = Api["Report"];
 export type ReportInCurrency = Api["ReportInCurrency"];
 export type ReportItem = Api["ReportItem"];
@@ -618,6 +666,7 @@ export type SeatNames = Api["SeatNames"];
 export type SeatPrice = Api["SeatPrice"];
 export type SeatRequest = Api["SeatRequest"];
 export type SeatVersion = Api["SeatVersion"];
+export type SeriesResult = Api["SeriesResult"];
 export type Session = Api["Session"];
 export type SignInLink = Api["SignInLink"];
 export type SignInLinkRequest = Api["SignInLinkRequest"];
@@ -657,6 +706,7 @@ export type VenueWebhook = Api["VenueWebhook"];
 export type VerifiedAdmission = Api["VerifiedAdmission"];
 export type VerifyRequest = Api["VerifyRequest"];
 export type Voucher = Api["Voucher"];
+export type VoucherScope = Api["VoucherScope"];
 export type WaitRequest = Api["WaitRequest"];
 export type WaitStatus = Api["WaitStatus"];
 export type WaitingRoom = Api["WaitingRoom"];

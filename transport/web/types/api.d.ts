@@ -289,6 +289,86 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events/{event_id}/series": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["calendar"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch: operations["changeSeries"];
+        trace?: never;
+    };
+    "/v1/events/{event_id}/series/seats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["blockInSeries"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/series/vouchers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["addSeriesVouchers"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/series/vouchers/withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["withdrawSeriesVouchers"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/copy": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["copyEvent"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/reservations": {
         parameters: {
             query?: never;
@@ -635,6 +715,70 @@ export interface paths {
         get?: never;
         put?: never;
         post: operations["previewMove"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/packages/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put: operations["putPackage"];
+        post?: never;
+        delete: operations["deletePackage"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/packages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["packages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/packages/{name}/seats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["packageSeatList"];
+        put?: never;
+        post: operations["packageChannelSeats"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/packages/{name}/renewals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["renewals"];
+        put?: never;
+        post: operations["startRenewals"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2416,7 +2560,7 @@ export interface components {
             needs?: string[];
             /** With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit. */
             per_needed?: number;
-            /** With `event_cancelled`: the human-readable reason. */
+            /** With `event_cancelled`: the human-readable reason. With `ticket_ended`: why a season pass does not admit. */
             reason?: string;
             /** With `not_on_sale`: true if the sale has ended, absent if it has not begun. */
             sale_over?: boolean;
@@ -3158,7 +3302,7 @@ export interface components {
         /** Requires either `amount` or `percent`. */
         Fee: {
             /**
-             * A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
+             * A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees, but a package pays those per booking once.
              */
             per: "ticket" | "booking";
             amount?: components["schemas"]["Money"];
@@ -3195,6 +3339,7 @@ export interface components {
             tickets?: number;
             /** How many tickets one hold with the voucher may have. Unlimited by default. */
             tickets_per_use?: number;
+            scope?: components["schemas"]["VoucherScope"];
         };
         /** A voucher with its code. */
         CodedVoucher: {
@@ -3208,6 +3353,7 @@ export interface components {
             valid_until?: string;
             tickets?: number;
             tickets_per_use?: number;
+            scope?: components["schemas"]["VoucherScope"];
         };
         /** Requires either `items`, or `count` with the fields of a voucher. */
         NewVouchers: {
@@ -3221,6 +3367,7 @@ export interface components {
             valid_until?: string;
             tickets?: number;
             tickets_per_use?: number;
+            scope?: components["schemas"]["VoucherScope"];
         };
         ReservedType: {
             /** The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may. */
@@ -3362,7 +3509,7 @@ export interface components {
              */
             pace?: "fixed" | "auto";
             /**
-             * With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
+             * With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
              */
             scope?: "event" | "series";
             /**
@@ -3509,6 +3656,10 @@ export interface components {
             /** Only after a dry run of a move to another chart. */
             chart_move?: components["schemas"]["ChartMovePreview"];
         };
+        /**
+         * With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+         */
+        VoucherScope: "event" | "series";
         /** What cancelling an event would do now. Sales and refunds that follow the preview change it. */
         CancellationPreview: {
             /** How many would be cancelled, including free ones. */
@@ -3517,6 +3668,8 @@ export interface components {
             tickets: number;
             /** How many of them would lose their tickets for other events too. The refunds include those tickets, if their events are in your scope. */
             multi_event_bookings: number;
+            /** How many of them would lose only this night, and keep their others. Absent if 0. */
+            series_bookings?: number;
             /** One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one. */
             refunds: {
                 currency: string;
@@ -3644,6 +3797,90 @@ export interface components {
                 chance: number;
             }[];
         };
+        Calendar: {
+            /** Absent if the event is in none. There are no items then. */
+            series?: string;
+            items: components["schemas"]["CalendarEntry"][];
+            /** Absent on the last page. */
+            next?: string;
+        };
+        /** A night that is cancelled, or whose sale is over, has nothing left, and none of the fields after `left`. */
+        CalendarEntry: {
+            event_id: string;
+            venue_id: string;
+            event_date: string;
+            show_time?: string;
+            starts_at: string;
+            unpublished?: boolean;
+            /**
+             * `upcoming` is before `onsale_at`.
+             */
+            status: "upcoming" | "on_sale" | "sold_out" | "sale_over" | "cancelled";
+            /** The free seats and places of the general sale. */
+            left: number;
+            /** All seats and places. */
+            capacity?: number;
+            name?: string;
+            onsale_at?: string;
+            /** The lowest price of one ticket with all fees, in the categories that have something left. */
+            price?: components["schemas"]["Money"];
+            /** A tax is added to `price`. */
+            plus_tax?: boolean;
+        };
+        SeriesResult: {
+            series: string;
+            dry_run?: boolean;
+            /** How many nights cannot take the change. */
+            rejected: number;
+            /** The selected nights by date. */
+            items: components["schemas"]["NightResult"][];
+            /** The vouchers that got a generated code. */
+            made?: components["schemas"]["CodedVoucher"][];
+            /** What was left out of a spreadsheet. */
+            warnings?: components["schemas"]["Warning"][];
+        };
+        NightResult: {
+            event_id: string;
+            event_date: string;
+            show_time?: string;
+            /**
+             * A dry run has `would_change` or `unchanged` in place of `applied`.
+             */
+            status: "applied" | "would_change" | "unchanged" | "skipped" | "rejected";
+            /**
+             * Why the night is skipped.
+             */
+            reason?: "past" | "cancelled" | "out_of_scope";
+            /** Why it is rejected, as for a request about this event alone. It lists at most 50 seats. */
+            error?: components["schemas"]["Problem"];
+            /** Counts the seats and places that leave or return to general sale, the vouchers, or the differences in a dry run of settings. */
+            changed?: number;
+            /** The first 50 of these differences. */
+            changes?: components["schemas"]["Difference"][];
+            warnings?: components["schemas"]["Warning"][];
+        };
+        /** Presales are below `presales`. Below `channels` and a name, `key` is `true` for a new key, and `seats_added` and `seats_removed` are counts. */
+        Difference: {
+            /** The setting, such as `["prices","Stalls"]`. */
+            path: string[];
+            /** Its value now. Absent if it is added. */
+            from?: unknown;
+            /** Its new value. Absent if it is removed. */
+            to?: unknown;
+        };
+        /** All other fields are a merge patch on the source's settings. It can have any setting of a new event. */
+        EventCopy: {
+            event_date: string;
+            /**
+             * Copies the blocks, and the seats and places of channels.
+             * @default true
+             */
+            copy_blocks?: boolean;
+            /** @default true */
+            copy_vouchers?: boolean;
+        } & {
+            [key: string]: unknown;
+        };
         HoldPage: {
             items: components["schemas"]["Hold"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
@@ -3687,6 +3924,8 @@ export interface components {
             orphans?: "allow" | "avoid" | "forbid";
             /** Unlocks the seats of a channel. The claim can include other seats too. */
             channel_key?: string;
+            /** Holds the seats on all remaining nights of this package of the event's series. Cannot be combined with `items`, `expected` or `if_version`. */
+            package?: string;
             /** The holder's tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others. */
             tier?: string;
             /** One item per event, for a multi-event claim. All events must use the same currency. */
@@ -3773,7 +4012,7 @@ export interface components {
             /** The event version at the seat's last change, or 0 if it has never changed. */
             version: number;
         };
-        /** The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds. */
+        /** The breakdown of `amount`: all places and fees, minus discounts, plus the taxes that are not `included`. `event_id` is included for multi-event holds other than packages. */
         Price: {
             /** One entry per seat and per place in an area. */
             places: {
@@ -3841,6 +4080,7 @@ export interface components {
             orphans?: "allow" | "avoid" | "forbid";
             /** Without it, seats of a channel are quoted at the general prices. */
             channel_key?: string;
+            package?: string;
             /** Optional. The `Admission-Token` must then be this holder's. */
             holder_id?: string;
             /** Only at the counter: the names of fees that are not charged. */
@@ -3850,6 +4090,9 @@ export interface components {
             event_id: components["schemas"]["EventID"];
             /** In the order of the chart. */
             seat_ids: string[];
+            package?: string;
+            /** For a package: the nights that are priced. */
+            event_ids?: components["schemas"]["EventID"][];
             areas?: components["schemas"]["AreaRequest"][];
             /** The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places. */
             amount?: components["schemas"]["Money"];
@@ -3929,6 +4172,10 @@ export interface components {
             booking_id?: string;
             /** Of a released hold: the `hold_id` of the hold that a change has put in its place. */
             replaced_by?: string;
+            /** The package that is held. Its `price` is summed over the nights. */
+            package?: string;
+            /** The hold keeps a subscriber's seats for a renewal. */
+            renewal?: boolean;
             /** The hold's latest payment, included until 24 hours after that payment ended. */
             payment?: components["schemas"]["HoldPayment"];
             /** The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`. */
@@ -3946,6 +4193,10 @@ export interface components {
             fencing_token: number;
             version: number;
             substituted?: components["schemas"]["Substitution"][];
+            /**
+             * Set for a night of a booking that has ended.
+             */
+            status?: "cancelled" | "exchanged";
         };
         Substitution: {
             /** The unavailable seat. */
@@ -4184,12 +4435,12 @@ export interface components {
         } & {
             [key: string]: unknown;
         };
-        /** For a multi-event hold, the per-event fields describe the first event. */
+        /** For a multi-event booking, `event_id`, `seat_ids` and `areas` describe the first of `items` that has not ended. */
         Booking: {
             booking_id: string;
             /** A short code for people, such as `7K3QM-X9TD4`. Every booking has one. */
             code?: string;
-            /** The hold that became this booking. It changes when the booking is moved. */
+            /** The hold that became this booking. It can change when the booking is moved. */
             hold_id: string;
             event_id: components["schemas"]["EventID"];
             /** Excludes cancelled seats. A fully cancelled booking lists the last seats it had. */
@@ -4198,6 +4449,10 @@ export interface components {
             areas?: components["schemas"]["AreaRequest"][];
             /** The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`. */
             items?: components["schemas"]["HoldItem"][];
+            /** Set if the booking's nights can change alone, or be exchanged. */
+            series?: string;
+            /** The package that was sold. */
+            package?: string;
             holder_id: string;
             /** The provider's payment id. For `external`, the shop's `reference`. */
             payment_id: string;
@@ -4299,9 +4554,9 @@ export interface components {
         };
         LedgerEntry: {
             /**
-             * `kept` moves no money. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+             * `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
              */
-            type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal" | "tax_adjustment";
+            type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal" | "tax_adjustment" | "transfer_out" | "transfer_in";
             /**
              * `waived` is a refund of money that was kept.
              */
@@ -4418,6 +4673,10 @@ export interface components {
             incomplete?: boolean;
         };
         MoveRequest: {
+            /** The night of the series to exchange the tickets for. */
+            event_id?: components["schemas"]["EventID"];
+            /** The nights whose tickets are meant. An exchange takes one. */
+            event_ids?: components["schemas"]["EventID"][];
             /** Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area. */
             seats?: {
                 [key: string]: string;
@@ -4492,6 +4751,8 @@ export interface components {
             incomplete?: boolean;
         };
         ReissueRequest: {
+            /** Only the tickets for these events. Events without valid tickets are skipped, unless none has any. */
+            event_ids?: components["schemas"]["EventID"][];
             /** Defaults to all tickets of the booking, except those for its cancelled events. */
             ticket_ids?: string[];
         };
@@ -4502,6 +4763,8 @@ export interface components {
             areas?: components["schemas"]["AreaRequest"][];
             /** More tickets to select. */
             ticket_ids?: string[];
+            /** The nights that are meant. Alone, it selects all their tickets. */
+            event_ids?: components["schemas"]["EventID"][];
             /**
              * For staff: allows a change that breaks a rule.
              * @default false
@@ -4518,6 +4781,184 @@ export interface components {
             refund?: boolean;
             /** An alternative to the query parameter. */
             holder_id?: string;
+        };
+        PackageSpec: {
+            /** The name that buyers see. */
+            display_name?: string;
+            /** The nights. */
+            event_ids: components["schemas"]["EventID"][];
+            /** The price of one place on all nights, by category. Other categories are not sold. */
+            prices: {
+                [key: string]: components["schemas"]["Money"];
+            };
+            /** Prices by ticket type and category. Each type must exist on all nights to come. A type without a price here pays `prices`. */
+            ticket_types?: {
+                [key: string]: {
+                    [key: string]: components["schemas"]["Money"];
+                };
+            };
+        };
+        PackageList: {
+            items: components["schemas"]["Package"][];
+        };
+        Package: {
+            name: string;
+            display_name?: string;
+            /** All nights, including past ones. */
+            event_ids: components["schemas"]["EventID"][];
+            /** The price of one place on all nights, by category. Other categories are not sold. */
+            prices: {
+                [key: string]: components["schemas"]["Money"];
+            };
+            /** Prices by ticket type and category. Each type must exist on all nights to come. A type without a price here pays `prices`. */
+            ticket_types?: {
+                [key: string]: {
+                    [key: string]: components["schemas"]["Money"];
+                };
+            };
+            /**
+             * `ended` means that no night is left, and `incomplete` that a change was interrupted.
+             */
+            status: "open" | "ended" | "incomplete";
+            /** The latest `onsale_at` of its nights. */
+            onsale_at?: string;
+            /** The nights that a buyer gets now, by date. Use the first one's chart and waiting room. */
+            nights: components["schemas"]["PackageNight"][];
+            /** What `nights` cost, for each category and ticket type. */
+            offers: components["schemas"]["PackageOffer"][];
+        };
+        PackageNight: {
+            event_id: components["schemas"]["EventID"];
+            name?: string;
+            event_date: string;
+            show_time?: string;
+            starts_at: string;
+        };
+        PackageOffer: {
+            category: string;
+            ticket_type?: string;
+            /** The sum of the remaining nights' shares, before fees. */
+            price: components["schemas"]["Money"];
+            /** What one place costs online, with all fees. */
+            first_price: components["schemas"]["Money"];
+            /** The fees per booking in `first_price`. */
+            per_order: components["schemas"]["Money"];
+            /** Tax is added to `first_price`. */
+            plus_tax?: boolean;
+        };
+        PackageChannelRequest: {
+            channel_key?: string;
+            /** For staff: the name of a channel, in place of its key. */
+            channel?: string;
+        };
+        PackageSeats: {
+            event_id: components["schemas"]["EventID"];
+            epoch: string;
+            version: number;
+            /** Two bits per seat, in base64. */
+            packed: string;
+            areas: components["schemas"]["PackageArea"][];
+        };
+        PackageArea: {
+            area_id: string;
+            free: number;
+        };
+        RenewalRequest: {
+            /** Any night of last season. */
+            from_event_id: components["schemas"]["EventID"];
+            /** Defaults to last season's package of the same name. If there is none, the subscribers are the multi-event bookings that include `from_event_id`. */
+            from_package?: string;
+            /** An RFC 3339 time, a local time, or a date, which means the end of that day. At most 45 days ahead. */
+            deadline: string;
+            /** The channel with the season's stock. Its seats are held too, and subscribers can change to them. */
+            channel?: string;
+            /**
+             * Only counts the subscribers.
+             * @default false
+             */
+            dry_run?: boolean;
+        };
+        RenewalReport: {
+            package: string;
+            /**
+             * `stopped` means that the deadline passed, or the package was deleted, before all seats were held.
+             */
+            status: "none" | "running" | "done" | "stopped";
+            /** As in the latest request, like the next three. */
+            from_event_id?: components["schemas"]["EventID"];
+            from_package?: string;
+            channel?: string;
+            deadline?: string;
+            counts: components["schemas"]["RenewalCounts"];
+            items: components["schemas"]["RenewalItem"][];
+            /** Pass this as `after` to get the next page. Absent on the last page. */
+            next?: string;
+        };
+        /** Subscribers by status. */
+        RenewalCounts: {
+            /** Grows while the renewals are `running`. */
+            total: number;
+            held: number;
+            renewed: number;
+            declined: number;
+            expired: number;
+            not_held: number;
+            /** Those with `missed`, whatever their status. */
+            incomplete: number;
+        };
+        /**
+         * `declined` means that the hold was released, and `not_held` that none of the places could be held.
+         */
+        RenewalStatus: "held" | "renewed" | "declined" | "expired" | "not_held";
+        /** One subscriber. The first five fields are those of last season's booking. */
+        RenewalItem: {
+            from_booking_id: string;
+            from_code: string;
+            holder_id: string;
+            buyer_name?: string;
+            email?: string;
+            status: components["schemas"]["RenewalStatus"];
+            /** The hold's first night. */
+            event_id?: components["schemas"]["EventID"];
+            /** The seats that the hold has, or had last. */
+            seat_ids: string[];
+            areas?: components["schemas"]["AreaRequest"][];
+            /** The places that could not be held. */
+            missed?: components["schemas"]["MissedPlace"][];
+            /** A ticket type was not available, so its place has the standard price. */
+            types_dropped?: boolean;
+            /** Only while `held`, like the next two. Staff can book it at the counter. */
+            hold_id?: string;
+            amount?: components["schemas"]["Money"];
+            expires_at?: string;
+            /** Once `renewed`. */
+            booking_id?: string;
+            /** The secret of the subscriber's page, `/?event=EVENT_ID&package=NAME#offer=LINK`. Only for callers who may run sales. */
+            link?: string;
+        };
+        MissedPlace: {
+            seat_id?: string;
+            /** Set for one place in this area. */
+            area_id?: string;
+            /**
+             * See Renewals.
+             */
+            reason: "missing" | "blocked" | "channel" | "taken" | "unpriced" | "whole" | "too_many" | "erased";
+            /** The first night to which the reason applies. */
+            event_id?: components["schemas"]["EventID"];
+        };
+        /** A renewal, as its link shows it. */
+        RenewalOffer: {
+            status: components["schemas"]["RenewalStatus"];
+            package: string;
+            deadline: string;
+            /** The most places that the subscriber can give the hold. */
+            places: number;
+            /** The current hold, while `held`. */
+            hold_id?: string;
+            /** Once `renewed`. */
+            booking_id?: string;
+            buyer_name?: string;
         };
         Counter: {
             payment_methods: ("cash" | "card")[];
@@ -4645,6 +5086,32 @@ export interface components {
             /** The booking's short code. */
             booking_code?: string;
         };
+        /** A season pass. If its tickets differ, it has the place on most of the nights that are still to come. */
+        Pass: {
+            pass_id: string;
+            /** The signed text to encode in the QR code. It changes only when the whole booking is reissued. */
+            ticket: string;
+            /** The name of the package. */
+            package: string;
+            /** The nights that the pass admits to. */
+            event_ids: components["schemas"]["EventID"][];
+            /** Its tickets on these nights. Any other ticket admits only with its own code. */
+            ticket_ids: string[];
+            /** Set for a seat. */
+            seat_id?: string;
+            /** Set for a place in a standing area. */
+            area_id?: string;
+            section?: string;
+            row?: string;
+            number?: string;
+            category?: string;
+            /** For example, `child`. Absent if the tickets have no type. */
+            ticket_type?: string;
+            /** The attendee's name, from the booking's `names`. */
+            name?: string;
+            /** The booking's short code. */
+            booking_code?: string;
+        };
         TicketKey: {
             /** @constant */
             kty: "OKP";
@@ -4687,6 +5154,8 @@ export interface components {
             door?: string;
             /** When the ticket left, if it has not come in since. */
             left_at?: string;
+            /** Set if a season pass stands for the ticket. */
+            pass_hash?: string;
         };
         DoorList: {
             items: components["schemas"]["DoorBooking"][];
@@ -4725,6 +5194,18 @@ export interface components {
             buyer_name?: string;
             /** The valid tickets. */
             tickets: components["schemas"]["DoorTicket"][];
+            /** The season passes of a package. */
+            passes?: components["schemas"]["DoorPass"][];
+        };
+        /** What a season pass stands for at this event. */
+        DoorPass: {
+            pass_hash: string;
+            /** Absent if the pass does not admit. */
+            ticket_id?: string;
+            /**
+             * Why it does not admit.
+             */
+            reason?: "listed" | "resold" | "exchanged" | "cancelled" | "reissued" | "replaced";
         };
         /** A valid ticket with its newest scan. */
         DoorTicket: {
@@ -4767,11 +5248,11 @@ export interface components {
             }[];
         };
         CheckinRequest: {
-            /** The scanned text, or a manually entered `ticket_id`. */
+            /** The scanned text, or a manually entered `ticket_id` or `pass_id`. */
             ticket: string;
             /** The name of the door. */
             door?: string;
-            /** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted. */
+            /** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a season pass is for that day. */
             event_id?: string;
             /**
              * The holder leaves.
@@ -4852,7 +5333,9 @@ export interface components {
             refunded: components["schemas"]["Money"];
             /** Chargebacks that are open or lost. */
             charged_back: components["schemas"]["Money"];
-            /** `paid` − `refunded` − `charged_back`. It includes tax. */
+            /** What exchanges have brought from other nights, less what they have taken there. Absent if it is 0. */
+            transferred?: components["schemas"]["Money"];
+            /** `paid` − `refunded` − `charged_back` + `transferred`. It includes tax. */
             net: components["schemas"]["Money"];
             /** The part of `refunded` that has yet to be paid out without a provider. */
             owed: components["schemas"]["Money"];
@@ -4884,7 +5367,9 @@ export interface components {
             refunded: components["schemas"]["Money"];
             /** Chargebacks that are open or lost. */
             charged_back: components["schemas"]["Money"];
-            /** `paid` − `refunded` − `charged_back`. It includes tax. */
+            /** What exchanges have brought from other nights, less what they have taken there. Absent if it is 0. */
+            transferred?: components["schemas"]["Money"];
+            /** `paid` − `refunded` − `charged_back` + `transferred`. It includes tax. */
             net: components["schemas"]["Money"];
             /** The part of `refunded` that has yet to be paid out without a provider. */
             owed: components["schemas"]["Money"];
@@ -5013,6 +5498,8 @@ export interface components {
             warnings?: components["schemas"]["Warning"][];
         };
         ResaleItem: {
+            /** Only in a booking of several nights. */
+            event_id?: components["schemas"]["EventID"];
             seat_id?: string;
             /** Set for one place in this area. */
             area_id?: string;
@@ -5699,8 +6186,10 @@ export interface components {
             entry_id?: string;
             /** The queue ticket. Only for a turn in a ballot. */
             ticket?: string;
-            /** The address to which the link was sent. Only for a turn in a ballot. */
+            /** The address to which the link was sent. Only for a turn in a ballot, or a renewal. */
             email?: string;
+            /** Only for a renewal. The token can change, release and pay for its hold, and then works like that of an order. It reaches nothing else of the holder. */
+            renewal?: components["schemas"]["RenewalOffer"];
         };
         GuestSecretRotation: {
             /**
@@ -5747,7 +6236,7 @@ export interface components {
         };
         FailedMail: {
             event_id: string;
-            /** Absent for an offer from the waiting list, for a turn in a ballot, and for news of an event that could not be read. */
+            /** Absent for an offer from the waiting list, for a turn in a ballot, for a renewal, and for news of an event that could not be read. */
             booking_id?: string;
             status: "deferred" | "rejected";
             /** The SMTP reply code. Absent if there was no reply. */
@@ -6614,6 +7103,18 @@ export interface components {
         IfNoneMatch: string;
         EventID: components["schemas"]["EventID"];
         HoldID: string;
+        /** Only these events. Repeatable. */
+        Nights: string[];
+        /** The first date. Without it, past nights are left out. */
+        NightsFrom: string;
+        /** The last date. */
+        NightsTo: string;
+        /** Only on these days, `mon` to `sun`. Repeatable. */
+        NightsWeekday: string[];
+        /** Only at this time, such as `14:30`. */
+        NightsShowTime: string;
+        /** Changes nothing, and shows what would happen. Quotas are not checked. */
+        NightsDryRun: boolean;
         /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
         CheckAnswer: string;
         /** The token from the waiting room, if the event has one. */
@@ -6625,6 +7126,10 @@ export interface components {
         BOM: boolean;
         /** Restricts the request to this holder's bookings. See booking ownership. */
         OfHolder: string;
+        /** Any event of the series. */
+        NightID: components["schemas"]["EventID"];
+        /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+        PackageName: string;
         CheckinID: string;
         /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
         ReportTop: number;
@@ -7107,6 +7612,8 @@ export interface operations {
                 tickets?: number;
                 /** The `tickets_per_use` for rows that have none. */
                 tickets_per_use?: number;
+                /** The `scope` for rows that have none. */
+                scope?: components["schemas"]["VoucherScope"];
                 /** Only reads the list, and shows how. Its codes and the event's limits are not checked. */
                 dry_run?: boolean;
                 /** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
@@ -7174,6 +7681,188 @@ export interface operations {
                 seats?: number;
             };
             header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    calendar: {
+        parameters: {
+            query?: {
+                /** The first date. Without it, past nights are left out. */
+                from?: components["parameters"]["NightsFrom"];
+                /** The last date. */
+                to?: components["parameters"]["NightsTo"];
+                /** Adds the unpublished nights that the caller has a key for. */
+                unpublished?: boolean;
+                /** The most nights on a page. */
+                limit?: number;
+                /** `next` of the previous page. */
+                after?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    changeSeries: {
+        parameters: {
+            query?: {
+                /** Only these events. Repeatable. */
+                night?: components["parameters"]["Nights"];
+                /** The first date. Without it, past nights are left out. */
+                from?: components["parameters"]["NightsFrom"];
+                /** The last date. */
+                to?: components["parameters"]["NightsTo"];
+                /** Only on these days, `mon` to `sun`. Repeatable. */
+                weekday?: components["parameters"]["NightsWeekday"];
+                /** Only at this time, such as `14:30`. */
+                show_time?: components["parameters"]["NightsShowTime"];
+                /** Changes nothing, and shows what would happen. Quotas are not checked. */
+                dry_run?: components["parameters"]["NightsDryRun"];
+            };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    blockInSeries: {
+        parameters: {
+            query?: {
+                /** Only these events. Repeatable. */
+                night?: components["parameters"]["Nights"];
+                /** The first date. Without it, past nights are left out. */
+                from?: components["parameters"]["NightsFrom"];
+                /** The last date. */
+                to?: components["parameters"]["NightsTo"];
+                /** Only on these days, `mon` to `sun`. Repeatable. */
+                weekday?: components["parameters"]["NightsWeekday"];
+                /** Only at this time, such as `14:30`. */
+                show_time?: components["parameters"]["NightsShowTime"];
+                /** Changes nothing, and shows what would happen. Quotas are not checked. */
+                dry_run?: components["parameters"]["NightsDryRun"];
+                /** `until` is meant for the event in the path, and each night's block ends as long before its own start. */
+                shift_until?: boolean;
+            };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    addSeriesVouchers: {
+        parameters: {
+            query?: {
+                /** Only these events. Repeatable. */
+                night?: components["parameters"]["Nights"];
+                /** The first date. Without it, past nights are left out. */
+                from?: components["parameters"]["NightsFrom"];
+                /** The last date. */
+                to?: components["parameters"]["NightsTo"];
+                /** Only on these days, `mon` to `sun`. Repeatable. */
+                weekday?: components["parameters"]["NightsWeekday"];
+                /** Only at this time, such as `14:30`. */
+                show_time?: components["parameters"]["NightsShowTime"];
+                /** Changes nothing, and shows what would happen. Quotas are not checked. */
+                dry_run?: components["parameters"]["NightsDryRun"];
+                /** The discount for rows of a spreadsheet that have none, such as `10`. */
+                percent?: string;
+                /** The same as an amount in major units, such as `12.50`. */
+                amount?: string;
+                /** The currency for rows that have none. By default, the event's. */
+                currency?: string;
+                /** The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited. */
+                uses?: number;
+                /** The `valid_until` for rows that have none. */
+                valid_until?: string;
+                /** The `tickets` for rows that have none. */
+                tickets?: number;
+                /** The `tickets_per_use` for rows that have none. */
+                tickets_per_use?: number;
+                /** The `scope` for rows that have none. */
+                scope?: components["schemas"]["VoucherScope"];
+                /** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
+                decimal?: components["parameters"]["DecimalMark"];
+                /** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
+                dates?: components["parameters"]["DateOrder"];
+                /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+                column?: components["parameters"]["Column"];
+                /** The sheet of a workbook to read. */
+                sheet?: components["parameters"]["Sheet"];
+            };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    withdrawSeriesVouchers: {
+        parameters: {
+            query?: {
+                /** Only these events. Repeatable. */
+                night?: components["parameters"]["Nights"];
+                /** The first date. Without it, past nights are left out. */
+                from?: components["parameters"]["NightsFrom"];
+                /** The last date. */
+                to?: components["parameters"]["NightsTo"];
+                /** Only on these days, `mon` to `sun`. Repeatable. */
+                weekday?: components["parameters"]["NightsWeekday"];
+                /** Only at this time, such as `14:30`. */
+                show_time?: components["parameters"]["NightsShowTime"];
+                /** Changes nothing, and shows what would happen. Quotas are not checked. */
+                dry_run?: components["parameters"]["NightsDryRun"];
+                /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+                column?: components["parameters"]["Column"];
+                /** The sheet of a workbook to read. */
+                sheet?: components["parameters"]["Sheet"];
+            };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    copyEvent: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 event_id: components["parameters"]["EventID"];
             };
@@ -7708,6 +8397,138 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    putPackage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+                name: components["parameters"]["PackageName"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    deletePackage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    packages: {
+        parameters: {
+            query?: {
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    packageSeatList: {
+        parameters: {
+            query?: {
+                /** `packed` has two bits per seat. */
+                format?: "packed" | "json";
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: {
+                /** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
+                "If-None-Match"?: components["parameters"]["IfNoneMatch"];
+            };
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+                name: components["parameters"]["PackageName"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    packageChannelSeats: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+                "Usher-Check"?: components["parameters"]["CheckAnswer"];
+            };
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+                name: components["parameters"]["PackageName"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    renewals: {
+        parameters: {
+            query?: {
+                /** Only these subscribers. `incomplete` selects those with `missed`. */
+                status?: "held" | "renewed" | "declined" | "expired" | "not_held" | "incomplete";
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                /** The page size for JSON. */
+                limit?: number;
+                /** An alternative to the `Accept` header. */
+                format?: "json" | "csv" | "xlsx";
+                /** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+                bom?: components["parameters"]["BOM"];
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+                name: components["parameters"]["PackageName"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    startRenewals: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                /** Any event of the series. */
+                event_id: components["parameters"]["NightID"];
+                /** The package's name: up to 64 ASCII letters, digits, `.`, `_` or `-`. */
+                name: components["parameters"]["PackageName"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     counter: {
         parameters: {
             query?: never;
@@ -7855,7 +8676,7 @@ export interface operations {
             };
             header?: never;
             path: {
-                /** The `ticket_id`, or the signed text. */
+                /** The `ticket_id` or `pass_id`, or the signed text. */
                 ticket: string;
             };
             cookie?: never;
@@ -7909,7 +8730,7 @@ export interface operations {
                 after?: string;
                 /** The page ends with the booking that reaches this many tickets. */
                 limit?: number;
-                /** Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`. */
+                /** Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`. */
                 name?: string;
                 /** The consistency level of the read. */
                 consistency?: components["parameters"]["Consistency"];
@@ -8223,6 +9044,8 @@ export interface operations {
                 area_id?: string;
                 /** Withdraw only the ticket that had this ID. */
                 ticket_id?: string;
+                /** Withdraw only tickets of this night. */
+                event_id?: string;
                 /** For staff: allows a withdrawal that breaks a rule of the event. */
                 override?: boolean;
                 /** Restricts the request to this holder's bookings. See booking ownership. */
