@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -103,6 +104,7 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	}
 	for night, ref := range s.Nights {
 		for n, more := uint32(1), true; more; {
+			runtime.Gosched() // otherwise each step of a sale can wait a time slice for this loop, while the collector has the other core
 			ref.Preload()
 			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
 				last := v.Inventory().Bookings()
