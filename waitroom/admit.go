@@ -28,7 +28,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		return 0
 	}
 	left := r.eventsWithSeats(now)
-	if n = min(n, r.countPossible(left)); n == 0 { // only tickets that want an event with seats left
+	if n = min(n, r.notePossible(left)); n == 0 { // only tickets that want an event with seats left
 		return 0
 	}
 	p, done, budget := r.pick(left), uint32(0), min(offerWork, rs.worked+1+offerWork/max(rs.sharing, 1))
@@ -41,7 +41,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 			break // nobody overtakes it, and the room stays due
 		}
 		if left = r.admitTicket(now, lane, slot, left); left != p.left {
-			p, n = r.pick(left), min(n, done+1+r.countPossible(left))
+			p, n = r.pick(left), min(n, done+1+r.notePossible(left))
 		}
 	}
 	if done > 0 {
@@ -75,7 +75,7 @@ func (r *Room) due(now int64) bool {
 	if r.phase == Before && now >= r.cfg.OpensAt || r.phase == Drawing || r.active.dueBy(now) {
 		return true
 	}
-	return r.states[Waiting] > 0 && r.allowed(now) > 0 && r.countPossible(r.eventsWithSeats(now)) > 0
+	return r.states[Waiting] > 0 && r.allowed(now) > 0 && r.anyPossible(r.eventsWithSeats(now))
 }
 
 // nextDue returns a time before which due stays false if no command comes. It returns now while only the pace holds tickets back,
@@ -92,7 +92,7 @@ func (r *Room) nextDue(now int64) int64 {
 		next = min(next, r.supply(r.events[i], now).ChangesAt)
 	}
 	admits := r.phase != Before && r.state != Paused && r.state != Closed && r.countInside() < r.cfg.MaxActive
-	if r.due(now) || admits && r.states[Waiting] > 0 && r.countPossible(r.eventsWithSeats(now)) > 0 {
+	if r.due(now) || admits && r.states[Waiting] > 0 && r.anyPossible(r.eventsWithSeats(now)) {
 		return now
 	}
 	return next
