@@ -202,7 +202,7 @@ func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldCh
 		if v.Version != ref.Version {
 			return ErrSettingsChanged // the command is built again
 		}
-		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token, v.Office.PriceTerms(v.No, cmd.Hold).Package != nil); err != nil {
+		if err := v.Office.RefuseHoldChangeAs(v.Now, v.No, cmd.Hold, cmd.Token, v.Office.PriceTerms(v.No, cmd.Hold).Package != nil); err != nil {
 			return err
 		}
 		if v.Inventory().NearsShare(&cmd.Key) { // leave the buyer enough idempotency keys to pay

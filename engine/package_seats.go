@@ -51,7 +51,7 @@ func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuer
 	first, epoch, reaches := p.Nights[0], sha256.New(), make([]inventory.Reach, len(p.Nights))
 	m := &SeatMap{EventID: first.ID, Chart: first.Chart.Shown(), Seats: first.Chart.Shown().Len(), Stale: first.Replicas.StaleFor(first.Group)}
 	err := eachPackageNight(ctx, p, func(i int, v txn.View) (err error) {
-		reaches[i], err = q.reach(identityFrom(ctx), v)
+		reaches[i], err = packageReach(q, identityFrom(ctx), v)
 		m.Version += v.Inventory().Version()
 		fmt.Fprintln(epoch, v.Epoch, v.Version, reaches[i].Channel, reaches[i].Only)
 		return err
@@ -101,8 +101,8 @@ func fillPackageSeats(ctx context.Context, p *catalog.Package, reaches []invento
 	return nil
 }
 
-// reach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
-func (q *PackageSeatsQuery) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
+// packageReach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
+func packageReach(q *PackageSeatsQuery, caller *access.Identity, v txn.View) (inventory.Reach, error) {
 	var it inventory.Item
 	if q.ChannelKey != "" {
 		if it.Channel = settings.ChannelHash(v.ID, q.ChannelKey); v.Inventory().ChannelWithKey(it.Channel) == "" {

@@ -149,7 +149,7 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 				c.deliver(q.index, Place{}, wrap(err))
 				continue
 			}
-			haveCommon = haveCommon && found[k] && tickets[k].Nights == s.Ticket.Nights
+			haveCommon = haveCommon && found[k] && tickets[k].Wanted == s.Ticket.Wanted
 			if s.Ticket = tickets[k]; found[k] && !haveCommon {
 				var commonErr error
 				common, commonErr = c.e.commonPlace(c.ctx, room, &s)

@@ -157,7 +157,7 @@ func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error 
 			return err
 		}
 	}
-	return joinRejection(r, g.Nights)
+	return joinRejection(r, g.Wanted())
 }
 
 // checkGuest returns why a guest's code is rejected, or nil.
@@ -186,7 +186,7 @@ func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 func joinRejection(r *catalog.Room, n waitroom.Nights) error {
 	why := ErrRoomClosed
 	err := r.View(func(room *waitroom.Room, now int64) {
-		if room.SaleOver(n, now) {
+		if room.SalesOver(n, now) {
 			why = ErrSaleOver
 		}
 	})
@@ -214,7 +214,7 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 		}
 	}
 	nights, err := e.nights(ctx, room, q.Nights)
-	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Nights: nights}
+	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane)}.Wanting(nights)
 	switch {
 	case err != nil || q.Request == nil:
 		return out, err

@@ -141,7 +141,7 @@ func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s
 			return err
 		}
 	}
-	p.Request, p.NoHold, p.TypesDropped = (*codec).unpack(t.Nights, &t.Request), noHoldReasons[t.Offer.Miss], t.Offer.TypesLost
+	p.Request, p.NoHold, p.TypesDropped = (*codec).unpack(t.Wanted, &t.Request), noHoldReasons[t.Offer.Miss], t.Offer.TypesLost
 	if night := slices.Index(s.Room.Events, t.Offer.Event); t.Offer.Hold != 0 && night >= 0 && (*codec).nights[night] != nil {
 		ref := (*codec).nights[night]
 		p.EventID, p.HoldID = ref.ID, ref.HoldID(t.Offer.Hold)
@@ -159,7 +159,7 @@ func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.T
 	if queue.IsPaused(info) {
 		p.Paused, p.PausedReason = true, info.Reason
 	}
-	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Nights)
+	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Wanted)
 	if !room.Shared() && len(info.Events) == 1 {
 		p.Events = nil
 	}

@@ -80,7 +80,7 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 		if e.cfg.Admission != nil {
 			return Place{}, errOwnAdmission
 		}
-		cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Nights, c.Request)
+		cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Wanted, c.Request)
 		if err := cmp.Or(err, checkInvitedSeats(room, s.Ticket.Entrant, "", c.Request)); err != nil {
 			return Place{}, err
 		}

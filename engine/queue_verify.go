@@ -99,7 +99,7 @@ func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.
 	running := func(p inventory.Presale) bool {
 		return p.Channel == room.Channel && p.From <= s.Now && s.Now < ref.Settings.Onsale() && (p.Until == 0 || s.Now < p.Until)
 	}
-	if err == nil && (s.Ticket.Nights.Set()>>night&1 == 0 || !slices.ContainsFunc(ref.Settings.StoredPresales(), running)) {
+	if err == nil && (s.Ticket.Wanted.Set()>>night&1 == 0 || !slices.ContainsFunc(ref.Settings.StoredPresales(), running)) {
 		return fmt.Errorf("%w: it is from the line of a channel, and not for a presale of %s that is running", ErrAdmissionForeign, ref.ID)
 	}
 	return err

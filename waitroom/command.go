@@ -135,7 +135,7 @@ func (c *Join) MaxEntrants() int {
 func entrantFields(f *fields.Fields, e *Entrant) {
 	f.Array(e.ID[:])
 	fields.Fixed8(f, &e.Lane)
-	fields.Fixed32(f, &e.Nights.Low)
+	fields.Fixed32(f, &e.Nights)
 }
 
 // MaxOptionalBytes is the most that Requests or Wide add to an encoded entrant.
@@ -143,11 +143,11 @@ const MaxOptionalBytes = len(PackedRequest{}) + 8
 
 // optionalFields lists the fields that only some ops have, and returns their size.
 func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
-	f.Limit(wide || e.Nights.High == 0)
+	f.Limit(wide || e.HighNights == 0)
 	switch {
 	case wide:
 		f.Array(e.Request[:])
-		fields.Fixed64(f, &e.Nights.High)
+		fields.Fixed64(f, &e.HighNights)
 		return MaxOptionalBytes
 	case requests:
 		f.Array(e.Request[:])
@@ -165,10 +165,11 @@ func (c *Join) apply(rs *Rooms, now int64) (r Result) {
 
 // Entrant is a holder who wants to join.
 type Entrant struct {
-	ID      [16]byte // a keyed hash of the holder; the index needs it to be uniform
-	Lane    uint8
-	Request PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
-	Nights  Nights
+	ID         [16]byte // a keyed hash of the holder; the index needs it to be uniform
+	Lane       uint8
+	Request    PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
+	Nights     Narrow        // see Wanted
+	HighNights uint64
 }
 
 // Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted

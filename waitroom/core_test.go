@@ -85,7 +85,7 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 				if rng.IntN(2) == 0 {
 					n, _ = Prefer(rng.Perm(3)[:1+rng.IntN(3)]...)
 				}
-				e = append(e, Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4)), Nights: n})
+				e = append(e, Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4))}.Wanting(n))
 			}
 			if _, err := rs.Join(now, &Join{Room: 0, Entrants: e}); err != nil {
 				t.Fatal(err)

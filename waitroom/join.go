@@ -35,7 +35,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
 // all is the bit set of the room's events, and onSale that of those whose sale has not ended.
 func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
-	if int(e.Lane) >= len(r.lanes) || !e.Nights.valid(all) || !r.allows(&e.Request) {
+	if int(e.Lane) >= len(r.lanes) || !e.Wanted().valid(all) || !r.allows(&e.Request) {
 		return Joined{}
 	}
 	newest := r.index.entry(r, &e.ID, line)
@@ -45,7 +45,7 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
 		}
 		return Joined{Ticket: n}
 	}
-	if !r.takesEntrants() || !e.Nights.within(onSale) {
+	if !r.takesEntrants() || !e.Wanted().within(onSale) {
 		return Joined{}
 	}
 	n, t := r.newTicket(e)
@@ -56,9 +56,9 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
 		r.states[InLobby]++
 	} else {
 		t.state = uint8(Waiting)
-		t.slot = r.addToLane(e.Lane, n, e.Nights)
+		t.slot = r.addToLane(e.Lane, n, e.Wanted())
 		r.lanes[e.Lane].setQuantity(t.slot, t.quantity())
-		r.countSet(e.Nights.Set(), 1)
+		r.countSet(e.Wanted().Set(), 1)
 		r.states[Waiting]++
 	}
 	r.sum += t.sum(n)

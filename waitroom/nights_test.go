@@ -52,7 +52,7 @@ func TestPassedOverKeepsThePlace(t *testing.T) {
 	inv.gone[0] = true
 	for i, nights := range [][]int{{0}, {0, 1}, {1}, {0}} {
 		n, _ := Prefer(nights...)
-		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{{ID: ident(uint64(i)), Nights: n}}}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{Entrant{ID: ident(uint64(i))}.Wanting(n)}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -90,7 +90,7 @@ func TestReusedNightIsNotWanted(t *testing.T) {
 		join := new(Join)
 		for i, wanted := range [][]int{{gone}, {3, gone, 0}, nil} {
 			n, _ := Prefer(wanted...)
-			join.Entrants = append(join.Entrants, Entrant{ID: ident(uint64(i + 1)), Nights: n})
+			join.Entrants = append(join.Entrants, Entrant{ID: ident(uint64(i + 1))}.Wanting(n))
 		}
 		if res := rs.Apply(1, join); res.Err != nil {
 			t.Fatal(res.Err)

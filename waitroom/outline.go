@@ -8,10 +8,12 @@ const exactPositions = 1000
 // Outline summarizes a room's queue, so that another process can compute a ticket's current position from its place, the fixed
 // number that it has in its lane. Its size grows with the logarithm of the queue's length.
 type Outline struct {
-	Clock  uint64 // see lane.go
-	Left   uint64 // bit set of the room's events ("nights") with seats left
-	OnSale uint64 // the set of nights whose sale has not ended
-	Lanes  []LaneOutline
+	Clock     uint64 // see lane.go
+	WithSeats uint64 // bit set of the room's events ("nights") with seats left
+	Selling   uint64 // the set of nights whose sale has not ended
+	Lanes     []LaneOutline
+
+	Left, OnSale uint16 // the low bits of WithSeats and Selling, see narrow.go
 
 	epoch   [16]byte
 	version uint64
@@ -34,8 +36,9 @@ type Run struct{ Places, Waiting uint32 }
 // Outline returns the outline of the line at now. last is zero, or an outline of this room from any replica. No ticket ever
 // gains a night or returns to the line, so the search for the fronts continues from there.
 func (r *Room) Outline(now int64, last Outline) Outline {
-	o := Outline{Clock: r.clock, Left: r.eventsWithSeats(now), OnSale: r.onSale(now), Lanes: make([]LaneOutline, len(r.lanes))}
+	o := Outline{Clock: r.clock, WithSeats: r.eventsWithSeats(now), Selling: r.onSale(now), Lanes: make([]LaneOutline, len(r.lanes))}
 	o.epoch, o.version = r.epoch, r.version
+	o.Left, o.OnSale = uint16(o.WithSeats), uint16(o.Selling)
 	for i := range r.lanes {
 		l := &r.lanes[i]
 		c := runCutter{room: r, lane: uint8(i)}
@@ -139,8 +142,8 @@ func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 	return stop
 }
 
-// EachUnused calls fn for each admission whose session has not begun, in no order.
-func (r *Room) EachUnused(fn func(lane uint8, place uint32, nights Nights)) {
+// EachUnusedAdmission calls fn for each admission whose session has not begun, in no order.
+func (r *Room) EachUnusedAdmission(fn func(lane uint8, place uint32, nights Nights)) {
 	r.EachAdmission(func(n uint32, _ int64, started bool) {
 		if t := r.ticket(n); !started {
 			fn(t.lane, t.slot+1, r.wanted(n))

@@ -150,8 +150,8 @@ func (r *Room) onSale(now int64) (set uint64) {
 	return set
 }
 
-// SaleOver reports whether the sales of all these nights have ended.
-func (r *Room) SaleOver(n Nights, now int64) bool { return !n.within(r.onSale(now)) }
+// SalesOver reports whether the sales of all these nights have ended.
+func (r *Room) SalesOver(n Nights, now int64) bool { return !n.within(r.onSale(now)) }
 
 // eventsWithSeats returns the set of events with something left.
 func (r *Room) eventsWithSeats(now int64) (set uint64) {

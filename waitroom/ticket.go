@@ -24,7 +24,8 @@ const (
 type TicketInfo struct {
 	State    TicketState
 	Lane     uint8
-	Nights   Nights // the events that the entrant wants
+	Wanted   Nights // the events that the entrant wants
+	Nights   Narrow // its Low
 	Entrant  [16]byte
 	Position uint32 // from 1, in the order of admissions among all lanes; 0: it does not wait
 	Place    uint32 // from 1, in its lane, by the draw or by arrival; it never changes; 0: not drawn yet
@@ -116,15 +117,15 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	}
 	p, i := r.ownPage(n)
 	t = &p.tickets[i]
-	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Nights.Low, lane: e.Lane}
-	if e.Nights.High != 0 {
-		p.setWanted(i, e.Nights)
-		r.sum += e.Nights.highSum(n)
+	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Wanted().Low, lane: e.Lane}
+	if e.Wanted().High != 0 {
+		p.setWanted(i, e.Wanted())
+		r.sum += e.Wanted().highSum(n)
 	}
 	if e.Request.Quantity() > 0 {
 		p.setRequest(i, &e.Request)
 		r.sum += requestSum(n, &e.Request)
-		r.demand.add(e.Nights, &e.Request, 1)
+		r.demand.add(e.Wanted(), &e.Request, 1)
 	}
 	return n, t
 }
@@ -164,7 +165,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 		return TicketInfo{}, false
 	}
 	t, nights := r.ticket(n), r.wanted(n)
-	info := TicketInfo{State: t.current(), Lane: t.lane, Nights: nights, Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SaleOver(nights, now)}
+	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Nights: Narrow(nights.Low), Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
 	info.Request, info.Mailed = r.request(n), r.Contact(n) != nil
 	if t.slot != noSlot {
 		info.Place = t.slot + 1

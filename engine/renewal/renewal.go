@@ -86,12 +86,12 @@ type Report struct {
 
 // Counts counts subscribers by Status.
 type Counts struct {
-	Total      int `json:"total"`
-	Held       int `json:"held"`
-	Renewed    int `json:"renewed"`
-	Declined   int `json:"declined"`
-	Expired    int `json:"expired"`
-	NotHeld    int `json:"not_held"`
+	Total      int `json:"total"`      // grows while the holds are being made
+	Held       int `json:"held"`       // can still be paid
+	Renewed    int `json:"renewed"`    // paid
+	Declined   int `json:"declined"`   // released
+	Expired    int `json:"expired"`    // unpaid at the deadline
+	NotHeld    int `json:"not_held"`   // without any place
 	Incomplete int `json:"incomplete"` // these have one of the other states too
 }
 
@@ -110,7 +110,7 @@ type Item struct {
 	Missed       []Missed       `json:"missed,omitempty"`
 	TypesDropped bool           `json:"types_dropped,omitempty"` // a ticket type was not available, so its place has the standard price
 	HoldID       string         `json:"hold_id,omitempty"`       // only while it is held, like the next two
-	Amount       *payment.Money `json:"amount,omitempty"`
+	Amount       *payment.Money `json:"amount,omitempty"`        // what the hold costs
 	ExpiresAt    time.Time      `json:"expires_at,omitzero"`
 	BookingID    string         `json:"booking_id,omitempty"`
 	Link         string         `json:"link,omitempty"` // for engine.Engine.OpenLink; only for callers who may run sales
@@ -119,7 +119,7 @@ type Item struct {
 // Area is a number of places in a standing area.
 type Area struct {
 	AreaID   string `json:"area_id"`
-	Quantity int    `json:"quantity"`
+	Quantity int    `json:"quantity"` // at least 1
 }
 
 // Missed is a seat, or one place in an area, that could not be held.

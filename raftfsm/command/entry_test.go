@@ -45,8 +45,8 @@ func everyCommand() []Envelope {
 	ruled.Plan, ruled.Rules = [32]byte{1}, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
-	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: waitroom.Nights{Low: 0x00210005}, Request: waitroom.PackedRequest{1, 2, 9: 3}}
-	wide := waitroom.Entrant{Nights: waitroom.Nights{Low: 15 << 16, High: 1<<63 | 3}, Request: asking.Request}
+	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005, Request: waitroom.PackedRequest{1, 2, 9: 3}}
+	wide := waitroom.Entrant{Nights: 15 << 16, HighNights: 1<<63 | 3, Request: asking.Request}
 	footprint := directory.EventFootprint{ID: "a:1", Placement: [16]byte{1}, Footprint: directory.Footprint{
 		Version: 2, Seats: 3, Settings: 4, Charts: []directory.ChartUse{{ChartID: "a", Sum: [32]byte{5}, Plan: [32]byte{6}, Changed: true}}, Archived: true,
 	}}
@@ -95,7 +95,7 @@ func everyCommand() []Envelope {
 				Tiers: []waitroom.Tier{{Name: "fans", General: 9, Lane: 10}, {Name: "members", General: 11, Lane: 12}},
 			},
 		}},
-		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Nights: waitroom.Nights{Low: 0x00210005}}, {ID: [16]byte{6}}}}},
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Nights: 0x00210005}, {ID: [16]byte{6}}}}},
 		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
 		{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: 31, MaxActive: 2, NewPerMinute: 3, Pace: 4, State: waitroom.Draining, Reason: "a storm"}},
@@ -124,7 +124,7 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "ACDE-FGHJ-KMNP", Seats: 4}, {Code: "season 17"}}}},
 		{Cmd: &waitroom.Withdraw{Room: 1, Code: "season 17"}},
 		{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{
-			{Entrant: waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: waitroom.Nights{Low: 0x00210005}}, Code: "season17", Holder: "ada"},
+			{Entrant: waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005}, Code: "season17", Holder: "ada"},
 			{Entrant: waitroom.Entrant{ID: [16]byte{3}}, Code: "ACDEFGHJKMNP", Holder: strings.Repeat("x", waitroom.MaxGuest)},
 		}}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, FormerKey: &[16]byte{9}},
@@ -344,7 +344,7 @@ func FuzzEntry(f *testing.F) {
 func TestJoinsAreRead(t *testing.T) {
 	full := Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: make([]waitroom.Entrant, waitroom.MaxJoin)}}
 	for i := range full.Cmd.(*waitroom.Join).Entrants {
-		full.Cmd.(*waitroom.Join).Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Nights: waitroom.Nights{Low: uint32(i)}}
+		full.Cmd.(*waitroom.Join).Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Nights: waitroom.Narrow(i)}
 	}
 	small := Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte{1}}, {ID: [16]byte{2}}}}}
 	raw := entryOf(full, small, full)

@@ -89,7 +89,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	event := c.Terms.Event
 	o.seats.Once(now, event, &c.Key, out, func(*inventory.Event) {
 		o.seats.EndExpired(now, event)
-		if out.Err = o.RefuseHoldChange(now, event, c.Hold, c.Token, false); out.Err != nil {
+		if out.Err = o.RefuseHoldChange(now, event, c.Hold, c.Token); out.Err != nil {
 			return
 		}
 		if out.Err = c.refuse(o, now, out); out.Err == nil {
@@ -110,7 +110,7 @@ func (c *ChangeHold) newTerms() *EventTerms {
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
 	party := o.read(event).waitlist.byHold[c.Hold]
-	o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
+	o.seats.Own(event).ReplaceIn(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
 	f := o.write(event)
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
@@ -185,9 +185,14 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	return err
 }
 
-// RefuseHoldChange returns why a hold allows no change at all at now, or nil. asPackage says whether it would be a
+// RefuseHoldChange is RefuseHoldChangeAs for a hold of one event.
+func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) error {
+	return o.RefuseHoldChangeAs(now, event, hold, token, false)
+}
+
+// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether it would be a
 // ChangePackageHold. Read-only.
-func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64, asPackage bool) error {
+func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64, asPackage bool) error {
 	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 }
 
 func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) error {
-	if err := o.RefuseHoldChange(now, c.Event, c.Hold, c.Token, true); err != nil {
+	if err := o.RefuseHoldChangeAs(now, c.Event, c.Hold, c.Token, true); err != nil {
 		return err
 	}
 	parts := o.seats.HoldParts(c.Event, c.Hold)

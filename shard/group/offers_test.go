@@ -185,7 +185,8 @@ func (r *run) randomCommand(rng *rand.Rand) *group.Envelope {
 	if rng.IntN(2) == 0 {
 		entrant.Request[rng.IntN(len(entrant.Request))] = byte(rng.Uint32())
 	}
-	entrant.Nights, _ = waitroom.Prefer(rng.Perm(min(r.State.Events(), 3))[rng.IntN(2):]...)
+	wanted, _ := waitroom.Prefer(rng.Perm(min(r.State.Events(), 3))[rng.IntN(2):]...)
+	entrant = entrant.Wanting(wanted)
 	pass.Ticket, _ = r.Rooms.Room(pass.Room).Find(entrant.ID)
 	ticket, _ := r.Rooms.Room(pass.Room).Ticket(pass.Ticket, r.now)
 	o, last := ticket.Offer, r.State.Event(uint32(r.State.Events()-1))

@@ -274,10 +274,10 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 	return err
 }
 
-// Replace releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
+// ReplaceIn releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
 // old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
 // RefuseReplacement or RefuseShrink has accepted the change. bundle is as for Grant.
-func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, bundle uint32, out *Outcome) {
+func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint32, out *Outcome) {
 	seats := it.Seats
 	old, _ := e.HoldInfo(n)
 	p, i := e.hold(n)
@@ -307,4 +307,9 @@ func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, bundle uint32
 	if old.Renewal {
 		e.MarkRenewal(out.Number)
 	}
+}
+
+// Replace is ReplaceIn without a bundle. It is kept because the released Go API exposes it through package quota.
+func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome) {
+	e.ReplaceIn(now, n, it, buyer, 0, out)
 }

@@ -68,12 +68,13 @@ func (x *Run) entrant(m *Model) waitroom.Entrant {
 			nights = append(nights, n)
 		}
 	}
-	e.Nights, _ = waitroom.Prefer(nights...)
+	wanted, _ := waitroom.Prefer(nights...)
+	e = e.Wanting(wanted)
 	if property.OneIn(x.Dice, 30) {
 		if bit := x.Roll(96); bit < 32 {
-			e.Nights.Low ^= 1 << bit
+			e.Nights ^= 1 << bit
 		} else {
-			e.Nights.High ^= 1 << (bit - 32)
+			e.HighNights ^= 1 << (bit - 32)
 		}
 	}
 	return e

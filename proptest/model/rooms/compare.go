@@ -86,7 +86,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	newest := map[[16]byte]uint32{}
 	for _, t := range m.Tickets {
 		want := waitroom.TicketInfo{
-			State: t.State, Lane: t.Lane, Nights: t.Nights, Entrant: t.ID, Place: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
+			State: t.State, Lane: t.Lane, Wanted: t.Nights, Nights: waitroom.Narrow(t.Nights.Low), Entrant: t.ID, Place: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
 			Request: t.Request.Pack(), Offer: t.Offer, Mailed: t.Mailed,
 		}
 		if t.State == waitroom.Waiting {

@@ -92,7 +92,7 @@ func checkoutCommands() []command.Envelope {
 // roomCommands returns the forwarded commands of waiting rooms.
 func roomCommands() []command.Envelope {
 	return []command.Envelope{
-		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Nights: waitroom.Nights{Low: 3}}, {ID: [16]byte{4}}}}},
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Nights: 3}, {ID: [16]byte{4}}}}},
 		{Cmd: &waitroom.Join{Room: 2, Entrants: []waitroom.Entrant{{ID: [16]byte{5}}}}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000}, Admission: waitroom.Pass{Room: 3, Ticket: 4}},

@@ -136,7 +136,7 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 			if size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes; size > waitroom.MaxJoinBytes {
 				break
 			}
-			requests, wide = requests || guests[n].Request.Quantity() > 0, wide || guests[n].Nights.High != 0
+			requests, wide = requests || guests[n].Request.Quantity() > 0, wide || guests[n].HighNights != 0
 			n++
 		}
 		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests, Wide: wide}, n)

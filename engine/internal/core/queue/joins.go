@@ -245,7 +245,7 @@ func (s *joinSenders) close() {
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
-		c.Requests, c.Wide = c.Requests || entrants[i].Request.Quantity() > 0, c.Wide || entrants[i].Nights.High != 0
+		c.Requests, c.Wide = c.Requests || entrants[i].Request.Quantity() > 0, c.Wide || entrants[i].HighNights != 0
 	}
 	if len(entrants) <= c.MaxEntrants() {
 		return r.proposeJoin(ctx, c, len(entrants))

@@ -86,7 +86,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
 	var listed []int
 	for i, event := range info.Events {
-		night := progress.Night{EventID: ids[event], NothingLeft: outline.Left>>i&1 == 0, SaleOver: outline.OnSale>>i&1 == 0}
+		night := progress.Night{EventID: ids[event], NothingLeft: outline.WithSeats>>i&1 == 0, SaleOver: outline.Selling>>i&1 == 0}
 		if night.EventID == "" {
 			basis = fmt.Appendln(basis, night)
 			continue
@@ -103,7 +103,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		d.Lanes = append(d.Lanes, l)
 	}
 	if len(info.Events) > len(listed) { // holders who were admitted for an unpublished event cannot see that in the document
-		room.EachUnused(func(lane uint8, place uint32, n waitroom.Nights) {
+		room.EachUnusedAdmission(func(lane uint8, place uint32, n waitroom.Nights) {
 			shows := func(i int) bool { return (n.Set() == 0 || n.Set()>>i&1 == 1) && place < outline.Lanes[lane].Fronts[i] }
 			if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, shows) {
 				l.CheckUpTo = max(l.CheckUpTo, int(place))

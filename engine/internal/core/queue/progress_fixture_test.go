@@ -81,7 +81,8 @@ func (s *sale) join(people int, choosy bool) {
 		binary.LittleEndian.PutUint64(e.ID[:], s.rng.Uint64())
 		binary.LittleEndian.PutUint64(e.ID[8:], s.rng.Uint64())
 		if e.Lane = uint8(s.rng.IntN(len(s.tiers))); choosy {
-			e.Nights, _ = waitroom.Prefer(s.rng.Perm(saleNights)[:1+s.rng.IntN(2)]...)
+			wanted, _ := waitroom.Prefer(s.rng.Perm(saleNights)[:1+s.rng.IntN(2)]...)
+			*e = e.Wanting(wanted)
 		}
 	}
 	orPanic(s.rooms.Join(s.now, &waitroom.Join{Entrants: list}))
@@ -118,8 +119,8 @@ func (s *sale) document() (d *progress.Document) {
 func (s *sale) known(t waitroom.TicketInfo) progress.Ticket {
 	k := progress.Ticket{Tier: s.tiers[t.Lane], Drawn: int(t.Place)}
 	nights := []int{0, 1, 2}
-	if t.Nights.Set() != 0 {
-		nights = t.Nights.Preferred()
+	if t.Wanted.Set() != 0 {
+		nights = t.Wanted.Preferred()
 	}
 	for _, night := range nights {
 		if id := s.ids[uint32(night)]; id != "" {
