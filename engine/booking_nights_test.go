@@ -200,6 +200,28 @@ func TestExchangeKeepsBothSeatsUntilItIsPaid(t *testing.T) {
 	h.want("0:A-1=1100 1:A-1=2100")
 }
 
+// A surcharge is stored with the booking's first night, but must not depend on that night's sale.
+func TestSurchargeOutlastsTheFirstNight(t *testing.T) {
+	t.Parallel()
+	for name, first := range map[string]string{"cancelled": "0:cancelled=0", "over, and paid late": "0:A-1=1100"} {
+		t.Run(name, func(t *testing.T) {
+			p, clock := newProvider(), enginetest.NewClock(time.Now())
+			h := newNightsHouse(t, engine.Config{Groups: 1, Payments: sandbox(p), Clock: clock}, 2, "A-1")
+			must(change(t, h.e, h.ids[0], func(s *engine.EventSpec) { s.OffsaleAt = new(clock.Now().Add(time.Minute)) }))(t)
+			p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+				if name != "cancelled" {
+					clock.Advance(time.Hour)
+				} else if _, err := h.e.CancelEvent(ctx, engine.EventCancellation{EventID: h.ids[0], Reason: "storm"}); err != nil {
+					t.Error(err)
+				}
+				return p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
+			}
+			must(h.move(engine.MoveRequest{EventID: h.ids[2], EventIDs: h.ids[1:2], PaymentMethod: "sandbox"}))(t)
+			h.want(first + " 1:exchanged=100 2:A-1=3000")
+		})
+	}
+}
+
 func TestChargebackCoversTheRefundOfItsNight(t *testing.T) {
 	t.Parallel()
 	h := newNightsHouse(t, engine.Config{Groups: 1}, 3, "A-1")

@@ -258,6 +258,21 @@ func TestPackageFollowsTheRulesOfItsNights(t *testing.T) {
 	r.same("packages for a buyer and for staff", []int{len(must(r.Packages(oneNight, r.ids[0]))(t).Items), len(r.listed())}, "[0 1]")
 }
 
+func TestPackageHasTheCheckoutOfItsFirstNight(t *testing.T) {
+	t.Parallel()
+	r := openPackageRun(t, engine.Config{}, 2, nil)
+	askForEmail := func(s *engine.EventSpec) { s.Checkout = &engine.Checkout{Email: engine.Required} }
+	buyer := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Buyer, Holder: "ada"}})
+	buy := func(req engine.HoldRequest) error {
+		return errOf(r.Book(buyer, bookRequest(claim(t, r.Engine, req), "")))
+	}
+	noError(t, r.patch(1, askForEmail))
+	noError(t, buy(r.request("A-1")))
+	wantInvalid(t, "both nights without the package", buy(engine.HoldRequest{Items: items(r.ids, "A-2"), HolderID: "ada"}), "email")
+	noError(t, r.patch(0, askForEmail))
+	wantInvalid(t, "the package", buy(r.request("A-3")), "email")
+}
+
 func TestChangePackageHold(t *testing.T) {
 	t.Parallel()
 	r := openPackageRun(t, engine.Config{}, 3, withPackageFees)

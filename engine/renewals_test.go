@@ -234,6 +234,32 @@ func TestRenewalsFindEachSubscribersSeat(t *testing.T) {
 	c.renew(c.request(3), "exchanged held A-3", "fewer held A-6", "joined held A-7", "left not_held A-7:taken", "mostly held B-2", "once held A-1", "resold held A-4")
 }
 
+func TestRenewalTakesAReservedTypeToAnotherSeat(t *testing.T) {
+	c := newRenewalClub(t)
+	children := func(seats ...string) (all []engine.TicketRequest) {
+		for _, seat := range seats {
+			all = append(all, engine.TicketRequest{Type: "child", SeatID: seat})
+		}
+		return all
+	}
+	c.pay("ada", engine.HoldRequest{EventID: c.last[0], Package: "all", HolderID: "ada", SeatIDs: []string{"A-1", "A-2"}, Tickets: children("A-1")})
+	c.plan(func(s *engine.EventSpec) {
+		s.OnsaleAt, s.WaitingRoom, s.ReservedTypes = nil, nil, map[string]engine.ReservedType{"child": {}}
+	})
+	c.renew(c.request(3), "ada held A-1 A-2")
+	ada, offer := c.open(c.items["ada"].Link)
+	change := engine.HoldChange{HoldID: offer.HoldID, SeatIDs: &[]string{"B-1", "B-2"}, Tickets: children("B-1", "B-2")}
+	wantInvalid(t, "a second child", errOf(c.e.ChangeHold(ada, change)), "seats[1].ticket_type")
+	if change.Tickets = children("B-2"); must(c.e.ChangeHold(ada, change))(t).Amount.Amount != 10000+5000 {
+		t.Error("the child pays another price on the new seat")
+	}
+
+	bob := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Buyer, Holder: "bob"}})
+	h := claim(t, c.e, engine.HoldRequest{EventID: c.next[0], Package: "all", HolderID: "bob", SeatIDs: []string{"C-1"}, Tickets: children("C-1")})
+	change = engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"C-2"}, Tickets: children("C-2")}
+	wantInvalid(t, "a hold that is not a renewal", errOf(c.e.ChangeHold(bob, change)), "seats[0].ticket_type")
+}
+
 func TestRenewalsOfMultiEventBookings(t *testing.T) {
 	c := newRenewalClub(t)
 	c.last = []string{c.night("15:00"), c.night("16:00"), c.night("17:00")} // in no series, and in two groups
