@@ -1,3 +1,7 @@
+//go:build !race
+
+// Under the race detector, a sync.Pool drops items at random, which changes what a call allocates.
+
 package transport
 
 import (
