@@ -149,6 +149,9 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 // complete copies the blocks and the voucher list, and ends with a change of the settings. So a copy whose settings have changed is
 // left alone, even by a retry that comes after the keys of the steps have expired.
 func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
+	if err := replicas.Resume(ctx); err != nil { // CreateEvent gave up the call's turn for its commit
+		return Event{}, err
+	}
 	e := instanceOf(c.eng)
 	ref, err := e.catalog.Event(ctx, id)
 	if err == nil {
