@@ -79,6 +79,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		err = txn.WithNights(ctx, ref, n, nil, read)
 	} else if err == nil && bundle.Number != 0 {
 		err = addBookingParts(ctx, &b, ref, &bundle, &order.Order, account)
+		if err == nil && wasCancelledSince(ref, &bundle) {
+			return readBooking(ctx, ref, n, txn.AsIs, sold) // some of its parts may show the cancellation already
+		}
 	}
 	if err != nil {
 		return Booking{}, err
@@ -90,6 +93,15 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		addDisputes(&b, ref, n, account.Disputes)
 	}
 	return b, nil
+}
+
+// wasCancelledSince reports whether this replica has cancelled a booked bundle since it was read.
+func wasCancelledSince(home *catalog.Event, read *shard.BundleInfo) (cancelled bool) {
+	_ = txn.Group(home.Replicas, home.Group, func(s *shard.State) { // a replica that has stopped cancels nothing
+		current, _ := s.Bundle(read.Number)
+		cancelled = current.State != read.State
+	})
+	return cancelled
 }
 
 // bookingAfter returns the ReadBack of an operation that changes booking n.
@@ -186,7 +198,7 @@ func addNights(b *Booking, v txn.View, bundle shard.BundleInfo, order *boxoffice
 
 // addBookingParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
 func addBookingParts(ctx context.Context, b *Booking, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
-	parts, err := records.Parts(ctx, ref, bundle)
+	parts, err := records.BookedParts(ctx, ref, bundle)
 	if err != nil {
 		return err
 	}

@@ -123,7 +123,7 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 
 // newMailing returns the service that sends the engine's mail.
 func (e *instance) newMailing() *mailing.Service {
-	s := &mailing.Service{Catalog: e.catalog, Bundles: e.bundles, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
+	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
 	if sender := e.cfg.Mail; sender != nil {
 		s.Send = func(ctx context.Context, m *mail.Message) error {
 			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })

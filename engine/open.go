@@ -86,6 +86,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		Providers: cfg.Payments,
 	}
 	e.catalog.Finish = e.events.Finish
+	e.catalog.TellGroups = e.bundles.TellGroups
 	e.payments = checkout.New(checkout.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
 		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,

@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -38,7 +37,6 @@ const (
 // Service sends the mail of an engine.
 type Service struct {
 	Catalog *catalog.Catalog
-	Bundles *claims.Coordinator
 	Jobs    *jobs.Runner
 	Logger  *slog.Logger
 	Wall    func() time.Time
@@ -100,9 +98,6 @@ func getsMail(ref *catalog.Event, holder string) bool {
 }
 
 func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks.Entry) (*webhooks.Message, error) {
-	if err := s.awaitParts(ctx, ref); err != nil {
-		return nil, err
-	}
 	b, err := s.read(ctx, ref, true)
 	if b == nil || !b.isDue() || b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(f.At)) > giveUpAfter {
 		return nil, err
@@ -130,22 +125,6 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		}
 		return err
 	}}, nil
-}
-
-// awaitParts returns once all groups of a multi-event booking have booked their parts. Until then, it lacks their tickets.
-func (s *Service) awaitParts(ctx context.Context, ref records.Ref) error {
-	check := func(v txn.View) error {
-		b := v.Inventory().Booking(ref.Number)
-		if bundle, _ := v.Seats().Bundle(b.Bundle); len(bundle.Pending) > 0 && b.State == inventory.BookingBooked && isFollowed(v, ref.Number) {
-			return errors.New("usher: a group has yet to book its part")
-		}
-		return nil
-	}
-	if txn.Local(ctx, ref.Event, check) == nil {
-		return nil
-	}
-	s.Bundles.TellOfBooking(ctx, ref.Event.Group, ref.Event.No, ref.Number)
-	return txn.Local(ctx, ref.Event, check)
 }
 
 func (s *Service) send(ctx context.Context, m *mail.Message) error {

@@ -19,7 +19,7 @@ import (
 // Part is a booking's record in one of its events. Each has its own tickets.
 type Part struct {
 	Event     *catalog.Event
-	Booking   uint32 // 0: the event's group has not booked it yet
+	Booking   uint32 // 0: it was lost or never booked, see records.BookedParts
 	TicketIDs []string
 }
 
@@ -36,7 +36,7 @@ func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []P
 	if err != nil || bundle.Number == 0 {
 		return []Part{{Event: ref, Booking: booking}}, err
 	}
-	all, err := records.Parts(ctx, ref, &bundle)
+	all, err := records.BookedParts(ctx, ref, &bundle)
 	for _, p := range all {
 		parts = append(parts, Part{Event: p.Event, Booking: p.Booking})
 	}

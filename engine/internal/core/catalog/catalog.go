@@ -38,6 +38,9 @@ type Catalog struct {
 
 	CollectedByShop func(method string) bool // whether the shop itself collects and refunds the payments of a method
 
+	// TellGroups sends the state of a reservation over several groups to those that lack it, and to the groups in again.
+	TellGroups func(ctx context.Context, home int, bundle uint32, again ...int)
+
 	events sync.Map // event id → *Event
 	byNo   sync.Map // Key → *Event
 

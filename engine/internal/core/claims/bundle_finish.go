@@ -145,6 +145,9 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 		if c.replicas.Halted(int(g)) {
 			continue // it may be for long, and the other groups keep their seats until they are told
 		}
+		if b.State == shard.BundleCancelled && !c.tellMissedBooking(ctx, int(g), one) {
+			return
+		}
 		if !c.TellGroup(ctx, int(g), &one) {
 			return
 		}
@@ -155,6 +158,18 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 			return
 		}
 	}
+}
+
+// tellMissedBooking makes a group book its part of a cancelled bundle, unless it has done so. Without that record, the booking would
+// lack the part's tickets and tax, and the event's report its share of the money. It returns false as TellGroup does.
+func (c *Coordinator) tellMissedBooking(ctx context.Context, group int, msg shard.Resolve) bool {
+	var joined shard.BundleInfo
+	_ = c.replicas.Reader(group).View(func(s *shard.State) { joined, _ = s.JoinedBundle(msg.Txn) }) // TellGroup fails too
+	if joined.State == shard.BundleBooked || joined.State == shard.BundleCancelled {
+		return true
+	}
+	msg.State = shard.BundleBooked
+	return c.TellGroup(ctx, group, &msg)
 }
 
 // fillState sets out's state, whether the hold expired and, if the bundle was booked, its payment.

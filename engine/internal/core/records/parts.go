@@ -17,7 +17,7 @@ import (
 
 // Part is one event's part of a bundle.
 type Part struct {
-	Event          *catalog.Event
+	Event          *catalog.Event // has no settings and no chart if it was deleted; Booking is then 0
 	Hold           uint32
 	Booking        uint32   // 0: none
 	Seats          []uint32 // empty if the part's records are gone
@@ -25,12 +25,18 @@ type Part struct {
 }
 
 // Parts reads the parts of a bundle whose first event is home. In Part.Group and BundleInfo.Home of package shard, 0 means the
-// group that stores the record. The first event's group lists all parts, and the other groups only their own.
+// group that stores the record. The first event's group lists all parts, and the other groups only their own. A caller that
+// needs the parts' bookings uses BookedParts.
 func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
 	for i, p := range b.Parts {
 		ref, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
+		if errors.Is(err, shard.ErrUnknownEvent) && b.State == shard.BundleCancelled {
+			if parts[i], err = deletedPart(ctx, home, p); err == nil {
+				continue
+			}
+		}
 		if errors.Is(err, shard.ErrUnknownEvent) {
 			err = inventory.ErrUnknownHold // an ended hold goes with the first of its events that is deleted
 		}
@@ -47,8 +53,17 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
+		if err != nil && b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local {
+			return nil, errPartBehind // at this level, txn.Read has not caught up
+		}
 	}
 	return parts, nil
+}
+
+// deletedPart returns the part of a cancelled booking in an event that was deleted, which is possible if the part was never booked.
+func deletedPart(ctx context.Context, home *catalog.Event, p shard.Part) (Part, error) {
+	id, _, err := home.Catalog.IDOf(ctx, int(p.Group), p.Event)
+	return Part{Event: &catalog.Event{Replicas: home.Replicas, Catalog: home.Catalog, ID: id, Group: int(p.Group), No: p.Event}}, err
 }
 
 // partSeats returns the seats of a part's hold or, once the hold's record is gone, of its booking. booking
@@ -152,7 +167,7 @@ func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32
 	}); err != nil {
 		return err
 	}
-	parts, err := Parts(ctx, whole.Event, &bundle)
+	parts, err := BookedParts(ctx, whole.Event, &bundle)
 	for i := 0; err == nil && i < len(parts); i++ {
 		if p := parts[i]; p.Booking != 0 {
 			err = txn.Local(ctx, p.Event, func(v txn.View) error { return fn(v, p.Booking) })

@@ -1,0 +1,95 @@
+package engine_test
+
+import (
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/shard"
+)
+
+// bookOnlyAtHome makes the first booking of some events, like a node that dies before it has told the other groups.
+func bookOnlyAtHome(t *testing.T, e *engine.Engine, refs []*catalog.Event) (bookingID string) {
+	t.Helper()
+	claim(t, e, engine.HoldRequest{Items: items(eventIDs(refs), "A-1")})
+	home := refs[0]
+	checkout := commit(t, e, home.Group, &shard.Pay{Event: home.No, Hold: 1, Method: []byte("unconfigured")}).Number
+	return home.BookingID(commit(t, e, home.Group, &shard.Settle{Checkout: checkout, Word: shard.ReportCaptured, Payment: []byte("paid")}).Number)
+}
+
+func TestEveryViewOfABookingHasAllGroups(t *testing.T) {
+	t.Parallel()
+	// Each view returns for how many of the booking's events it has something.
+	for name, count := range map[string]func(t *testing.T, e *engine.Engine, id string) int{
+		"booking": func(t *testing.T, e *engine.Engine, id string) int {
+			return len(must(e.BookingByID(t.Context(), id))(t).Tickets)
+		},
+		"signed tickets": func(t *testing.T, e *engine.Engine, id string) int {
+			return len(must(e.SignedTickets(t.Context(), id))(t))
+		},
+		"list": func(t *testing.T, e *engine.Engine, _ string) int {
+			return len(must(e.Bookings(t.Context(), engine.BookingQuery{HolderID: "ada"}))(t).Items[0].Tickets)
+		},
+		"feed": func(t *testing.T, e *engine.Engine, _ string) int {
+			return len(must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items[0].Booking.Tickets)
+		},
+		"fees": func(t *testing.T, e *engine.Engine, id string) int {
+			return len(must(e.Reports().Fees(t.Context(), id))(t))
+		},
+		"reissue": func(t *testing.T, e *engine.Engine, id string) int {
+			return len(must(e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: id}))(t).Tickets)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e, refs := openNights(t, engine.Config{})
+			if got := count(t, e, bookOnlyAtHome(t, e, refs)); got != len(refs) {
+				t.Errorf("it has %d of %d events", got, len(refs))
+			}
+		})
+	}
+}
+
+func TestWebhookHasTheTicketsOfAllGroups(t *testing.T) {
+	x := newHookRig(t, 3)
+	shop := x.addHook(0)
+	var refs []*catalog.Event
+	x.e, refs = openNights(t, x.cfg)
+	id := bookOnlyAtHome(t, x.e, refs)
+	eventually(t, "the webhook", func() bool { return shop.bookings() == 1 })
+	if _, _, got := shop.got(); len(got[id].Tickets) != len(refs) {
+		t.Errorf("the shop has the tickets %+v", got[id].Tickets)
+	}
+}
+
+func TestBookingCancelledBeforeItsGroupsKnewIt(t *testing.T) {
+	t.Parallel()
+	e, refs := openNights(t, engine.Config{})
+	id := bookOnlyAtHome(t, e, refs)
+	commit(t, e, refs[0].Group, &shard.CancelSeats{Event: refs[0].No, Booking: 1})
+	must(e.BookingByID(t.Context(), id))(t)
+	if held, booked := status(t, e, eventIDs(refs)); held+booked != 0 {
+		t.Errorf("%d seats are held, and %d booked", held, booked)
+	}
+	for _, ref := range refs {
+		listed := must(e.Bookings(t.Context(), engine.BookingQuery{EventID: ref.ID}))(t).Items
+		if len(listed) != 1 || listed[0].Status != engine.BookingCancelled {
+			t.Errorf("%s lists %+v", ref.ID, listed)
+		}
+	}
+}
+
+// TestFeedPassesADeletedPart: earlier releases could cancel a part without booking it, so that its event could be deleted.
+func TestFeedPassesADeletedPart(t *testing.T) {
+	t.Parallel()
+	e, refs := openNights(t, engine.Config{})
+	home, other := refs[0], refs[1]
+	claim(t, e, engine.HoldRequest{Items: items(eventIDs(refs), "A-1")})
+	commit(t, e, other.Group, &shard.Resolve{Txn: shard.Txn{Home: uint16(home.Group), Bundle: 1}, State: shard.BundleCancelled})
+	commit(t, e, home.Group, &shard.Book{Event: home.No, Hold: 1})
+	commit(t, e, home.Group, &shard.CancelSeats{Event: home.No, Booking: 1})
+	noError(t, e.DeleteEvent(t.Context(), engine.EventDeletion{EventID: other.ID}))
+	feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
+	if len(feed) != 1 || feed[0].Booking.Items[1].EventID != other.ID {
+		t.Errorf("the feed has %+v", feed)
+	}
+}

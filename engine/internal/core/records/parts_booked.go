@@ -1,0 +1,89 @@
+package records
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+)
+
+// A bundle is booked or cancelled in its home group first, and in its other groups a moment later. A node's replicas of these groups
+// also lag by different times. This file makes a read of the booking wait until they agree.
+
+// errPartBehind is an ErrNoQuorum, so that callers retry.
+var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events is behind the others", outcome.ErrNoQuorum)
+
+// BookedParts is Parts for a bundle that is booked or cancelled. It waits until this node has every part's booking, or returns a
+// retryable error. A part then lacks its booking only if a recovery has lost it, or an earlier release has cancelled the bundle
+// before it had booked the part. If another group shows that b was cancelled since it was read, so does the home's replica afterwards.
+func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
+	for _, p := range b.Parts {
+		if p.Group == 0 {
+			continue
+		}
+		if err := awaitGroup(ctx, home, b, int(p.Group)); err != nil {
+			return nil, err
+		}
+	}
+	return Parts(ctx, home, b)
+}
+
+// awaitGroup waits until this node's replica of a group has the state that a bundle has in its home.
+func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, group int) error {
+	set := home.Replicas
+	state, err := stateIn(home, b, group)
+	if err != nil || state == b.State {
+		return err
+	}
+	if !set.Alone() && replicas.LevelOf(ctx) == replicas.Local {
+		return errPartBehind
+	}
+
+	// Usually the group has been told by now, and only this replica lags.
+	if err := set.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+		return err
+	}
+	if state, err = stateIn(home, b, group); err != nil {
+		return err
+	}
+
+	// The node that was to tell the group may be slow or dead. Telling it twice does no harm.
+	if isBehind(state, b.State) {
+		home.Catalog.TellGroups(ctx, home.Group, b.Number, group)
+		if err := set.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+			return err
+		}
+		if state, err = stateIn(home, b, group); err != nil {
+			return err
+		}
+	}
+
+	switch {
+	case isBehind(state, b.State):
+		return errPartBehind
+	case isBehind(b.State, state):
+		return set.CatchUp(ctx, home.Group, replicas.Linearizable)
+	}
+	return nil
+}
+
+// stateIn returns the state of a bundle in this node's replica of one of its other groups; 0 if the replica does not have it.
+func stateIn(home *catalog.Event, b *shard.BundleInfo, group int) (state shard.BundleState, err error) {
+	err = txn.Group(home.Replicas, group, func(s *shard.State) {
+		joined, _ := s.JoinedBundle(shard.Txn{Home: uint16(home.Group), Bundle: b.Number})
+		state = joined.State
+	})
+	if state == shard.BundleEnded { // the bundle was cancelled before the group had booked its part
+		state = shard.BundleCancelled
+	}
+	return state, err
+}
+
+// isBehind reports whether one group's state of a sold bundle has yet to follow its state in another group.
+func isBehind(state, other shard.BundleState) bool {
+	return state == shard.BundleOpen || state == shard.BundleHeld || state == shard.BundleBooked && other == shard.BundleCancelled
+}
