@@ -51,6 +51,7 @@ type claim struct {
 	former           *[16]byte // the key's hash if the request was first sent without an API key: see txn.Key.Hash
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
+	searched         bool      // its seats are those that claimSameSeats has found
 	buyer            bool      // see limitsCaller
 	renewal          bool      // it changes the hold of a renewal
 	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -110,38 +110,6 @@ func (c *claim) oneGroup() bool {
 	return !slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Group != c.group() })
 }
 
-// claimFirstPossible tries items in several groups one after the other. Each try has its own key, derived
-// from the caller's, so that a retry finds its earlier result.
-func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (firstErr error) {
-	// A retry must not get an item that has become available since it was granted a later one.
-	if err := c.replayOr(ctx, ErrSeatsUnavailable, h); !errors.Is(err, ErrSeatsUnavailable) {
-		return err
-	}
-	for i := range c.parts {
-		err := c.onlyItem(i).runInGroup(ctx, h)
-		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
-			return err
-		}
-		firstErr = cmp.Or(firstErr, err)
-	}
-	return firstErr
-}
-
-// onlyItem returns the try of claimFirstPossible for one item.
-func (c *claim) onlyItem(i int) *claim {
-	one := *c
-	one.parts = c.parts[i : i+1]
-	if !c.key.IsZero() {
-		one.key.Hash[15] ^= byte(i + 1)
-		if c.former != nil {
-			former := *c.former
-			former[15] ^= byte(i + 1)
-			one.former = &former
-		}
-	}
-	return &one
-}
-
 // claimInGroups claims seats of events in several groups, all or none.
 func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	r := c.reservation()
@@ -165,6 +133,9 @@ func (c *claim) reservation() *claims.Bundle {
 		TTL: c.ttl, Key: c.key, FormerKey: c.former, Command: c.claimOf, Terms: c.termsIn, Pass: c.admission.passFor,
 		OnAnswer: func(group int, res *shard.Result) error {
 			c.countAttempts(group, res, res.Granted)
+			if c.searched && c.replaysOtherSeats(group, res) {
+				return &SeatsUnavailableError{EventID: c.partOf(group, res.Event).ref.ID} // claimSameSeats begins again
+			}
 			return c.rejection(group, res)
 		},
 	}
@@ -175,6 +146,14 @@ func (c *claim) reservation() *claims.Bundle {
 		r.Life = lifeOf(slices.DeleteFunc(slices.Clone(c.parts), func(p claimPart) bool { return p.ref.Group == c.group() })...)
 	}
 	return r
+}
+
+// replaysOtherSeats reports whether a group has replayed other seats than the claim names. Attempts with one idempotency key share a
+// bundle, but each has searched for seats by itself.
+func (c *claim) replaysOtherSeats(group int, res *shard.Result) bool {
+	return res.Replayed && slices.ContainsFunc(res.Granted, func(g inventory.Granted) bool {
+		return len(seatsWithout(c.partOf(group, g.Event).item.Seats, g.Seats)) > 0
+	})
 }
 
 // sameTries is how often claimSameSeats searches again after other claims have taken the seats that it found.
@@ -210,7 +189,8 @@ func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 			return c.reject(ctx, err, h)
 		}
 		named := *c
-		named.sameSeats, named.parts = false, slices.Clone(c.parts)
+		named.sameSeats, named.searched = false, true
+		named.parts = slices.Clone(c.parts)
 		for i := range named.parts {
 			it := &named.parts[i].item
 			it.Best, it.Seats = nil, slices.Concat(seats, it.Seats)

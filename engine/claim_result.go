@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -148,10 +147,8 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 		return cause
 	}
 	if c.anyOf && !c.oneGroup() {
-		for i := range c.parts {
-			if err := c.onlyItem(i).replayOr(ctx, cause, h); !errors.Is(err, cause) {
-				return err
-			}
+		if found, err := c.replayAnyItem(ctx, h); found {
+			return err
 		}
 		return cause
 	}

@@ -1,0 +1,185 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file decides a claim with AnyOf whose items are in several groups. It tries them one after the other, and each try has an
+// idempotency key of its own, derived from the caller's.
+//
+// No group sees all tries, and several attempts of the request may be in flight at different nodes. So an attempt closes a refused
+// try before it makes the next one: it logs a rejection under the try's key. Each try is thus either granted or closed for all
+// attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes another round of them, with new keys.
+
+const (
+	// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
+	anyOfRounds = 16
+	// closedTriesVersion is the cluster version from which all nodes close tries. Older nodes would fail at a closed one.
+	closedTriesVersion = 18
+)
+
+// errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
+var errRoundOver = errors.New("usher: the claim needs another round")
+
+// claimFirstPossible holds the first item that is available, or replays the hold of an earlier attempt.
+func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
+	if c.key.IsZero() {
+		return c.tryRound(ctx, 0, false, h)
+	}
+	version, err := c.e.replicas.Version(ctx, closedTriesVersion)
+	if err != nil {
+		return err
+	}
+	if err := c.catchUpWithUnclosedTries(ctx); err != nil {
+		return err
+	}
+	if found, err := c.replayAnyItem(ctx, h); found {
+		return err
+	}
+	for round := range anyOfRounds {
+		if err := c.tryRound(ctx, round, version >= closedTriesVersion, h); err != errRoundOver {
+			return err
+		}
+	}
+	return &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
+}
+
+// catchUpWithUnclosedTries gets the holds that were granted before closedTriesVersion, to which no closed try leads. A replica that
+// has reached that version has them all.
+func (c *claim) catchUpWithUnclosedTries(ctx context.Context) error {
+	for _, p := range c.parts[1:] {
+		older := false
+		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { older = s.Version() < closedTriesVersion }); err != nil {
+			return err
+		}
+		if !older {
+			continue
+		}
+		if err := c.e.replicas.CatchUpToReject(ctx, p.ref.Group); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replayAnyItem writes to h the hold that this node's replicas have for one of the claim's tries. It checks all rounds, because
+// closed tries are forgotten before the hold that followed them.
+func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error) {
+	var res shard.Result
+	for round := range anyOfRounds {
+		for i := range c.parts {
+			request := c.requestOfTry(round, i)
+			if !request.Recall(&res) || res.Err == ErrRemembered {
+				continue
+			}
+			if res.Err != nil {
+				return true, res.Err
+			}
+			return true, c.onlyItem(round, i).replay(ctx, &res, h)
+		}
+	}
+	return false, nil
+}
+
+// tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver.
+func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) error {
+	refusal := errRoundOver
+	for i := range c.parts {
+		err := c.onlyItem(round, i).runInGroup(ctx, h)
+		if errors.Is(err, ErrRemembered) {
+			continue // another attempt has closed the try
+		}
+		if OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
+			return err
+		}
+		if i == 0 {
+			refusal = err
+		}
+		if !closing {
+			continue
+		}
+		if i == 0 {
+			if possible, err := c.mayGetLaterItem(ctx, round); !possible {
+				return cmp.Or(err, refusal)
+			}
+		}
+		if closed, err := c.closeTry(ctx, round, i, h); !closed {
+			return err
+		}
+	}
+	return refusal
+}
+
+// mayGetLaterItem reports whether an item after the first may be granted or replayed. It writes nothing, so that a rush on events
+// that are sold out does not fill their idempotency tables with closed tries.
+func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
+	var res shard.Result
+	for i := 1; i < len(c.parts); i++ {
+		ref, request := c.parts[i].ref, c.requestOfTry(round, i)
+		if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
+			return false, err
+		}
+		cmd := c.claimOf([]inventory.Item{c.parts[i].item})
+		now := c.e.replicas.Reader(ref.Group).Now()
+		refused := false
+		if err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) {
+			cmd.Key = s.KnownKey(now, ref.No, request.Key, request.Former)
+			refused = s.RefuseClaim(now, cmd, &res) && claims.IsRefusal(res.Err)
+		}); err != nil {
+			return false, err
+		}
+		if !refused {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// closeTry ensures that no attempt is granted a try. If one was first, closeTry writes that hold to h instead.
+func (c *claim) closeTry(ctx context.Context, round, i int, h *Hold) (closed bool, _ error) {
+	request := c.requestOfTry(round, i)
+	res, err := request.Propose(ctx, &shard.Reject{Event: request.Event.No, Key: request.Key}, true)
+	switch err = cmp.Or(err, res.Err); {
+	case err == ErrRemembered:
+		return true, nil
+	case err != nil:
+		return false, err
+	case res.Replayed:
+		return false, c.onlyItem(round, i).replay(ctx, &res, h)
+	}
+	return true, nil
+}
+
+// onlyItem returns the claim that tries item i in a round.
+func (c *claim) onlyItem(round, i int) *claim {
+	request := c.requestOfTry(round, i)
+	one := *c
+	one.parts = c.parts[i : i+1]
+	one.key, one.former = request.Key, request.Former
+	return &one
+}
+
+// requestOfTry returns the event and the idempotency key with which item i is tried in a round. Logs have these keys, so their
+// derivation never changes.
+func (c *claim) requestOfTry(round, i int) txn.Request {
+	derive := func(hash [16]byte) [16]byte {
+		hash[14] ^= byte(round)
+		hash[15] ^= byte(i + 1)
+		return hash
+	}
+	request := txn.Request{Event: c.parts[i].ref, Key: c.key}
+	if !c.key.IsZero() {
+		request.Key.Hash = derive(c.key.Hash)
+	}
+	if c.former != nil {
+		request.Former = new(derive(*c.former))
+	}
+	return request
+}
