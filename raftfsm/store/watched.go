@@ -17,8 +17,8 @@ const defaultHangLimit = 10 * time.Second
 // (hashicorp/raft #503). A follower whose disk hangs stalls the pipeline (#612). Raft can detect neither, because its
 // main goroutine is the one that hangs.
 //
-// An error of StoreLogs is final. After a failed fsync the kernel has forgotten which pages were dirty, so a
-// retry would succeed without the data. Besides, raft-wal then has entries in memory that its file lacks.
+// Every error of a write is final. After a failed fsync the kernel has forgotten which pages were dirty, so a
+// retry would succeed without the data. Besides, raft-wal then has entries or an index in memory that its file lacks.
 //
 // Raft calls it from its main goroutine; DeleteRange from the snapshot goroutine too.
 type WatchedLog struct {
@@ -51,7 +51,7 @@ var _ raft.MonotonicLogStore = (*WatchedLog)(nil)
 // WatchOption registers an observer of a WatchedLog.
 type WatchOption func(*WatchedLog)
 
-// OnFail calls f with the first error of StoreLogs, on Raft's goroutine, before Raft gets the error.
+// OnFail calls f with the first error of StoreLogs or DeleteRange, on the caller's goroutine, before the caller gets the error.
 func OnFail(f func(error)) WatchOption { return func(w *WatchedLog) { w.onFail = f } }
 
 // OnStored calls f after each successful StoreLogs, on Raft's goroutine, with the time that it took and the
@@ -102,13 +102,16 @@ func (w *WatchedLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// DeleteRange deletes entries. Its errors are not final: Raft tries again at the next snapshot.
+// DeleteRange deletes entries. Its errors are final too, at either end of the log.
 func (w *WatchedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	if p := w.failed.Load(); p != nil {
 		return *p
 	}
 	defer w.begin("DeleteRange")()
-	return w.LogStore.DeleteRange(minIndex, maxIndex)
+	if err := w.LogStore.DeleteRange(minIndex, maxIndex); err != nil {
+		return w.fail(err)
+	}
+	return nil
 }
 
 // begin watches a write until end is called.

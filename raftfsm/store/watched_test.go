@@ -29,7 +29,7 @@ func (s *slowLog) StoreLogs([]*raft.Log) error {
 	return s.err
 }
 
-func (s *slowLog) DeleteRange(uint64, uint64) error { time.Sleep(s.prune); return nil }
+func (s *slowLog) DeleteRange(uint64, uint64) error { time.Sleep(s.prune); return s.err }
 
 func TestWatchedLogHang(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -147,6 +147,21 @@ func TestWatchedLogFailureIsFinal(t *testing.T) {
 	}
 	if inner.calls != 1 || told.Load() != 1 {
 		t.Errorf("%d calls, told %d times", inner.calls, told.Load())
+	}
+}
+
+func TestFailedTruncationIsFinal(t *testing.T) {
+	full := errors.New("no space left on device")
+	inner := &slowLog{err: full}
+	var told error
+	w := NewWatchedLog(inner, 0, nil, OnFail(func(err error) { told = err }))
+	defer testkit.Close(t, w)
+	first := w.DeleteRange(2, 3)
+	inner.err = nil
+	for i, err := range []error{first, told, w.DeleteRange(2, 3), w.StoreLog(&raft.Log{Index: 2})} {
+		if !errors.Is(err, full) {
+			t.Errorf("error %d is %v", i, err)
+		}
 	}
 }
 
