@@ -315,6 +315,7 @@ func beginRename(t *testing.T, dir, name string) {
 	id := map[string]any{}
 	noError(t, json.Unmarshal(raw, &id))
 	id["rename_to"] = name
+	delete(id, "checksum")
 	raw = must(json.Marshal(id))(t)
 	noError(t, os.WriteFile(path, raw, 0o600))
 }

@@ -143,5 +143,5 @@ func TestInspectFlippedByte(t *testing.T) {
 	bad := bytes.Clone(sound)
 	bad[at] ^= 1
 	noError(t, os.WriteFile(segments[0], bad, 0o600))
-	wantProblem(t, inspectFolders(t, dirs[0]), "group 1: entry ", "seal")
+	wantProblem(t, inspectFolders(t, dirs[0]), "group 1: ", "entry ", segments[0])
 }

@@ -96,7 +96,7 @@ func TestRecoverFolderRefuses(t *testing.T) {
 	c.close(0)
 	flipOne(t, filepath.Join(dirs[0], "groups", "01", "wal"))
 	f := newFolder(t, "")
-	if _, err := f.Recover(t.Context(), dirs[0]); !errors.Is(err, disk.ErrDamaged) || !strings.Contains(err.Error(), "group 1: entry") {
+	if _, err := f.Recover(t.Context(), dirs[0]); !errors.Is(err, disk.ErrDamaged) || !strings.Contains(err.Error(), filepath.Join("01", "wal")) {
 		t.Errorf("of corrupt data: %v", err)
 	}
 	wantIs(t, "refused, it left a folder", errOf(os.Stat(f.Dir)), os.ErrNotExist)

@@ -125,9 +125,6 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
 	}
-	if err := disk.SyncTree(dir); err != nil { // the replica acknowledges the entries that it finds
-		return nil, err
-	}
 	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(g.raftLogger(".log"))); err != nil {
 		return nil, err
 	}
@@ -158,11 +155,11 @@ func (g *Group) open(dir string) error {
 	if cfg.InMemory {
 		g.clock = clock.NewLogical(cfg.Clock, 0)
 	} else {
-		if err := g.checkLength(timePath, snaps); err != nil {
+		if err := g.checkLength(timePath); err != nil {
 			return err
 		}
 		if err := g.sealedLog.VerifyAll(context.Background()); err != nil {
-			return asDamaged(err)
+			return fmt.Errorf("%s: %w", g.stores.LogPath, asDamaged(err))
 		}
 		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock, 0))
 	}
@@ -216,29 +213,27 @@ func (g *Group) open(dir string) error {
 	return nil
 }
 
-// checkLength returns ErrDamaged if the log and the snapshots end before the last entry known to be applied:
-// acknowledged entries are lost.
-func (g *Group) checkLength(timePath string, snaps raft.SnapshotStore) error {
+// checkLength returns ErrDamaged if acknowledged entries are lost: those between the newest snapshot and the log, or those up to the
+// last entry known to be applied.
+func (g *Group) checkLength(timePath string) error {
+	first, firstErr := g.sealedLog.FirstIndex()
+	last, lastErr := g.sealedLog.LastIndex()
+	snapshot, snapshotErr := g.snapshotFiles().Newest()
+	if err := errors.Join(firstErr, lastErr, snapshotErr); err != nil {
+		return err
+	}
+	if first > snapshot+1 {
+		return disk.Damaged(g.stores.LogPath, fmt.Errorf("the log begins at entry %d, but no snapshot goes beyond entry %d", first, snapshot))
+	}
 	tf, err := clock.ReadFile(timePath)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, disk.ErrDamaged) {
-		return nil // without the file, the last applied entry is unknown
+		return nil // a power loss may tear the file, and the last applied entry is then unknown
 	}
 	if err != nil {
 		return err
 	}
-	last, err := g.sealedLog.LastIndex()
-	if err != nil {
-		return err
-	}
-	metas, err := snaps.List()
-	if err != nil {
-		return err
-	}
-	for _, m := range metas {
-		last = max(last, m.Index)
-	}
-	if last < tf.Index {
-		return fmt.Errorf("%w: log and snapshots end at entry %d, but entry %d had been applied", disk.ErrDamaged, last, tf.Index)
+	if end := max(last, snapshot); end < tf.Index {
+		return disk.Damaged(g.stores.LogPath, fmt.Errorf("log and snapshots end at entry %d, but entry %d had been applied", end, tf.Index))
 	}
 	return nil
 }

@@ -80,7 +80,9 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.openGroups(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
-	n.restoreSuspension()
+	if err := n.restoreSuspension(); err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
 	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()

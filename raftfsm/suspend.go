@@ -1,7 +1,6 @@
 package raftfsm
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
@@ -97,10 +97,6 @@ func (l *otherClusters) problem() string {
 	return ""
 }
 
-// otherClusterFile stores why the node is suspended. After a restart the other cluster may be away for a moment, and
-// the node must still not serve requests.
-const otherClusterFile = "OTHER-CLUSTER"
-
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
@@ -118,11 +114,10 @@ func (n *Node) suspend(e *OtherClusterError) {
 		}
 	}
 	n.cfg.Logger.Error(strings.TrimPrefix(e.Error(), "usher: "), "cluster", e.Cluster, "other", e.Other, "addr", e.Addr)
-	raw, err := json.Marshal(e)
-	if err == nil && !n.cfg.InMemory {
-		err = disk.ReplaceFile(filepath.Join(n.cfg.Dir, otherClusterFile), append(raw, '\n'), true)
+	if n.cfg.InMemory {
+		return
 	}
-	if err != nil {
+	if err := disk.WriteJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), e); err != nil {
 		n.cfg.Logger.Warn("usher: could not record that this node is suspended: after a restart it may serve requests", "err", err)
 	}
 }
@@ -137,30 +132,29 @@ func (n *Node) resume() {
 	if n.otherClusters.suspension.Swap(nil) != nil {
 		n.cfg.Logger.Info("usher: no other cluster takes precedence any more: this node serves requests again")
 	}
-	if err := disk.Remove(filepath.Join(n.cfg.Dir, otherClusterFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := disk.Remove(filepath.Join(n.cfg.Dir, inspect.SuspensionFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		n.cfg.Logger.Warn("usher: could not remove a file in the data directory: after a restart this node may briefly refuse requests", "err", err)
 	}
 }
 
 // restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the other cluster's
 // address out of ClusterConfig.Join, the node serves requests again, unless its cluster was replaced.
-func (n *Node) restoreSuspension() {
+func (n *Node) restoreSuspension() error {
 	if n.cfg.InMemory {
-		return
-	}
-	raw, err := os.ReadFile(filepath.Join(n.cfg.Dir, otherClusterFile))
-	if errors.Is(err, os.ErrNotExist) {
-		return
+		return nil
 	}
 	e := &OtherClusterError{}
-	if err == nil {
-		err = json.Unmarshal(raw, e)
-	}
-	if c := n.cfg.Cluster; err != nil || e.ReplacedBy == nil && (c == nil || e.Cluster != c.Joined.Cluster || !slices.Contains(c.Join, e.Addr)) {
+	_, err := disk.ReadJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), e)
+	switch c := n.cfg.Cluster; {
+	case errors.Is(err, os.ErrNotExist):
+	case err != nil:
+		return err
+	case e.ReplacedBy == nil && (c == nil || e.Cluster != c.Joined.Cluster || !slices.Contains(c.Join, e.Addr)):
 		n.resume()
-		return
+	default:
+		n.suspend(e)
 	}
-	n.suspend(e)
+	return nil
 }
 
 // ancestry returns where this node's cluster comes from, and its names, as far as this replica of the directory has them.

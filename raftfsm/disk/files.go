@@ -69,6 +69,17 @@ func SyncTree(dir string) error {
 	return errors.Join(err, syncs.Wait())
 }
 
+// DropCache evicts the files below dir from the page cache, except for pages that are still to be written. After a failed fsync, Linux
+// keeps the pages but marks them as written. A later process would read them and sync them without an error, and a reboot lose them.
+func DropCache(dir string) error {
+	return filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
+		if err == nil && e.Type().IsRegular() {
+			err = dropCachedFile(path)
+		}
+		return ignoreInaccessible(err)
+	})
+}
+
 // ignoreInaccessible drops the errors about what this user cannot have written, such as lost+found.
 func ignoreInaccessible(err error) error {
 	if errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist) {

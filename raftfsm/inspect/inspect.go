@@ -83,6 +83,7 @@ func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 		}
 	}
 	for _, r := range in.replicas {
+		in.checkRecords(r)
 		if err := in.readReplica(ctx, r); err != nil {
 			return nil, err
 		}

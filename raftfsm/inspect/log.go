@@ -88,7 +88,7 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 				g.marks = append(g.marks, entryMark{}) // a gap that a snapshot covers
 				continue
 			}
-			g.problem("entry %d (the log has %d to %d): %v", i, first, last, err)
+			g.problem("entry %d (%s has %d to %d): %v", i, g.stores.LogPath, first, last, err)
 			break
 		}
 		g.addMark(&l)

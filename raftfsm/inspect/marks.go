@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -35,11 +34,7 @@ type Quarantine struct {
 
 // Write marks a data directory with q.
 func (q Quarantine) Write(dir string) error {
-	raw, err := json.MarshalIndent(q, "", "  ")
-	if err != nil {
-		return err
-	}
-	return disk.ReplaceFile(filepath.Join(dir, QuarantineFile), append(raw, '\n'), true)
+	return disk.WriteJSON(filepath.Join(dir, QuarantineFile), q)
 }
 
 // CheckQuarantine returns an error that wraps outcome.ErrDiverged if the directory has a QuarantineFile, even one with
@@ -55,7 +50,7 @@ func CheckQuarantine(dir string) error {
 	}
 	why := "the content of the file cannot be read"
 	var q Quarantine
-	if json.Unmarshal(raw, &q) == nil {
+	if _, err := disk.DecodeJSON(raw, &q); err == nil {
 		why = fmt.Sprintf("at entry %d of group %d node %q had digest %s, the majority %s", q.Index, q.Group, q.NodeID, q.Digest, q.Majority)
 	}
 	return fmt.Errorf("%w: %s says that the state in this directory is wrong: %s. Keep a copy of the directory to find the cause, "+

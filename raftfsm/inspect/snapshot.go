@@ -1,104 +1,50 @@
 package inspect
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc64"
-	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// storedSnapshot is raft's meta.json of a snapshot. raft's own snapshot store is not used, because it writes to the
-// directory when it is opened.
-type storedSnapshot struct {
-	raft.SnapshotMeta
-	CRC []byte
-
-	path string // of the file with the state
-}
+// storedSnapshot is a snapshot whose meta.json is intact.
+type storedSnapshot struct{ *store.Snapshot }
 
 // readSnapshots verifies all snapshots of the group completely, and lists the valid ones in g.snaps, newest first.
 func (g *storedGroup) readSnapshots() {
-	dir := filepath.Join(g.dir, "snapshots")
-	list, err := os.ReadDir(dir)
-	if errors.Is(err, os.ErrNotExist) {
-		return
-	}
+	dirs, err := store.SnapshotDirs(g.dir)
 	if err != nil {
 		g.problem("%v", err)
 		return
 	}
-	for _, e := range list {
-		if !e.IsDir() || strings.HasSuffix(e.Name(), ".tmp") {
-			continue // raft never uses an unfinished snapshot
-		}
-		s, err := readSnapshotMeta(filepath.Join(dir, e.Name()))
-		if err == nil {
-			err = s.verify(machine.New(g.no, g.groups))
-		}
+	for _, dir := range dirs {
+		s, err := verifySnapshot(dir, machine.New(g.no, g.groups))
 		if err != nil {
-			g.problem("snapshot %s: %v", e.Name(), err)
+			g.problem("snapshot %s: %v", filepath.Base(dir), err)
 			continue
 		}
 		g.snaps = append(g.snaps, s)
 	}
-	slices.SortFunc(g.snaps, func(a, b *storedSnapshot) int {
-		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index))
-	})
 }
 
-func readSnapshotMeta(dir string) (*storedSnapshot, error) {
-	raw, err := os.ReadFile(filepath.Join(dir, "meta.json"))
+// verifySnapshot checks a snapshot's checksums, and that m can restore the state. It returns the errors of
+// both: the first shows that the data has changed, the second where.
+func verifySnapshot(dir string, m machine.Machine) (*storedSnapshot, error) {
+	meta, err := store.ReadSnapshot(dir)
 	if err != nil {
 		return nil, err
 	}
-	s := &storedSnapshot{path: filepath.Join(dir, "state.bin")}
-	if err := json.Unmarshal(raw, s); err != nil {
-		return nil, fmt.Errorf("%w: meta.json: %w", disk.ErrDamaged, err)
-	}
-	return s, nil
-}
-
-// verify checks the file's checksum, and that m can restore the state. It returns the errors of
-// both: the first shows that the data has changed, the second where.
-func (s *storedSnapshot) verify(m machine.Machine) error {
-	return errors.Join(s.checksum(), s.restore(m))
-}
-
-func (s *storedSnapshot) checksum() error {
-	f, err := os.Open(s.path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	h := crc64.New(crc64.MakeTable(crc64.ECMA))
-	n, err := io.Copy(h, f)
-	if err != nil {
-		return err
-	}
-	if n != s.Size {
-		return fmt.Errorf("%w: state.bin has %d bytes instead of %d", disk.ErrDamaged, n, s.Size)
-	}
-	if got := h.Sum(nil); !bytes.Equal(got, s.CRC) {
-		return fmt.Errorf("%w: the checksum of state.bin does not match", disk.ErrDamaged)
-	}
-	return nil
+	s := &storedSnapshot{meta}
+	return s, errors.Join(s.VerifyState(), s.restore(m))
 }
 
 // restore replaces the state of m by the snapshot's.
 func (s *storedSnapshot) restore(m machine.Machine) error {
-	f, err := os.Open(s.path)
+	f, err := os.Open(s.StatePath())
 	if err != nil {
 		return err
 	}

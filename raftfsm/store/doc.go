@@ -8,5 +8,7 @@
 //	     → GapLog     (deletes old entries that an interrupted install has left)
 //	     → raft-wal or raft-boltdb
 //
+// Neither library verifies its own files, so Open does that first: see wal_verify.go and bolt_verify.go.
+//
 // Begin reading in store.go.
 package store

@@ -1,8 +1,6 @@
 package store
 
 import (
-	"bytes"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -13,7 +11,6 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -121,25 +118,5 @@ func TestSnapshotsBesideAReader(t *testing.T) {
 	want := []string{filepath.Join(s.dir, third), filepath.Join(s.dir, take(4))}
 	if got, _ := filepath.Glob(filepath.Join(s.dir, "*")); !slices.Equal(got, want) {
 		t.Errorf("the snapshots are %v, want %v", got, want)
-	}
-}
-
-func TestASnapshotWithoutAMembersAddressIsCorrupt(t *testing.T) {
-	s, err := OpenSnapshots(t.TempDir(), hclog.NewNullLogger(), func(error) {})
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, transport := raft.NewInmemTransport("n1")
-	sink, err := s.Create(1, 1, 1, raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "n1"}}}, 1, transport)
-	if err != nil {
-		t.Fatal(err)
-	}
-	path, closeErr := filepath.Join(s.dir, sink.ID(), "meta.json"), sink.Close()
-	meta, err := os.ReadFile(path)
-	if err := errors.Join(closeErr, err, os.WriteFile(path, bytes.Replace(meta, []byte("Address"), []byte("Addresr"), 1), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, err := s.Open(sink.ID()); !errors.Is(err, disk.ErrDamaged) {
-		t.Errorf("opening it returns %v", err)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -78,13 +77,6 @@ func (w *sealingWriter) Append(entries []types.LogEntry) error {
 	return err
 }
 
-// boltLog is a log in a bbolt file that Purge can replace.
-type boltLog struct {
-	path string
-	mu   sync.RWMutex // write-locked while db is replaced
-	db   *raftboltdb.BoltStore
-}
-
 // Boundary implements Purger.
 func (*boltLog) Boundary(index uint64) (uint64, bool) { return index, true }
 
@@ -93,6 +85,9 @@ func (*boltLog) Boundary(index uint64) (uint64, bool) { return index, true }
 func (l *boltLog) Purge(uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if err := errors.Join(l.failed.get(), verifyBolt(l.path, logSchema)); err != nil { // a copy would hide that entries are missing
+		return err
+	}
 	path := l.path + ".new"
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) { // a crash may have left it
 		return err
@@ -111,7 +106,7 @@ func (l *boltLog) Purge(uint64) error {
 	l.db = next
 	if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
 		// A crash could bring the old file back, without later entries. So appends must fail.
-		return errors.Join(err, old.Close(), next.Close())
+		return errors.Join(l.failed.set(err), old.Close())
 	}
 	return old.Close()
 }
@@ -129,7 +124,7 @@ func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 	if err != nil {
 		err = errors.Join(err, disk.Remove(path)) // and go on with the old file
 	} else if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
-		return err // a crash could bring the old file back, without later entries
+		return l.failed.set(err) // a crash could bring the old file back, without later entries
 	}
 	db, openErr := raftboltdb.New(raftboltdb.Options{Path: l.path, BoltOptions: boltOptions(false)})
 	if openErr == nil {
@@ -163,72 +158,4 @@ func copyLog(to, from raft.LogStore) error {
 		}
 	}
 	return to.StoreLogs(batch)
-}
-
-func (l *boltLog) FirstIndex() (uint64, error) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.FirstIndex()
-}
-
-func (l *boltLog) LastIndex() (uint64, error) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.LastIndex()
-}
-
-func (l *boltLog) GetLog(index uint64, log *raft.Log) error {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.GetLog(index, log)
-}
-
-func (l *boltLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
-
-func (l *boltLog) StoreLogs(logs []*raft.Log) error {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.StoreLogs(logs)
-}
-
-func (l *boltLog) DeleteRange(from, to uint64) error {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.DeleteRange(from, to)
-}
-
-func (l *boltLog) Close() error {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.db.Close()
-}
-
-// Newest returns the last entry of the newest snapshot; 0 if there is none.
-func (s *SnapshotStore) Newest() (index uint64, err error) {
-	metas, err := s.List()
-	for _, m := range metas {
-		index = max(index, m.Index)
-	}
-	return index, err
-}
-
-// RemoveBefore removes the snapshots that end before an entry. It also finds those that List leaves out: ones with a corrupt
-// description, and ones beyond SnapshotsKept after a crash.
-func (s *SnapshotStore) RemoveBefore(index uint64) error {
-	return errors.Join(s.removeBefore(index, true), disk.SyncDir(s.dir))
-}
-
-// removeBefore leaves snapshots that are still being written, unless unfinishedToo is set.
-func (s *SnapshotStore) removeBefore(index uint64, unfinishedToo bool) error {
-	all, err := os.ReadDir(s.dir)
-	for _, d := range all {
-		if !unfinishedToo && filepath.Ext(d.Name()) == unfinishedSnapshot {
-			continue
-		}
-		var term, last uint64
-		if _, parseErr := fmt.Sscanf(d.Name(), "%d-%d-", &term, &last); parseErr == nil && last < index {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, d.Name())))
-		}
-	}
-	return err
 }

@@ -82,7 +82,7 @@ func (v *SealedLog) GetLog(index uint64, log *raft.Log) error {
 
 // Read is GetLog without the fence: every fault is an error that names the index.
 func (v *SealedLog) Read(index uint64, log *raft.Log) error {
-	if err := v.fetch(index, log); err != nil {
+	if err := catchDecoder(func() error { return v.inner.GetLog(index, log) }); err != nil {
 		if errors.Is(err, raft.ErrLogNotFound) {
 			return err
 		}
@@ -101,15 +101,15 @@ func (v *SealedLog) Read(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// fetch reads an entry and turns a panic of the store's decoder into an error. A flipped bit can make a length in
+// catchDecoder calls read, and turns a panic of the store's decoder into an error. A flipped bit can make a length in
 // raft-wal negative, and bbolt panics on corrupt pages.
-func (v *SealedLog) fetch(index uint64, log *raft.Log) (err error) {
+func catchDecoder(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the store's decoder: %v", p)
 		}
 	}()
-	return v.inner.GetLog(index, log)
+	return read()
 }
 
 // StoreLog stores one entry.

@@ -1,143 +1,146 @@
 package store
 
 import (
+	"bufio"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // SnapshotsKept is how many snapshots of a group are kept.
 const SnapshotsKept = 2
 
-// File names of raft's FileSnapshotStore.
-const (
-	snapshotsDirName   = "snapshots"
-	unfinishedSnapshot = ".tmp"
-	snapshotDataName   = "state.bin"
-)
-
-// SnapshotStore is raft's file store, with these additions. It removes unfinished snapshots, which raft never cleans up after a
-// full disk or a crash, so that each attempt would fill the disk further. It syncs the directories that raft creates, without which
-// a power loss could take the snapshot after the log was cut. And it passes the result of each snapshot to onResult, because raft
-// only logs it. On Windows, a reader of an old snapshot does not fail a new one.
+// SnapshotStore keeps a group's snapshots in the format of raft's FileSnapshotStore. That store cannot be used itself: it trusts a
+// meta.json without a checksum, even to choose the snapshots that it deletes. It also leaves unfinished snapshots on a full disk,
+// and does not sync the directories that it creates.
 type SnapshotStore struct {
-	*raft.FileSnapshotStore
 	dir      string // the directory of the snapshots
 	onResult func(error)
 }
 
-// OpenSnapshots opens or creates the snapshots in a group's directory. onResult gets the result of each later one.
+// OpenSnapshots opens or creates the snapshots in a group's directory. onResult gets the result of each later one, which raft only logs.
+//
+// The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would start from an older one, although the entries between
+// the two may be gone.
 func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (*SnapshotStore, error) {
 	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), onResult: onResult}
-	if err := errors.Join(disk.MakeDir(s.dir), s.remove("*")); err != nil {
+	if err := errors.Join(disk.MakeDir(s.dir), s.removeUnfinished()); err != nil {
 		return nil, err
 	}
-	var err error
-	s.FileSnapshotStore, err = raft.NewFileSnapshotStoreWithLogger(groupDir, SnapshotsKept, logger)
-	return s, err
-}
-
-// remove removes the unfinished snapshots whose ids match the glob pattern.
-func (s *SnapshotStore) remove(ids string) error {
-	found, err := filepath.Glob(filepath.Join(s.dir, ids+unfinishedSnapshot))
-	for _, dir := range found {
-		// Raft may still have the file open. Emptying the file frees its blocks at once.
-		_ = os.Truncate(filepath.Join(dir, snapshotDataName), 0) // the file may be missing
-		err = errors.Join(err, os.RemoveAll(dir))
+	dirs, err := s.finished()
+	if err != nil {
+		return nil, err
 	}
-	return err
-}
-
-// Create begins a snapshot.
-func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, t raft.Transport) (raft.SnapshotSink, error) {
-	sink, err := s.FileSnapshotStore.Create(v, index, term, c, at, t)
-	if err == nil { // both files exist by now
-		if err = disk.SyncDir(filepath.Join(s.dir, sink.ID()+unfinishedSnapshot)); err != nil {
-			_ = sink.Cancel() // it closes the file; remove reports what is left
+	for i, dir := range dirs {
+		switch err := adoptSnapshot(dir); {
+		case err == nil:
+		case i > 0:
+			logger.Warn("an older snapshot cannot be used", "error", err)
+		case errors.Is(err, os.ErrNotExist):
+			return nil, disk.Damaged(dir, err)
+		default:
+			return nil, err
 		}
 	}
+	return s, nil
+}
+
+// adoptSnapshot verifies a snapshot, and adds the checksum to the meta.json of an earlier release.
+func adoptSnapshot(dir string) error {
+	snapshot, err := ReadSnapshot(dir)
 	if err != nil {
-		err = errors.Join(err, s.remove(fmt.Sprintf("%d-%d-*", term, index)))
-		s.onResult(err)
+		return err
+	}
+	if err := snapshot.VerifyState(); err != nil || snapshot.hasChecksum {
+		return err
+	}
+	return disk.WriteJSON(snapshot.metaPath(), snapshot)
+}
+
+func (s *SnapshotStore) finished() ([]string, error) { return SnapshotDirs(filepath.Dir(s.dir)) }
+
+// List returns the snapshots, newest first. It fails if the newest one cannot be read, and leaves out an older one that cannot.
+func (s *SnapshotStore) List() (metas []*raft.SnapshotMeta, err error) {
+	dirs, err := s.finished()
+	if err != nil {
 		return nil, err
 	}
-	return &snapshotSink{SnapshotSink: sink, store: s}, nil
+	for i, dir := range dirs[:min(len(dirs), SnapshotsKept)] {
+		snapshot, err := ReadSnapshot(dir)
+		if err == nil {
+			metas = append(metas, &snapshot.SnapshotMeta)
+		} else if i == 0 {
+			return nil, err
+		}
+	}
+	return metas, nil
 }
 
-// Open also rejects a snapshot whose list of members is incomplete. Raft's checksum does not cover meta.json, where one flipped bit
-// in the name of a field drops its value. A leader with such a list would never reach that member.
+// Newest returns the last entry of the newest snapshot; 0 if there is none.
+func (s *SnapshotStore) Newest() (newest uint64, err error) {
+	dirs, err := s.finished()
+	for _, dir := range dirs {
+		_, index, _ := snapshotPosition(dir)
+		newest = max(newest, index)
+	}
+	return newest, err
+}
+
+// Open verifies a snapshot, and returns a reader of its state.
 func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	meta, data, err := s.FileSnapshotStore.Open(id)
-	if err == nil && slices.ContainsFunc(meta.Configuration.Servers, func(m raft.Server) bool { return m.ID == "" || m.Address == "" }) {
-		return nil, nil, errors.Join(fmt.Errorf("%w: snapshot %s has a member without an id or an address", disk.ErrDamaged, id), data.Close())
-	}
-	return meta, data, err
-}
-
-// snapshotSink is a snapshot that is being written.
-type snapshotSink struct {
-	raft.SnapshotSink
-	store *SnapshotStore
-}
-
-// Write appends to the snapshot. After an error the snapshot can only be cancelled.
-func (s *snapshotSink) Write(b []byte) (int, error) {
-	n, err := s.SnapshotSink.Write(b)
+	snapshot, err := ReadSnapshot(filepath.Join(s.dir, id))
 	if err != nil {
-		s.store.onResult(err)
+		return nil, nil, err
 	}
-	return n, err
+	f, err := os.Open(snapshot.StatePath())
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := snapshot.VerifyState(); err != nil {
+		return nil, nil, errors.Join(err, f.Close())
+	}
+	return &snapshot.SnapshotMeta, bufferedFile{bufio.NewReader(f), f}, nil
 }
 
-// Close makes the snapshot durable, or removes it if that fails.
-func (s *snapshotSink) Close() error {
-	err := s.SnapshotSink.Close()
-	if syserr.FileInUse(err) && s.inPlace() {
-		err = nil // raft could not remove an old snapshot that is being read; see removeStale
+type bufferedFile struct {
+	io.Reader
+	io.Closer
+}
+
+// RemoveBefore removes the snapshots that end before an entry, including those that are corrupt or unfinished.
+func (s *SnapshotStore) RemoveBefore(index uint64) error {
+	err := s.removeIf(func(name string) bool {
+		_, last, ok := snapshotPosition(name)
+		return ok && last < index
+	})
+	return errors.Join(err, disk.SyncDir(s.dir))
+}
+
+func (s *SnapshotStore) removeUnfinished() error {
+	return s.removeIf(func(name string) bool { return filepath.Ext(name) == unfinishedSnapshot })
+}
+
+func (s *SnapshotStore) removeIf(matches func(name string) bool) error {
+	entries, err := os.ReadDir(s.dir)
+	for _, e := range entries {
+		if matches(e.Name()) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, e.Name())))
+		}
 	}
-	if err == nil {
-		err = disk.SyncDir(s.store.dir) // raft does not on Windows, and cuts the log next
-	}
-	if err != nil {
-		err = errors.Join(err, s.store.remove(s.ID()))
-	} else {
-		s.store.removeStale()
-	}
-	s.store.onResult(err)
 	return err
 }
 
-// inPlace reports whether the snapshot is complete and has its final name.
-func (s *snapshotSink) inPlace() bool {
-	ok, _ := disk.Exists(filepath.Join(s.store.dir, s.ID()))
-	return ok
-}
-
-// removeStale removes what is older than the snapshots that are kept. Windows removes no open file, so raft may have removed only
-// the description of a snapshot that was being sent or backed up, and then never sees the rest again.
+// removeStale removes all but the newest snapshots. It ignores errors, because Windows removes no file that is being sent or backed
+// up, and the next snapshot tries again.
 func (s *SnapshotStore) removeStale() {
-	kept, _ := s.List()
-	if len(kept) < SnapshotsKept {
-		return
+	dirs, _ := s.finished()
+	for _, dir := range dirs[min(len(dirs), SnapshotsKept):] {
+		_ = os.RemoveAll(dir)
 	}
-	_ = s.removeBefore(min(kept[0].Index, kept[SnapshotsKept-1].Index), false) // the next snapshot tries again
-}
-
-// Cancel removes the unfinished snapshot. Raft's own Cancel stops at its first error, which on a full disk is the very
-// error that caused the cancellation.
-func (s *snapshotSink) Cancel() error {
-	err := s.SnapshotSink.Cancel()
-	if removeErr := s.store.remove(s.ID()); removeErr != nil {
-		return errors.Join(err, removeErr)
-	}
-	return nil
 }

@@ -18,6 +18,32 @@ var crcTable = crc32.MakeTable(crc32.Castagnoli)
 // change.
 var ErrNotFound = errors.New("not found")
 
+// stableSchema describes stable.db. Every value is verified, because one with a flipped bit in its key would only seem to be missing.
+var stableSchema = boltSchema{"logs": noKeys, "conf": func(key, value []byte) error {
+	_, err := unsealStable(key, value)
+	return err
+}}
+
+// stableFile verifies stable.db before each use. Elections are rare, so its pages may come from the disk again long after the start.
+type stableFile struct {
+	raft.StableStore
+	path string
+}
+
+func (f stableFile) Get(key []byte) ([]byte, error) {
+	if err := verifyBolt(f.path, stableSchema); err != nil {
+		return nil, err
+	}
+	return f.StableStore.Get(key)
+}
+
+func (f stableFile) Set(key, val []byte) error {
+	if err := verifyBolt(f.path, stableSchema); err != nil {
+		return err
+	}
+	return f.StableStore.Set(key, val)
+}
+
 // sealedStable appends a CRC-32C of key and value to each value of the stable store. bbolt does not detect a flipped
 // bit in a page, and a wrong term or vote would let a voter vote twice. Raft calls it from its main goroutine.
 type sealedStable struct{ inner raft.StableStore }
@@ -37,6 +63,10 @@ func (s sealedStable) Get(key []byte) ([]byte, error) {
 		}
 		return nil, err
 	}
+	return unsealStable(key, raw)
+}
+
+func unsealStable(key, raw []byte) ([]byte, error) {
 	if len(raw) < 4 {
 		return nil, fmt.Errorf("%w: stable value %q is %d bytes", disk.ErrDamaged, key, len(raw))
 	}

@@ -44,6 +44,8 @@ const (
 type Stores struct {
 	Log    raft.LogStore // also a Purger, unless it is in memory
 	Stable raft.StableStore
+	// LogPath is the log's file or directory, for messages.
+	LogPath string
 
 	closers []func() error // called from last to first
 }
@@ -61,6 +63,8 @@ func WithLogger(l hclog.Logger) Option {
 
 // Open opens the stores in dir, and creates them unless readOnly is set. segmentBytes is the size of a
 // raft-wal segment; 0 means 8 MiB. A larger entry or batch still fits, and makes its segment larger.
+//
+// Open trusts only what is on the disk. If a file is corrupt, the error is disk.ErrDamaged and names the file.
 //
 // Open fails if the directory was made with the other kind. It also fails if there is a stable store without a log, or
 // a log with entries without a stable store: a voter that comes back with an empty log or without its vote loses
@@ -92,6 +96,12 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 		if err := disk.MakeDir(dir); err != nil {
 			return nil, err
 		}
+		if err := disk.SyncTree(dir); err != nil { // the replica acknowledges the entries that it finds
+			return nil, err
+		}
+	}
+	if err := disk.DropCache(dir); err != nil {
+		return nil, err
 	}
 	s := &Stores{}
 	if err := s.open(dir, kind, segmentBytes, readOnly, hasStable, cfg.logger); err != nil {
@@ -105,9 +115,11 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStable bool, logger hclog.Logger) error {
 	var err error
 	if kind == WAL {
-		err = s.openWAL(filepath.Join(dir, walDirName), segmentBytes, readOnly, logger)
+		s.LogPath = filepath.Join(dir, walDirName)
+		err = s.openWAL(s.LogPath, segmentBytes, readOnly, logger)
 	} else {
-		err = s.openBoltLog(filepath.Join(dir, boltLogName), readOnly)
+		s.LogPath = filepath.Join(dir, boltLogName)
+		err = s.openBoltLog(s.LogPath, readOnly)
 	}
 	if err != nil {
 		return fmt.Errorf("the Raft log cannot be opened: %w", err)
@@ -122,22 +134,13 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 	if readOnly && !hasStable {
 		return nil // the log is empty and no vote was ever stored: there is nothing to read
 	}
-	stable, err := openBolt(filepath.Join(dir, stableFileName), readOnly)
+	stablePath := filepath.Join(dir, stableFileName)
+	stable, err := openBolt(stablePath, stableSchema, readOnly)
 	if err != nil {
 		return fmt.Errorf("the file with Raft's term and vote cannot be opened: %w", err)
 	}
 	s.closers = append(s.closers, stable.Close)
-	s.Stable = &atomicVotes{StableStore: sealedStable{stable}}
-	return nil
-}
-
-func (s *Stores) openBoltLog(path string, readOnly bool) error {
-	db, err := openBolt(path, readOnly)
-	if err != nil {
-		return err
-	}
-	log := &boltLog{path: path, db: db}
-	s.Log, s.closers = log, append(s.closers, log.Close)
+	s.Stable = &atomicVotes{StableStore: sealedStable{stableFile{stable, stablePath}}}
 	return nil
 }
 
@@ -191,8 +194,8 @@ func KindOf(dir string) Kind {
 // HasState reports whether a replica has ever opened its stores in dir. Only then can it have voted.
 func HasState(dir string) (bool, error) { return disk.Exists(filepath.Join(dir, stableFileName)) }
 
-// openBolt opens a raft-boltdb store. Unless readOnly is set, it creates a missing one.
-func openBolt(path string, readOnly bool) (*raftboltdb.BoltStore, error) {
+// openBolt verifies and opens a raft-boltdb store. Unless readOnly is set, it creates a missing one.
+func openBolt(path string, schema boltSchema, readOnly bool) (*raftboltdb.BoltStore, error) {
 	if !readOnly {
 		err := disk.CreateAtomically(path, func(tmp string) error {
 			db, err := raftboltdb.New(raftboltdb.Options{Path: tmp, BoltOptions: boltOptions(false)})
@@ -204,6 +207,9 @@ func openBolt(path string, readOnly bool) (*raftboltdb.BoltStore, error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if err := verifyBolt(path, schema); err != nil {
+		return nil, err
 	}
 	db, err := raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(readOnly)})
 	return db, boltOpenError(path, err)

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -41,21 +40,21 @@ type Unapplied struct {
 }
 
 // OpenUnapplied reads the record in a group's directory; with "" the record is only in memory. last and term are those of the last entry
-// in the log. A file that cannot be decoded counts as missing, which only prevents a skip.
+// in the log. The error is disk.ErrDamaged if the file is corrupt.
 func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 	r := &Unapplied{firstNew: last + 1, termAtEnd: term}
 	if dir == "" {
 		return r, nil
 	}
 	r.path = filepath.Join(dir, UnappliedFile)
-	raw, err := os.ReadFile(r.path)
+	var f unappliedRecord
+	_, err := disk.ReadJSON(r.path, &f)
 	if errors.Is(err, os.ErrNotExist) {
 		return r, nil
 	} else if err != nil {
 		return nil, err
 	}
-	var f unappliedRecord
-	if json.Unmarshal(raw, &f) == nil && f.From > 0 {
+	if f.From > 0 {
 		r.file, r.firstNew = f, min(r.firstNew, f.From)
 		r.from.Store(f.From)
 	}
@@ -129,9 +128,8 @@ func (r *Unapplied) covers(index uint64) bool {
 }
 
 func (r *Unapplied) write() error {
-	raw, err := json.Marshal(r.file)
-	if err != nil || r.path == "" {
-		return err
+	if r.path == "" {
+		return nil
 	}
-	return disk.ReplaceFile(r.path, append(raw, '\n'), true)
+	return disk.WriteJSON(r.path, r.file)
 }

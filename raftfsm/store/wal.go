@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -36,7 +35,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 		return err
 	}
 	meta.files = files
-	filer := &walFiler{Filer: segment.NewFiler(dir, files)}
+	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
 	files.endTracking(err != nil)
 	if err != nil {
@@ -57,36 +56,70 @@ type walMeta struct {
 	readOnly     bool
 	files        types.VFS
 	db           *bbolt.DB
-	failed       lastError                           // the last result of CommitState
+	failed       firstError                          // of CommitState, or of creating a segment
 	segments     atomic.Pointer[[]types.SegmentInfo] // as last loaded or committed, oldest first
 }
 
 var _ types.MetaStore = (*walMeta)(nil)
 
-// Load returns the list of segments. Unless read-only, it first creates it or completes a rotation.
+// walMetaSchema describes wal-meta.db. Its only value is verified when it is decoded.
+var walMetaSchema = boltSchema{metadb.StableBucket: noKeys, metadb.MetaBucket: func(key, value []byte) error {
+	if string(key) != metadb.MetaKey {
+		return noKeys(key, value)
+	}
+	return nil
+}}
+
+// Load verifies the segments, and returns their list. Unless read-only, it first creates the list, adds its checksum or completes a
+// rotation.
 func (m *walMeta) Load(dir string) (types.PersistentState, error) {
-	var state types.PersistentState
 	if err := m.open(filepath.Join(dir, walMetaName)); err != nil {
+		return types.PersistentState{}, err
+	}
+	state, hasChecksum, err := m.read()
+	if err != nil {
+		return state, disk.Damaged(m.db.Path(), err)
+	}
+	m.segments.Store(new(slices.Clone(state.Segments)))
+	if err := m.verifySegments(dir, state); err != nil || m.readOnly {
 		return state, err
 	}
-	err := m.db.View(func(tx *bbolt.Tx) error {
-		b := tx.Bucket([]byte(metadb.MetaBucket))
-		if b == nil {
-			return fmt.Errorf("%w: %s has no bucket %q", disk.ErrDamaged, walMetaName, metadb.MetaBucket)
+	if !hasChecksum && len(state.Segments) > 0 {
+		if err := m.CommitState(state); err != nil {
+			return state, err
 		}
-		raw := b.Get([]byte(metadb.MetaKey))
-		if raw == nil {
-			return nil // a log that was never opened
-		}
-		if err := json.Unmarshal(raw, &state); err != nil {
-			return fmt.Errorf("%w: %s: %w", disk.ErrDamaged, walMetaName, err)
-		}
-		return nil
-	})
-	if m.segments.Store(new(slices.Clone(state.Segments))); err != nil || m.readOnly {
-		return state, err
 	}
 	return m.finishRotation(dir, state)
+}
+
+func (m *walMeta) read() (state types.PersistentState, hasChecksum bool, err error) {
+	err = m.db.View(func(tx *bbolt.Tx) (err error) {
+		b := tx.Bucket([]byte(metadb.MetaBucket))
+		if b == nil {
+			return fmt.Errorf("bucket %q is missing", metadb.MetaBucket)
+		}
+		if raw := b.Get([]byte(metadb.MetaKey)); raw != nil { // a log that was never opened has no list
+			hasChecksum, err = disk.DecodeJSON(raw, &state)
+		}
+		return err
+	})
+	return state, hasChecksum, err
+}
+
+func (m *walMeta) verifySegments(dir string, state types.PersistentState) error {
+	files, err := segment.NewFiler(dir, m.files).List()
+	if err != nil {
+		return err
+	}
+	if err := checkSegmentList(state, files); err != nil {
+		return disk.Damaged(m.db.Path(), err)
+	}
+	for _, info := range state.Segments {
+		if err := verifySegment(dir, info, m.readOnly); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (m *walMeta) open(path string) error {
@@ -97,6 +130,9 @@ func (m *walMeta) open(path string) error {
 		if err := disk.CreateAtomically(path, createWALMeta); err != nil {
 			return err
 		}
+	}
+	if err := verifyBolt(path, walMetaSchema); err != nil {
+		return err
 	}
 	db, err := bbolt.Open(path, 0o600, boltOptions(m.readOnly))
 	if err != nil {
@@ -131,9 +167,6 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 		return state, nil
 	}
 	tail := &state.Segments[n-1]
-	if err := dropTornSeal(filepath.Join(dir, segment.FileName(*tail))); err != nil {
-		return state, err
-	}
 	w, err := segment.NewFiler(dir, m.files).RecoverTail(*tail)
 	if errors.Is(err, os.ErrNotExist) {
 		return state, nil // raft-wal creates it
@@ -164,7 +197,13 @@ func (m *walMeta) CommitState(state types.PersistentState) error {
 	if m.db == nil {
 		return metadb.ErrUnintialized
 	}
-	raw, err := json.Marshal(state)
+	if err := m.failed.get(); err != nil { // raft-wal's list may differ from the stored one since then
+		return err
+	}
+	if err := verifyBolt(m.db.Path(), walMetaSchema); err != nil {
+		return m.failed.set(err)
+	}
+	raw, err := disk.EncodeJSON(state)
 	if err != nil {
 		return err
 	}
@@ -203,11 +242,12 @@ type walLog struct {
 
 func (l *walLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs stores entries. Its error says why there is no new segment.
+// StoreLogs stores entries. It fails if a change of the segments has failed, even while it waited for that change: the list on the
+// disk may no longer have the segment that it wrote to.
 func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	err := l.WAL.StoreLogs(logs)
-	if errors.Is(err, types.ErrSealed) {
-		return fmt.Errorf("no new segment could be made: %w", errors.Join(l.meta.failed.get(), l.filer.failed.get(), err))
+	if cause := l.meta.failed.get(); cause != nil {
+		return fmt.Errorf("the log's segments could not be changed: %w", cause)
 	}
 	return err
 }
@@ -215,7 +255,7 @@ func (l *walLog) StoreLogs(logs []*raft.Log) error {
 // walFiler remembers why a segment could not be created, and lets Boundary end a segment early.
 type walFiler struct {
 	*segment.Filer
-	failed    lastError
+	failed    *firstError
 	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
 }
 
@@ -227,15 +267,17 @@ func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
 }
 
-// lastError is the result of the last attempt. Any goroutine may read it.
-type lastError struct{ atomic.Pointer[error] }
+// firstError keeps the first error that it is given. It is safe for concurrent use.
+type firstError struct{ atomic.Pointer[error] }
 
-func (e *lastError) set(err error) error {
-	e.Store(&err)
+func (e *firstError) set(err error) error {
+	if err != nil {
+		e.CompareAndSwap(nil, &err)
+	}
 	return err
 }
 
-func (e *lastError) get() error {
+func (e *firstError) get() error {
 	if p := e.Load(); p != nil {
 		return *p
 	}

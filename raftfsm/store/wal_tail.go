@@ -1,74 +1,88 @@
 package store
 
 import (
-	"bufio"
-	"encoding/binary"
+	"bytes"
 	"errors"
 	"hash/crc32"
-	"io"
+	"math/bits"
 	"os"
+	"slices"
+
+	"github.com/hashicorp/raft"
+	wal "github.com/hashicorp/raft-wal"
 )
 
-// The frames of a raft-wal segment (its package segment, format 0): a type, three zero bytes, and a number of
-// four bytes. For an entry or index that is the length of the data that follows, padded to 8 bytes. For a
-// commit, which has no data, it is the CRC-32C of everything since the previous commit.
-const (
-	walFileHeader  = 32
-	walFrameHeader = 8
-	walFrameEntry  = 1
-	walFrameIndex  = 2
-	walFrameCommit = 3
-)
+// An append that fails its checksum is either torn or corrupt. A torn one was cut short by a power loss, a full disk or a failed
+// fsync. It was never acknowledged, and must be dropped. A corrupt one may have been acknowledged, and must not be dropped.
 
-// dropTornSeal removes the append that should have sealed a segment (ended it with an index), if it was never committed because the
-// disk was full or the power failed. raft-wal (v0.4.0 to v0.4.2) takes such a segment for sealed. It then looks entries up in an
-// incomplete index, and loses some that were acknowledged before.
-func dropTornSeal(path string) error {
-	f, err := os.Open(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil // raft-wal creates it
-	}
-	if err != nil {
-		return err
-	}
-	committed, torn, err := walCommitted(bufio.NewReader(f))
-	if err := errors.Join(err, f.Close()); err != nil || !torn {
-		return err
-	}
-	info, err := os.Stat(path)
-	if err != nil {
-		return err
-	}
-	// The second call restores the preallocated size: raft-wal expects zeros behind the last commit.
-	return errors.Join(os.Truncate(path, committed), os.Truncate(path, info.Size()))
+// sectorBytes is the least that a disk writes or loses.
+const sectorBytes = 512
+
+// isTorn reports whether the bytes of the last segment from start on, where no intact append begins, can be a torn append.
+func isTorn(data []byte, start int) bool {
+	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
 }
 
-// walCommitted returns where the last commit of a segment ends, and whether an index follows it. It stops at
-// the first commit with a wrong checksum. If that is not the last one, no index precedes it, and torn is
-// false. It does not read the preallocated zeros, which are most of a quiet group's segment.
-func walCommitted(segment io.Reader) (end int64, torn bool, err error) {
-	var at int64
-	sum, buffer := crc32.New(crcTable), make([]byte, 4<<10)
-	for dataLen := int64(walFileHeader); ; {
-		if _, err := io.CopyBuffer(sum, io.LimitReader(segment, dataLen), buffer); err != nil {
-			return 0, false, err
-		}
-		frame := buffer[:walFrameHeader]
-		if _, err := io.ReadFull(segment, frame); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return end, torn, nil
-		} else if err != nil {
-			return 0, false, err
-		}
-		at += dataLen + walFrameHeader
-		switch kind, value := frame[0], binary.LittleEndian.Uint32(frame[4:]); {
-		case kind == walFrameEntry || kind == walFrameIndex:
-			sum.Write(frame)
-			dataLen, torn = (int64(value)+7)&^7, torn || kind == walFrameIndex
-		case kind == walFrameCommit && value == sum.Sum32():
-			sum.Reset()
-			dataLen, end, torn = 0, at, false
-		default:
-			return end, torn, nil
+// hasLaterAppend reports whether an intact append follows. An append begins only when the one before it is on the disk.
+func hasLaterAppend(data []byte, start int) bool {
+	for at := max(start, walFileHeader) + walFrameHeader; at < len(data); at += walFrameHeader {
+		if _, _, ok := readAppend(data, at); ok {
+			return true
 		}
 	}
+	return false
+}
+
+// hasFlippedBit reports whether the bytes from start on differ from an intact append in exactly one bit.
+func hasFlippedBit(data []byte, start int) bool {
+	bit, found := locateFlip(data[start:])
+	if !found {
+		return false
+	}
+	at := start + bit/8
+	sector := at / sectorBytes * sectorBytes
+	if isZero(data[max(sector, start):min(sector+sectorBytes, len(data))]) {
+		return false // the sector may never have been written
+	}
+	// The CRC of a long torn append can point at a bit by chance, so the entries' seals must confirm it.
+	repaired := bytes.Clone(data)
+	repaired[at] ^= 1 << (bit % 8)
+	entries, _, ok := readAppend(repaired, start)
+	return ok && !slices.ContainsFunc(entries, failsSeal)
+}
+
+// locateFlip returns the one bit that must change for data to end in a commit frame with its checksum, if there is such a bit.
+func locateFlip(data []byte) (bit int, found bool) {
+	commit := len(data) - walFrameHeader
+	wanted := uint64(crc32.Checksum(data[:commit], crcTable))<<32 | walFrameCommit
+	difference := wanted ^ littleEndian.Uint64(data[commit:])
+	if bits.OnesCount64(difference) == 1 {
+		return 8*commit + bits.TrailingZeros64(difference), true
+	}
+	// A CRC is linear, so a bit's effect on it depends only on the bit's distance from the end.
+	effect := uint32(1)
+	for bit := 8*commit - 1; bit >= 0; bit-- {
+		effect = effect>>1 ^ (effect&1)*crc32.Castagnoli
+		if uint64(effect)<<32 == difference {
+			return bit, true
+		}
+	}
+	return 0, false
+}
+
+func failsSeal(encoded []byte) bool {
+	var l raft.Log
+	err := catchDecoder(func() error { return new(wal.BinaryCodec).Decode(encoded, &l) })
+	return err != nil || CheckSeal(&l) != nil
+}
+
+// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains as
+// frames. If it has an index, the library would also take the segment for sealed, and lose entries that were acknowledged before.
+func eraseTorn(path string, start, end int) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(make([]byte, end-start), int64(start))
+	return errors.Join(err, f.Sync(), f.Close())
 }

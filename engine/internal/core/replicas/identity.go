@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
@@ -28,7 +28,7 @@ import (
 
 const (
 	defaultGroups = 8
-	identityFile  = "engine.json"
+	identityFile  = inspect.IdentityFile
 )
 
 // Identity holds what was fixed when the data directory was first used.
@@ -91,7 +91,8 @@ func readIdentity(dir string) (*Identity, error) {
 		return nil, fmt.Errorf("usher: %w", err)
 	}
 	var id Identity
-	if err = json.Unmarshal(raw, &id); err == nil && !id.isValid() {
+	hasChecksum, err := disk.DecodeJSON(raw, &id)
+	if err == nil && !id.isValid() {
 		err = errors.New("a node's name, the number of groups or the log store is not valid")
 	}
 	if err != nil {
@@ -100,7 +101,20 @@ func readIdentity(dir string) (*Identity, error) {
 	if id.RenameTo != "" { // an earlier rename was interrupted
 		return &id, id.rename(dir, id.RenameTo)
 	}
+	if !hasChecksum {
+		return &id, id.addChecksum(dir)
+	}
 	return &id, nil
+}
+
+// addChecksum rewrites the identity of an earlier release, unless it would leave out a group that the directory has.
+func (id *Identity) addChecksum(dir string) error {
+	for _, replica := range []string{dir, filepath.Join(dir, replicaID(0))} {
+		if surplus, _ := store.HasState(store.GroupDir(replica, id.Groups+1)); surplus {
+			return disk.Damaged(filepath.Join(dir, identityFile), fmt.Errorf("it has %d groups, but the directory has more", id.Groups))
+		}
+	}
+	return id.Save(dir)
 }
 
 // rename gives a single node another name. It saves the new name first, so that the next start
@@ -179,14 +193,10 @@ func (w *DirSettings) Check() error {
 
 // Save writes the identity atomically.
 func (id *Identity) Save(dir string) error {
-	raw, err := json.MarshalIndent(id, "", "  ")
-	if err != nil {
-		return err
-	}
 	if err := disk.MakeDir(dir); err != nil {
 		return fmt.Errorf("usher: data directory: %w", err)
 	}
-	if err := disk.ReplaceFile(filepath.Join(dir, identityFile), append(raw, '\n'), true); err != nil {
+	if err := disk.WriteJSON(filepath.Join(dir, identityFile), id); err != nil {
 		return fmt.Errorf("usher: data directory: %w", err)
 	}
 	return nil

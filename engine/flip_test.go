@@ -1,0 +1,103 @@
+package engine_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/inspect"
+)
+
+// smallDirectory is a data directory with every kind of file, and with one hold in a snapshot and one in the log.
+type smallDirectory struct {
+	files fstest.MapFS
+	event string
+	holds []string
+	state string
+}
+
+func newSmallDirectory(t *testing.T, logStore engine.LogStore) *smallDirectory {
+	e, event := open(t, engine.Config{Dir: t.TempDir(), Groups: 1})
+	d := &smallDirectory{files: fstest.MapFS{}, event: event, holds: []string{hold(t, e, event, "A-1").HoldID}}
+	var backup bytes.Buffer
+	noError(t, e.Backup(t.Context(), &backup))
+	dir := filepath.Join(t.TempDir(), "data")
+	must(engine.Restore(t.Context(), bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{LogStore: logStore}))(t) // it writes snapshots
+	e = must(engine.Open(t.Context(), engine.Config{Dir: dir}))(t)
+	d.holds = append(d.holds, hold(t, e, event, "A-2").HoldID)
+	d.state = d.stateOf(t, e)
+	noError(t, e.Close())
+	noError(t, disk.WriteJSON(filepath.Join(dir, inspect.SuspensionFile), raftfsm.OtherClusterError{})) // one that has ended
+	noError(t, disk.WriteJSON(filepath.Join(dir, "groups", "01", "unapplied.json"), map[string]int{"from": 1000}))
+	noError(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		if filepath.Ext(name) == ".wal" {
+			data = data[:usedBytes(data)+512] // the preallocated rest would make each copy slow
+		}
+		d.files[name] = &fstest.MapFile{Data: data}
+		return err
+	}))
+	return d
+}
+
+func usedBytes(data []byte) int { return len(bytes.TrimRight(data, "\x00")) }
+
+func (d *smallDirectory) stateOf(t *testing.T, e *engine.Engine) string {
+	seats := must(e.SeatMap(t.Context(), d.event, 0))(t)
+	state := fmt.Sprint(seats.Packed, seats.Version, seats.Epoch)
+	for _, id := range d.holds {
+		h := must(e.HoldByID(t.Context(), id))(t)
+		state += fmt.Sprint(h.Status, h.FencingToken, h.ExpiresAt)
+	}
+	return state
+}
+
+// flip starts a node on a copy in which one bit differs. The node must have the same state, or else both it and `usher check` must
+// name the file. A node can do without time.json, so only the check may complain about that file.
+func (d *smallDirectory) flip(t *testing.T, name string, at int) {
+	dir := t.TempDir()
+	defer os.RemoveAll(dir)
+	noError(t, os.CopyFS(dir, d.files))
+	path, data := filepath.Join(dir, name), bytes.Clone(d.files[name].Data)
+	data[at] ^= 1 << (at % 8)
+	noError(t, os.WriteFile(path, data, 0o600))
+
+	problems := strings.Join(must(inspect.Folders(t.Context(), dir))(t).Problems, "\n")
+	e, err := engine.Open(t.Context(), engine.Config{Dir: dir})
+	if err != nil {
+		if !errors.Is(err, engine.ErrDamaged) || !strings.Contains(err.Error(), path) || !strings.Contains(problems, path) {
+			t.Fatalf("byte %d of %s: the node says %q, and the check %q", at, name, err, problems)
+		}
+		return
+	}
+	defer e.Close()
+	if state := d.stateOf(t, e); state != d.state || problems != "" && filepath.Base(name) != "time.json" {
+		t.Fatalf("byte %d of %s: the node has %s, and had %s; the check says %q", at, name, state, d.state, problems)
+	}
+}
+
+// TestFlippedBitInEachFile flips one bit of each file. Package store tries every byte of the logs and votes.
+func TestFlippedBitInEachFile(t *testing.T) {
+	t.Parallel()
+	for _, logStore := range []engine.LogStore{engine.LogStoreWAL, engine.LogStoreBolt} {
+		t.Run(string(logStore), func(t *testing.T) {
+			t.Parallel()
+			d := newSmallDirectory(t, logStore)
+			for name, file := range d.files {
+				d.flip(t, name, min(len(file.Data)/2, 64)) // in a bbolt file, byte 64 is the number of a transaction
+			}
+		})
+	}
+}

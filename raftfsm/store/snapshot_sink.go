@@ -1,0 +1,108 @@
+package store
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"hash"
+	"hash/crc64"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// snapshotSink is a snapshot that is being written. Its directory gets its final name only when everything in it is on the disk, so
+// no later process finds a snapshot whose write or fsync has failed.
+type snapshotSink struct {
+	store    *SnapshotStore
+	snapshot Snapshot
+	file     *os.File
+	buffer   *bufio.Writer // it keeps the first error of a write
+	sum      hash.Hash64
+	ended    bool // both the state machine and raft close or cancel a sink
+}
+
+// Create begins a snapshot.
+func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	id := fmt.Sprintf(snapshotIDFormat, term, index, time.Now().UnixMilli())
+	sink := &snapshotSink{store: s, sum: crc64.New(snapshotCRC), snapshot: Snapshot{
+		SnapshotMeta: raft.SnapshotMeta{Version: v, ID: id, Index: index, Term: term, Configuration: c, ConfigurationIndex: at},
+		dir:          filepath.Join(s.dir, id+unfinishedSnapshot),
+	}}
+	if err := sink.open(); err != nil {
+		s.onResult(err)
+		return nil, err
+	}
+	return sink, nil
+}
+
+func (s *snapshotSink) open() error {
+	if err := os.Mkdir(s.snapshot.dir, 0o700); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(s.snapshot.StatePath(), os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(s.snapshot.dir))
+	}
+	s.file = f
+	s.buffer = bufio.NewWriter(f)
+	return nil
+}
+
+// ID returns the name that the snapshot's directory will have.
+func (s *snapshotSink) ID() string { return s.snapshot.ID }
+
+// Write appends to the snapshot. After an error the snapshot can only be cancelled.
+func (s *snapshotSink) Write(b []byte) (int, error) {
+	n, err := s.buffer.Write(b)
+	s.sum.Write(b[:n])
+	s.snapshot.Size += int64(n)
+	if err != nil {
+		s.store.onResult(err)
+	}
+	return n, err
+}
+
+// Close makes the snapshot durable, or removes it if that fails.
+func (s *snapshotSink) Close() error {
+	if s.ended {
+		return nil
+	}
+	s.ended = true
+	err := s.commit()
+	if err != nil {
+		err = errors.Join(err, os.RemoveAll(s.snapshot.dir))
+	} else {
+		s.store.removeStale()
+	}
+	s.store.onResult(err)
+	return err
+}
+
+func (s *snapshotSink) commit() error {
+	if err := errors.Join(s.buffer.Flush(), s.file.Sync(), s.file.Close()); err != nil {
+		return err
+	}
+	s.snapshot.CRC = s.sum.Sum(nil)
+	if err := disk.WriteJSON(s.snapshot.metaPath(), &s.snapshot); err != nil { // this also syncs the name of state.bin
+		return err
+	}
+	if err := disk.Rename(s.snapshot.dir, filepath.Join(s.store.dir, s.ID())); err != nil {
+		return err
+	}
+	return disk.SyncDir(s.store.dir) // raft cuts the log next
+}
+
+// Cancel removes the unfinished snapshot.
+func (s *snapshotSink) Cancel() error {
+	if s.ended {
+		return nil
+	}
+	s.ended = true
+	_ = s.file.Close() // its content is discarded
+	return os.RemoveAll(s.snapshot.dir)
+}

@@ -1,0 +1,133 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft-wal/segment"
+	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// This file verifies raft-wal's files before the library opens them. The library itself verifies only the last append, takes a
+// corrupt frame for the end of the log, and deletes the segments that its list lacks.
+
+// The frames of a raft-wal segment (its package segment, format 0): a type, three zero bytes, and a number of
+// four bytes. For an entry or index that is the length of the data that follows, padded to 8 bytes. For a
+// commit, which has no data and ends an append, it is the CRC-32C of everything since the previous commit.
+const (
+	walFileHeader  = 32
+	walFrameHeader = 8
+	walFrameEntry  = 1
+	walFrameIndex  = 2
+	walFrameCommit = 3
+)
+
+// checkSegmentList compares the list of segments with itself and with the files, whose first entries are given by id. Nothing else
+// protects the list of an earlier release.
+func checkSegmentList(state types.PersistentState, files map[uint64]uint64) error {
+	if len(state.Segments) == 0 && len(files) > 0 {
+		return errors.New("it lists none of the segments")
+	}
+	for i, s := range state.Segments {
+		isTail := i == len(state.Segments)-1
+		first, exists := files[s.ID]
+		switch {
+		case exists && first != s.BaseIndex, !exists && !isTail: // a crash may have kept the tail from being created
+			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
+		case isTail != s.SealTime.IsZero(), isTail && s.ID+1 != state.NextSegmentID,
+			s.MinIndex < s.BaseIndex, i > 0 && s.MinIndex != state.Segments[i-1].MaxIndex+1:
+			return fmt.Errorf("%s is out of sequence", segment.FileName(s))
+		}
+	}
+	return nil
+}
+
+// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log.
+func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
+	path := filepath.Join(dir, segment.FileName(info))
+	isTail := info.SealTime.IsZero()
+	data, err := readSegment(path)
+	if isTail && errors.Is(err, os.ErrNotExist) {
+		return nil // raft-wal creates it
+	}
+	if err != nil {
+		return err
+	}
+	end, entries := intactAppends(data)
+	switch {
+	case isTail && end == len(data), !isTail && uint64(end) > info.IndexStart:
+		return nil
+	case !isTail || !isTorn(data, end):
+		return disk.Damaged(path, fmt.Errorf("the append of entry %d, at byte %d, fails its checksum", info.BaseIndex+entries, end))
+	case readOnly:
+		return nil
+	}
+	return eraseTorn(path, end, len(data))
+}
+
+// readSegment returns a segment without the preallocated zeros at its end. The length is a multiple of walFrameHeader.
+func readSegment(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	var data []byte
+	chunk := make([]byte, 16<<10)
+	for at := 0; err == nil; at += len(chunk) {
+		var n int
+		n, err = f.ReadAt(chunk, int64(at))
+		clear(chunk[n:])
+		if !isZero(chunk) {
+			data = append(data, make([]byte, at-len(data))...)
+			data = append(data, chunk...)
+		}
+	}
+	if !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	for len(data) > 0 && littleEndian.Uint64(data[len(data)-walFrameHeader:]) == 0 {
+		data = data[:len(data)-walFrameHeader]
+	}
+	return data, nil
+}
+
+// intactAppends returns where the intact appends at the start of a segment end, and how many entries they have.
+func intactAppends(data []byte) (end int, entries uint64) {
+	for {
+		found, next, ok := readAppend(data, end)
+		if !ok {
+			return end, entries
+		}
+		entries += uint64(len(found))
+		end = next
+	}
+}
+
+// readAppend returns the encoded entries and the end of the append that begins at start, if it is intact.
+func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
+	for at := max(start, walFileHeader); at < len(data); {
+		kind, value := walFrame(data[at:])
+		body := at + walFrameHeader
+		switch {
+		case kind == walFrameCommit:
+			return entries, body, at > start && value == crc32.Checksum(data[start:at], crcTable)
+		case kind != walFrameEntry && kind != walFrameIndex, int64(value) > int64(len(data)-body):
+			return nil, 0, false
+		case kind == walFrameEntry:
+			entries = append(entries, data[body:][:value])
+		}
+		at = body + (int(value)+7)&^7
+	}
+	return nil, 0, false
+}
+
+func walFrame(header []byte) (kind, value uint32) {
+	return littleEndian.Uint32(header), littleEndian.Uint32(header[4:])
+}
