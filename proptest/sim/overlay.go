@@ -119,6 +119,7 @@ func overlay(src, dir string) (map[string][]byte, error) {
 		filepath.Join(dir, "internal/kernel/overlay.go"):         "kernel.go",
 		filepath.Join(dir, "internal/world/overlay.go"):          "world.go",
 		filepath.Join(dir, "../../engine/enginetest/overlay.go"): "enginetest.go",
+		filepath.Join(dir, "../../raftfsm/disk/overlay.go"):      "disk.go",
 	}
 	var err error
 	for path, source := range added {

@@ -3,10 +3,12 @@
 package kernel
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -23,9 +25,11 @@ type Disk struct {
 	// The rest is set by faults.
 	Delay      time.Duration // added to each fsync
 	HangsUntil time.Duration // no fsync ends before this time
-	WriteError error         // of each call that needs space
+	FullUntil  time.Duration // each call that needs space fails before this time
 	SyncFails  bool          // as in Linux, the writes then stay in the page cache, and no later fsync stores them
 	OnSync     func()        // called during each fsync, outside the process; it may kill the process
+	// FillsAt is called outside the process for each call that needs space, such as "write n1/data/LOCK". True makes that call fail.
+	FillsAt func(call string) bool
 
 	files  map[inode]*unsynced
 	dirs   map[inode]*directory
@@ -59,14 +63,14 @@ func (d *Disk) Wipe() {
 	})
 }
 
-// Inherited reports whether a file has writes of a dead process that nobody has tried to sync since.
+// Inherited reports whether a file has writes of a dead process that only the page cache has.
 func (d *Disk) Inherited(path string) bool {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {
 		return false
 	}
 	u := d.files[st.Ino]
-	return u != nil && u.writer.Dead() && len(u.sectors) > len(u.lost)
+	return u != nil && u.writer.Dead() && len(u.sectors) > 0
 }
 
 // onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call. For "open",
@@ -97,6 +101,10 @@ func pathOf(fd int) string { return fmt.Sprint("/proc/self/fd/", fd) }
 // change records what a call is about to overwrite.
 func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	switch {
+	case d.isFullFor(op, fd, path, off):
+		return true, syscall.ENOSPC
+	case op == "evict":
+		d.evict(fd)
 	case op == "unlink":
 		d.noteNames(filepath.Dir(path))
 	case op == "truncate" && path == "":
@@ -107,8 +115,6 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 		if off&syscall.O_TRUNC != 0 {
 			d.noteTruncation(path, 0)
 		}
-	case d.WriteError != nil:
-		return true, d.WriteError
 	case op == "allocate": // a sparse file saves memory
 		d.noteWrite(fd, 0, 0)
 		return true, syscall.Ftruncate(fd, max(stat(fd).Size, off+n))
@@ -119,6 +125,54 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 		d.noteWrite(fd, off, n)
 	}
 	return false, nil
+}
+
+// isFullFor reports whether a call fails for lack of space. Overwriting needs space too, as on a copy-on-write file system.
+func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
+	switch {
+	case Now() >= d.FullUntil && d.FillsAt == nil:
+		return false
+	case op == "unlink", op == "evict", op == "open" && exists(path), op == "truncate" && (path != "" || off <= stat(fd).Size):
+		return false
+	case Now() < d.FullUntil:
+		return true
+	case path == "":
+		path, _ = os.Readlink(pathOf(fd))
+	}
+	_, name, onDisk := strings.Cut("/"+path, "/"+d.Dir+"/") // what precedes the disk's directory differs between runs
+	return onDisk && d.FillsAt(op+" "+filepath.Join(d.Dir, name))
+}
+
+// evict drops a file's clean pages from the page cache. Those of a failed fsync count as clean, so their old content returns.
+func (d *Disk) evict(fd int) {
+	st := stat(fd)
+	u := d.files[st.Ino]
+	if u == nil || len(u.lost) == 0 {
+		return
+	}
+	f, err := os.OpenFile(pathOf(fd), os.O_WRONLY, 0)
+	must(err)
+	for at := range u.lost {
+		_, err = f.WriteAt(u.sectors[at], at)
+		must(err)
+		delete(u.sectors, at)
+	}
+	must(errors.Join(f.Truncate(st.Size), f.Close()))
+	clear(u.lost)
+	if len(u.sectors) == 0 && u.size == st.Size {
+		delete(d.files, st.Ino)
+	}
+	Counters["unwritten pages evicted"]++
+}
+
+// Unlinked returns paths to the files that the process has written after it removed their names.
+func (p *Process) Unlinked() []string { return p.unlinked }
+
+// noteUnlinked keeps a file without a name open, so that a fault can reach it.
+func (p *Process) noteUnlinked(fd int) {
+	kept, err := syscall.Dup(fd)
+	must(err)
+	p.unlinked = append(p.unlinked, pathOf(kept))
 }
 
 func exists(path string) bool { return syscall.Access(path, 0) == nil }
@@ -138,6 +192,9 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 	if u == nil {
 		u = &unsynced{d.caller, st.Size, map[int64][]byte{}, map[int64]bool{}}
 		d.files[st.Ino] = u
+		if st.Nlink == 0 {
+			d.caller.noteUnlinked(fd)
+		}
 	}
 	first := off / sectorSize * sectorSize
 	old := make([]byte, (off+n-first+sectorSize-1)/sectorSize*sectorSize)

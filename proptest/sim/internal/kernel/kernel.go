@@ -132,10 +132,11 @@ type Process struct {
 	// DiskFailed is true once a write has failed in this process.
 	DiskFailed bool
 
-	id      int32
-	state   uint8
-	started time.Time
-	ended   chan struct{}
+	id       int32
+	state    uint8
+	started  time.Time
+	ended    chan struct{}
+	unlinked []string
 }
 
 // NewProcess returns a process that runs nothing yet.

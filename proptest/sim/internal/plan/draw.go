@@ -33,9 +33,13 @@ const (
 	HungDisk       Kind = "hung-disk"           // no fsync returns
 	FullDisk       Kind = "full-disk"           // writes fail with ENOSPC
 	LowDisk        Kind = "low-disk"            // the free space is below the reserve
-	FailedSync     Kind = "failed-fsync"        // fsync fails with EIO, and its data is never stored
+	FailedSync     Kind = "failed-fsync"        // fsync fails with EIO, and its data stays in the page cache but is never stored
 	FlipBit        Kind = "flip-bit"            // one bit of a file changes; the node restarts after For
 	LoseDisk       Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
+
+	FullInWrite      Kind = "full-disk-in-write"      // the disk is full for up to 50 ms, from a write of a random kind on
+	FullInTruncation Kind = "full-disk-in-truncation" // Isolate, then FullInWrite while it removes a suffix of its log, then Kill
+	FlipInSnapshot   Kind = "flip-in-snapshot"        // Kill, and one bit of a number changes in the meta.json of a newest snapshot
 
 	ClockJump Kind = "clock-jump" // the wall clock is wrong by up to ten minutes
 	Transfer  Kind = "transfer"   // an operator makes the target lead all groups, or for follower:G that one
@@ -68,7 +72,8 @@ var kinds = []kindRule{
 	{Delay, 3, anyServer + "|all"}, {Reset, 3, anyServer + "|all"}, {Pause, 5, anyServer + "|all"},
 	{Restart, 4, anyNodes}, {Kill, 5, anyServer + "|all"}, {PowerLoss, 6, anyNodes}, {KillInSync, 4, anyNodes}, {PowerInSync, 5, anyNodes},
 	{CrashInInstall, 2, oneNode}, {SlowDisk, 3, anyNodes}, {HungDisk, 1, oneNode}, {FullDisk, 3, oneNode}, {LowDisk, 1, oneNode},
-	{FailedSync, 1, oneNode}, {FlipBit, 1, oneNode}, {LoseDisk, 1, oneNode},
+	{FullInWrite, 3, anyNodes}, {FullInTruncation, 3, `leader:\d+`},
+	{FailedSync, 2, anyNodes}, {FlipBit, 2, oneNode}, {FlipInSnapshot, 3, oneNode}, {LoseDisk, 1, oneNode},
 	{ClockJump, 2, oneNode}, {Transfer, 3, oneNode}, {Join, 1, ""}, {Leave, 1, oneNode},
 	{ProviderDown, 1, ""}, {StoreDown, 1, ""}, {ReceiverDown, 1, ""}, {LoseObject, 2, ""}, {CorruptObject, 2, ""},
 }
@@ -142,6 +147,9 @@ func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
 	f := Fault{At: at, Kind: k.kind, For: time.Duration(20+r.IntN(400<<r.IntN(6))) * time.Millisecond}
 	if k.kind == HungDisk || k.kind == CrashInInstall {
 		f.For += 8 * time.Second // around the limit for a write, and long enough for the log to be cut
+	}
+	if k.kind == FullInWrite || k.kind == FullInTruncation {
+		f.For += 1500 * time.Millisecond // long enough for a snapshot or an election
 	}
 	node, leader := fmt.Sprint("n", 1+r.IntN(p.Nodes)), fmt.Sprint("leader:", r.IntN(p.Groups+1))
 	targets := []string{node, node, node, leader, leader, "leader:1", "all", ""}

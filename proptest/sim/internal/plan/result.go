@@ -33,7 +33,8 @@ var Measures = []string{Calls, Faults, Elections, LongestPause, Recovery}
 func RarePaths() []string {
 	paths := []string{
 		// the kernel
-		"lost write", "torn write", "lost directory change", "full send buffer",
+		"lost write", "torn write", "lost directory change", "full send buffer", "unwritten pages evicted",
+		"full disk in a chosen write", "full disk in a truncation", "snapshot's number flipped",
 		// the nodes
 		"snapshot installed", "crash in an install", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
 		"disk replaced", "node joined", "node left", "digests compared",

@@ -65,12 +65,14 @@ type node struct {
 	engine *engine.Engine     // of the process; nil while it opens
 	stop   context.CancelFunc // SIGTERM
 
-	lowDisk      int           // how many faults take its free space
-	stalledUntil time.Duration // a fault may have made a write hang until then
-	corrupt      bool          // its files may be corrupt, through no fault of Usher's
-	onInstall    func()        // called when it has received a snapshot
-	joining      bool          // it is new, or has a new disk, and does not vote yet
-	replaced     int           // how often its disk was replaced
+	lowDisk      int             // how many faults take its free space
+	stalledUntil time.Duration   // a fault may have made a write hang until then
+	corrupt      bool            // its files may be corrupt, through no fault of Usher's
+	flippedUnder *kernel.Process // its latest process at the time of the last flipped bit
+	onTruncate   func(group int) // called before it removes a suffix of a log
+	onInstall    func()          // called when it has received a snapshot
+	joining      bool            // it is new, or has a new disk, and does not vote yet
+	replaced     int             // how often its disk was replaced
 	leaving      bool
 	restored     bool // its data directory comes from a restore, so it is in another cluster
 }
@@ -187,7 +189,7 @@ func (n *node) serve(p *kernel.Process) {
 // show the loss.
 func (n *node) checkSynced() {
 	for _, file := range filesBelow(filepath.Join(n.dataDir(), "groups")) {
-		if n.Disk.Inherited(file) && !n.corrupt {
+		if n.Disk.Inherited(file) {
 			fail("durability", "%s has started, but what its last process wrote to %s is not synced", n.Name, file)
 		}
 	}
@@ -209,7 +211,8 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 		n.gone = true
 	case p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error())), started < n.stalledUntil && says("the disk is stalled"):
 		count("node stopped itself")
-	case n.corrupt && (n.engine == nil || crashed || errors.Is(err, engine.ErrDamaged)): // bbolt panics at a corrupt page
+	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that.
+	case n.corrupt && (says(engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged) || p == n.flippedUnder && (n.engine == nil || crashed)):
 		count("corruption detected")
 		n.keptDown++
 		kernel.Go(func() { replaceCorruptDisk(n) })

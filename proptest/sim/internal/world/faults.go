@@ -7,13 +7,11 @@ import (
 	"errors"
 	"io/fs"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -95,7 +93,7 @@ func nodeOf(s *server) *node {
 // harm applies a fault to a server, and returns when it has ended.
 func harm(s *server, f plan.Fault) {
 	switch f.Kind {
-	case plan.FailedSync, plan.FlipBit, plan.LoseDisk, plan.Leave:
+	case plan.FlipBit, plan.FlipInSnapshot, plan.LoseDisk, plan.Leave:
 		if !beginRisk(nodeOf(s), f.Kind) {
 			return
 		}
@@ -208,19 +206,28 @@ func (n *node) harm(f plan.Fault) {
 		d.HangsUntil = max(d.HangsUntil, kernel.Now()+f.For)
 		time.Sleep(f.For)
 	case plan.FullDisk, plan.LowDisk:
-		if n.lowDisk++; f.Kind == plan.FullDisk {
-			d.WriteError = syscall.ENOSPC
+		n.lowDisk++
+		if f.Kind == plan.FullDisk {
+			n.fill(f.For)
 		}
 		time.Sleep(f.For)
-		n.lowDisk, d.WriteError = n.lowDisk-1, nil
+		n.lowDisk--
+	case plan.FullInWrite:
+		n.fillInWrite(f.For)
+	case plan.FullInTruncation:
+		n.fillInTruncation(f.For)
 	case plan.FailedSync:
 		d.SyncFails = true
 		time.Sleep(f.For)
 		d.SyncFails = false
 	case plan.FlipBit:
-		flipBit(d.Dir)
+		n.flipAnyBit()
 		time.Sleep(f.For)
 		n.crash(false, 0)()
+	case plan.FlipInSnapshot:
+		await := n.crash(false, f.For)
+		n.flipSnapshotNumber()
+		await()
 	case plan.LoseDisk:
 		await := n.crash(true, f.For)
 		replaceDisk(n)
@@ -272,32 +279,6 @@ func (n *node) restart(d time.Duration) {
 	}
 	time.Sleep(d)
 	n.keptDown--
-}
-
-// flipBit flips a bit in one of the files below dir, in a byte that is not zero: most of a preallocated file is unused.
-func flipBit(dir string) {
-	files := filesBelow(dir)
-	for _, i := range rand.Perm(len(files)) {
-		data, err := os.ReadFile(files[i])
-		must(err)
-		var used []int
-		for at, b := range data {
-			if b != 0 {
-				used = append(used, at)
-			}
-		}
-		if len(used) == 0 {
-			continue
-		}
-		at := used[rand.N(len(used))]
-		note("a bit flips in byte %d of %s", at, files[i])
-		f, err := os.OpenFile(files[i], os.O_WRONLY, 0)
-		must(err)
-		_, err = f.WriteAt([]byte{data[at] ^ 1<<rand.N(8)}, int64(at))
-		must(err)
-		must(f.Close())
-		return
-	}
 }
 
 // filesBelow returns the paths of a node's files, except the lock file, which has the real process's id.

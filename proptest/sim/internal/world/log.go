@@ -6,6 +6,7 @@ import (
 	"context"
 	"log/slog"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
@@ -84,6 +85,11 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 		count(plan.Elections)
 		upsets = append(upsets, kernel.Now())
 		note("%s leads group %s", h.source, group)
+	case ok && r.Message == "clearing log suffix" && h.node != nil && h.node.onTruncate != nil:
+		note("%s", line)
+		no, err := strconv.Atoi(group)
+		must(err)
+		h.node.onTruncate(no)
 	case ok && r.Message == "updating configuration":
 		kernel.Trace("%s", line)
 		checkReplicaChange(h.source, group, line)

@@ -1,0 +1,132 @@
+//go:build linux
+
+package main
+
+import (
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+	"github.com/usherhq/usher/raftfsm/store"
+)
+
+// This file aims full disks and flipped bits at the moments and the bytes that chance would rarely hit.
+
+// writeKinds match a system call and its file, as Disk.FillsAt gets them.
+var writeKinds = []string{
+	`.`, `^write .*(\.wal|log\.db)`, `^(open|allocate|truncate) .*(\.wal|\.db)`, `wal-meta\.db`, `stable\.db`,
+	`/snapshots/`, `meta\.json`, `/archive`,
+}
+
+// fillInWrite fills the disk at one of the next writes of a few random kinds, if there is one within d.
+func (n *node) fillInWrite(d time.Duration) {
+	kind := func() string { return writeKinds[rand.N(len(writeKinds))] }
+	n.fillAt(kind()+"|"+kind(), "full disk in a chosen write")
+	time.Sleep(d)
+	n.Disk.FillsAt = nil
+}
+
+// fillAt makes one of the next calls that match a pattern find the disk full. Half of the time, only that call fails.
+func (n *node) fillAt(pattern, counter string) {
+	calls := regexp.MustCompile(pattern)
+	n.Disk.FillsAt = func(call string) bool {
+		if !calls.MatchString(call) || kernel.OneIn(3) {
+			return false
+		}
+		note("the disk of %s is full at: %s", n.Name, call)
+		count(counter)
+		n.Disk.FillsAt = nil
+		if kernel.OneIn(2) {
+			n.fill(kernel.Between(0, 50*time.Millisecond))
+		}
+		return true
+	}
+}
+
+func (n *node) fill(d time.Duration) { n.Disk.FullUntil = max(n.Disk.FullUntil, kernel.Now()+d) }
+
+// fillInTruncation isolates a leader for d, so that it has entries that its successor lacks. Its disk fills up while it removes them.
+// It is killed a little later, because only a start reads the whole log.
+func (n *node) fillInTruncation(d time.Duration) {
+	n.harmNetwork(plan.Fault{Kind: plan.Isolate, For: d})
+	n.onTruncate = func(group int) {
+		n.onTruncate = nil
+		n.fillAt(store.GroupDir("", group)+`/(wal/|log\.db)`, "full disk in a truncation")
+	}
+	time.Sleep(3 * time.Second)
+	n.onTruncate = nil
+	n.Disk.FillsAt = nil
+	n.crash(false, 0)()
+}
+
+// flipAnyBit flips a bit in one of the node's files, including its unlinked archives. A small file is as likely as a large one. It
+// chooses a byte that is not zero or follows one, because most of a preallocated file is unused.
+func (n *node) flipAnyBit() {
+	files := filesBelow(n.Disk.Dir)
+	var archives []string
+	if n.running() != nil {
+		archives = n.process.Unlinked()
+	}
+	files = append(files, archives...)
+	for _, i := range rand.Perm(len(files)) {
+		data, err := os.ReadFile(files[i])
+		must(err)
+		var used []int
+		for at, b := range data {
+			if b != 0 || at > 0 && data[at-1] != 0 {
+				used = append(used, at)
+			}
+		}
+		if len(used) == 0 {
+			continue
+		}
+		name := files[i]
+		if slices.Contains(archives, name) {
+			name = "an archive of " + n.Name
+		}
+		n.flip(files[i], name, used[rand.N(len(used))], rand.N(8))
+		return
+	}
+}
+
+// snapshotNumbers match up to the last digit of a snapshot's index, and of any of its numbers.
+var snapshotNumbers = []*regexp.Regexp{regexp.MustCompile(`"Index":\d+`), regexp.MustCompile(`":\d+`)}
+
+// flipSnapshotNumber flips a low bit of a number in the meta.json of a group's newest snapshot. The file mostly remains valid JSON.
+func (n *node) flipSnapshotNumber() {
+	for _, group := range rand.Perm(script.Groups + 1) {
+		dirs, err := store.SnapshotDirs(store.GroupDir(n.dataDir(), group))
+		must(err)
+		if len(dirs) == 0 {
+			continue
+		}
+		path := filepath.Join(dirs[0], "meta.json")
+		data, err := os.ReadFile(path)
+		must(err)
+		if numbers := snapshotNumbers[rand.N(len(snapshotNumbers))].FindAllIndex(data, -1); len(numbers) > 0 {
+			count("snapshot's number flipped")
+			n.flip(path, path, numbers[rand.N(len(numbers))][1]-1, rand.N(3))
+			return
+		}
+	}
+}
+
+// flip flips a bit of a file, which the trace calls name.
+func (n *node) flip(path, name string, at, bit int) {
+	note("a bit flips in byte %d of %s", at, name)
+	n.flippedUnder = n.process
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
+	must(err)
+	b := make([]byte, 1)
+	_, err = f.ReadAt(b, int64(at))
+	must(err)
+	b[0] ^= 1 << bit
+	_, err = f.WriteAt(b, int64(at))
+	must(err)
+	must(f.Close())
+}
