@@ -130,6 +130,9 @@ func (g *Group) handOver(to string) error {
 		resume := g.proposer.SuspendEvidence()
 		err := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to)).Error()
 		resume()
+		if err != nil {
+			g.trans.RetryNow(raft.ServerID(to))
+		}
 		done <- err
 	}()
 	select {

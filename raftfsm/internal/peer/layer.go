@@ -81,12 +81,13 @@ func (l *Layer) Addr() net.Addr { return l.addr }
 
 // Dial connects to the same route of another node, whose id is its address.
 func (l *Layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	if timeout <= 0 {
-		return l.mux.dialNode(l.ctx, l.route, string(address))
+	ctx := l.ctx
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
 	}
-	ctx, cancel := context.WithTimeout(l.ctx, timeout)
-	defer cancel()
-	return l.mux.dialNode(ctx, l.route, string(address))
+	return l.mux.dialRoute(ctx, l.route, redialing(l.mux.dial), string(address), string(address))
 }
 
 // offer hands c to Accept.

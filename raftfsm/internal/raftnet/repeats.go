@@ -18,7 +18,7 @@ var errHasSnapshot = errors.New("this replica already has the snapshot's entries
 // they match those of any leader that Raft accepts.
 func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	r := t.cfg.Raft()
-	if r == nil || req.PrevLogEntry == 0 && len(req.Entries) == 0 { // Raft is still starting, or this is a heartbeat
+	if r == nil || isHeartbeat(req) { // r is nil while Raft starts
 		return
 	}
 	applied := r.AppliedIndex()

@@ -73,6 +73,7 @@ func (c *TransportConfig) fill() {
 //     Raft.
 //   - A leader sends an entry while its own disk still writes it. A follower's response reaches Raft only when both
 //     disks have the entry. See store.AheadLog.
+//   - A peer that was away gets entries as soon as it responds to a heartbeat. See outages.go.
 //   - Fence cuts the replica off.
 //
 // It embeds the struct and not the interface raft.Transport, which would silently lose pre-vote and Close.
@@ -83,6 +84,7 @@ type Transport struct {
 	streams *streams
 	out     chan raft.RPC
 	votes   voteGate
+	outages outages
 
 	cut   atomic.Pointer[error]
 	cutCh chan struct{}
@@ -191,8 +193,12 @@ func (t *Transport) awaitStored(entries []*raft.Log) error {
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	return t.unfenced(func() error {
 		if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
+			if !isHeartbeat(args) {
+				t.awaitReturn(id, args.Term)
+			}
 			return err
 		}
+		t.outages.end(id)
 		return t.awaitStored(args.Entries)
 	})
 }
@@ -204,7 +210,14 @@ func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 
 // InstallSnapshot sends the RPC, see AppendEntries.
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	return t.unfenced(func() error { return t.NetworkTransport.InstallSnapshot(id, target, args, resp, data) })
+	return t.unfenced(func() error {
+		err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, data)
+		if err != nil {
+			releaseSnapshot(data)
+			t.awaitReturn(id, args.Term)
+		}
+		return err
+	})
 }
 
 // filter passes on the RPCs that Raft may see, and refuses the others.

@@ -1,0 +1,108 @@
+package raftnet
+
+import (
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// This file lets replication resume as soon as a peer is back. Raft doubles its backoff after each failed call with entries or a
+// snapshot, up to 10.24 s, and a successful heartbeat does not end that backoff. So a failed call returns only when the peer has
+// responded to a heartbeat. Raft then has counted few failures, and soon sends a new request.
+
+const (
+	// promptFailures is how many calls in a row fail without waiting, so that a reset connection is replaced at once. RetryNow
+	// needs two.
+	promptFailures = 2
+	// replicationPoll is how often a waiting call checks that Raft still replicates to its peer.
+	replicationPoll = 100 * time.Millisecond
+)
+
+// outages has the peers to which replication fails. The zero value is ready, and safe for concurrent use.
+type outages struct {
+	mu    sync.Mutex
+	peers map[raft.ServerID]*outage
+}
+
+type outage struct {
+	failures int
+	ended    chan struct{}
+}
+
+// noteFailure counts a failed call. It returns a channel that is closed at the end of the outage, or nil if the call should not wait.
+func (o *outages) noteFailure(id raft.ServerID) <-chan struct{} {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.peers == nil {
+		o.peers = map[raft.ServerID]*outage{}
+	}
+	current := o.peers[id]
+	if current == nil {
+		current = &outage{ended: make(chan struct{})}
+		o.peers[id] = current
+	}
+	current.failures++
+	if current.failures <= promptFailures {
+		return nil
+	}
+	return current.ended
+}
+
+func (o *outages) end(id raft.ServerID) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if current := o.peers[id]; current != nil {
+		close(current.ended)
+		delete(o.peers, id)
+	}
+}
+
+// RetryNow ends the wait for a peer. It must be called after a leadership transfer to that peer has failed. Raft refuses all
+// writes until the goroutine that replicates to the peer has taken the transfer's request from a queue, which that goroutine
+// does after two more failures at most.
+func (t *Transport) RetryNow(id raft.ServerID) { t.outages.end(id) }
+
+// awaitReturn is called after a failed call with entries or a snapshot. It waits until the peer responds again, or Raft no longer
+// replicates to it in this term.
+func (t *Transport) awaitReturn(id raft.ServerID, term uint64) {
+	ended := t.outages.noteFailure(id)
+	if ended == nil {
+		return
+	}
+	poll := time.NewTicker(replicationPoll)
+	defer poll.Stop()
+	for replicatesTo(t.cfg.Raft(), id, term) {
+		select {
+		case <-poll.C:
+		case <-ended:
+			return
+		case <-t.cutCh:
+			return
+		case <-t.stop:
+			return
+		}
+	}
+}
+
+// replicatesTo reports whether r leads in this term, and has the peer in its group. r is nil while the replica starts.
+func replicatesTo(r *raft.Raft, id raft.ServerID, term uint64) bool {
+	if r == nil || r.State() != raft.Leader || r.CurrentTerm() != term {
+		return false
+	}
+	return slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool { return s.ID == id })
+}
+
+// releaseSnapshot closes a snapshot that could not be sent. An outage can last for days, and an open file would keep the snapshot
+// on the disk after its deletion, with any personal data that was erased since.
+func releaseSnapshot(data io.Reader) {
+	if file, ok := data.(io.Closer); ok {
+		_ = file.Close() // the file was only read; Raft closes it again, and ignores that error
+	}
+}
+
+func isHeartbeat(req *raft.AppendEntriesRequest) bool {
+	return req.PrevLogEntry == 0 && len(req.Entries) == 0
+}
