@@ -121,6 +121,10 @@ func (h *House) compareWaiting() error {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
 			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
 		}
+		// An offer would show where a party's voucher may come from, but few runs get that far after the vouchers were rewritten.
+		if want := h.parties[p.Number]; !h.over && want != nil && sourceOf(p.Terms) != want.voucher {
+			return fmt.Errorf("party %d waits with %+v; in the model it is %+v", p.Number, p.Terms, *want)
+		}
 	}
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		p := h.parties[n]

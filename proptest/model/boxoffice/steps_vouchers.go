@@ -112,6 +112,16 @@ const (
 	fromSettings
 )
 
+func sourceOf(t boxoffice.HoldTerms) partyVoucher {
+	switch {
+	case t.Voucher == "":
+		return noVoucher
+	case t.Discount.Listed:
+		return fromList
+	}
+	return fromSettings
+}
+
 // setPartyVoucher gives a party that waits or has an offer the voucher, or takes it away.
 func (h *House) setPartyVoucher() error {
 	open := slices.DeleteFunc(h.First.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
