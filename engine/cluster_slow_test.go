@@ -89,6 +89,8 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	cfg := m.config("a", 3, "a", "b", "c")
 	opening, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
+	wantIs(t, "a node that was removed while it was down", errOf(engine.Open(opening, cfg)), engine.ErrNodeRemoved)
+	wantIs(t, "its next start, which asks no other node", errOf(engine.Start(opening, cfg)), engine.ErrNodeRemoved)
 	noError(t, os.RemoveAll(cfg.Dir))
 	wantIs(t, "a removed node under its id with a new folder", errOf(engine.Open(opening, cfg)), engine.ErrNodeRemoved)
 }

@@ -145,7 +145,8 @@ var (
 	// ErrNodeWiped means that the cluster knows Cluster.NodeID, but the data directory is not the one that the
 	// node had; see Cluster.ReplaceLost. Open returns it.
 	ErrNodeWiped = directory.ErrNodeWiped
-	// ErrNodeRemoved means that the node was removed from the cluster permanently. Its engine stops.
+	// ErrNodeRemoved means that the node was removed from the cluster permanently. Its engine stops, and its data
+	// directory never opens again. An application should not restart it.
 	ErrNodeRemoved = directory.ErrNodeRemoved
 	// ErrUnknownNode means that the cluster has no node with the id in the call.
 	ErrUnknownNode = directory.ErrUnknownNode

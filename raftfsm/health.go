@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -63,14 +62,15 @@ func (n *Node) watchNodes() {
 	}
 }
 
-// askHealth asks all nodes of the cluster in parallel. This node needs no call.
+// askHealth asks all nodes of the cluster in parallel. This node needs no call. Unlisted peers are asked only to learn of a removal.
 func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
 	out := map[string]healthResponse{n.cfg.NodeID: {Report: healthReport{Certificate: n.certificate()}}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for _, id := range n.MemberIDs() {
+	members := n.MemberIDs()
+	for _, id := range slices.Concat(members, n.unlistedPeers()) {
 		if id == n.cfg.NodeID {
 			continue
 		}
@@ -78,7 +78,10 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 			var a healthResponse
 			a.Err = n.ask(ctx, id, callHealth, nil, &a.Report)
 			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from serveHealth, or from allow
-				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, directory.ErrNodeRemoved))
+				n.stopRemoved()
+			}
+			if !slices.Contains(members, id) {
+				return
 			}
 			if errors.Is(a.Err, peer.ErrUnknownCall) || errors.Is(a.Err, outcome.ErrOverload) {
 				a.Err = nil // it is there, but busy or an older release

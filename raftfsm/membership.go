@@ -152,7 +152,11 @@ func (n *Node) register() {
 			continue
 		}
 		if err := n.registerOnce(ctx); err != nil && ctx.Err() == nil {
-			if errors.Is(err, directory.ErrNodeRemoved) || errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrOldProgram) {
+			if errors.Is(err, directory.ErrNodeRemoved) {
+				n.stopRemoved()
+				return
+			}
+			if errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrOldProgram) {
 				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, err))
 				return
 			}

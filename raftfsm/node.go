@@ -56,6 +56,7 @@ type Node struct {
 	mu      sync.Mutex
 	err     error
 	ended   bool
+	removed sync.Once
 	stopped sync.Once
 	closed  sync.Once
 
@@ -118,7 +119,7 @@ func (n *Node) openPort() {
 	n.calls = peer.NewCalls(n.mux, outcome.WireErrors{}, n.cfg.Logger)
 }
 
-// prepare checks the configuration, locks the data directory, and refuses one that is quarantined or incompletely
+// prepare checks the configuration, locks the data directory, and refuses one that is removed, quarantined or incompletely
 // restored. Nothing is written before these checks pass.
 func (n *Node) prepare() (err error) {
 	if err := n.cfg.fill(); err != nil {
@@ -135,6 +136,9 @@ func (n *Node) prepare() (err error) {
 		if n.lock, err = disk.LockDir(n.cfg.Dir); err != nil {
 			return err
 		}
+	}
+	if err := inspect.CheckRemoved(n.cfg.Dir); err != nil {
+		return err
 	}
 	if err := inspect.CheckQuarantine(n.cfg.Dir); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -91,9 +92,22 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	return n, err
 }
 
-// Run serves until ctx ends or the engine has to stop.
+// Run serves until ctx ends or the engine has to stop. A removal from the cluster is no failure: an operator has asked for it, and a
+// supervisor must not restart the node.
 func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	log := c.Logger(t.Err)
+	err := inspect.CheckRemoved(c.Data) // first, because a removed node may have lost its ports and certificates
+	if !errors.Is(err, engine.ErrNodeRemoved) {
+		err = c.serve(ctx, t, log)
+	}
+	if !errors.Is(err, engine.ErrNodeRemoved) {
+		return err
+	}
+	log.Warn("usher: this node stays down. To join again, start it with an empty data directory, and with a new --node-id or --replace-lost", "why", err)
+	return nil
+}
+
+func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) error {
 	n, err := c.configure(ctx, log)
 	if err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // TestClusterGrowsAndShrinks adds a fourth and a fifth node under load, and then removes the first
@@ -41,9 +40,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		t.Fatalf("removing %s: %v: %s", first.ID, err, out)
 	}
 	t.Logf("node %s was removed in %v", first.ID, time.Since(began).Round(time.Millisecond))
-	if said := first.AwaitRefusal(t, from); !strings.Contains(said, directory.ErrNodeRemoved.Error()) {
-		t.Errorf("node %s must log that it was removed from the cluster, but says: %s", first.ID, said)
-	}
+	awaitRemoval(t, first, from)
 	c.waitVotes(rest)
 	at := l.history.now()
 	for _, n := range rest {
