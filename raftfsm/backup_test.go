@@ -37,7 +37,7 @@ func newFolder(t *testing.T, kind store.Kind) backup.NewFolder {
 	return backup.NewFolder{Dir: filepath.Join(t.TempDir(), "new"), NodeID: "phoenix", LogStore: kind, Seed: [32]byte{1}, At: time.Now()}
 }
 
-// TestRestoredTimeGoesOn: the time between backup and restore counts for a group's clock, up to 24 h, so holds do
+// TestRestoredTimeGoesOn: the time between backup and restore counts for a group's clock, up to 23 h, so holds do
 // not last longer.
 func TestRestoredTimeGoesOn(t *testing.T) {
 	t.Parallel()
@@ -46,7 +46,7 @@ func TestRestoredTimeGoesOn(t *testing.T) {
 	rep := must(backup.Verify(bytes.NewReader(raw)))(t)
 	f := newFolder(t, "")
 	must(f.Restore(t.Context(), bytes.NewReader(raw)))(t)
-	for after, want := range map[time.Duration]time.Duration{-time.Hour: 0, time.Hour: time.Hour, 90 * time.Hour: 24 * time.Hour} {
+	for after, want := range map[time.Duration]time.Duration{-time.Hour: 0, time.Hour: time.Hour, 90 * time.Hour: 23 * time.Hour} {
 		wall := testkit.NewClock()
 		wall.Now = time.UnixMilli(rep.Manifest.Groups[1].Time).Add(after)
 		at := clock.Load(filepath.Join(f.Dir, "groups", "01", clock.FileName), wall, 0)

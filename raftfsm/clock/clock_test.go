@@ -216,7 +216,7 @@ func TestClockRestart(t *testing.T) {
 		"boot clock set back":   {func(c *testkit.Clock) { c.Pass(time.Hour); c.Since -= 2 * time.Hour }, 0},
 		"reboot":                {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID, c.Since = "b2", 0 }, hour},
 		"reboot, wall back":     {func(c *testkit.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
-		"reboot, wall far off":  {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 24 * hour},
+		"reboot, wall far off":  {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 23 * hour},
 		"boot unknown":          {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -254,6 +254,23 @@ func TestClockDamagedFile(t *testing.T) {
 		wantTime(t, name, Load(path, c, 4321), 4321)
 		wantTime(t, name+", no log", Load(path, c, 0), c.Wall().UnixMilli())
 	}
+}
+
+func TestTornFileStillLimitsTheWallClock(t *testing.T) {
+	path := filepath.Join(t.TempDir(), FileName)
+	synctest.Test(t, func(t *testing.T) {
+		c := testkit.NewClock()
+		l := NewLogical(c, 0)
+		k := NewKeeper(path, c, l, func() uint64 { return 1 }, func(err error) { t.Error(err) })
+		time.Sleep(2 * timeFileEvery)
+		testkit.Close(t, k)
+		if err := os.Truncate(path, 0); err != nil {
+			t.Fatal(err)
+		}
+		c.ID = "b2"
+		c.Jump(9999 * time.Hour)
+		wantTime(t, "after a power loss", Load(path, c, 0), l.Now()+maxDowntime.Milliseconds())
+	})
 }
 
 func TestTimeKeeperWrites(t *testing.T) {

@@ -2,6 +2,7 @@ package clock
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"os"
@@ -15,9 +16,14 @@ const (
 	FileName      = "time.json"
 	timeFileEvery = time.Second
 
+	// A power loss can tear the file, which is not synced. A synced spare copy then still limits what the wall clock adds.
+	spareSuffix = ".spare"
+	spareEvery  = 5 * time.Minute
+
 	// maxDowntime bounds what a wall clock can add to logical time over a restart, since it may be wrong by years. After a
-	// longer stop holds expire late.
-	maxDowntime = 24 * time.Hour
+	// longer stop holds expire late. It is an hour less than idempotency keys last: however wrong the clock is, a request that
+	// was in flight at the stop can be retried for that hour, and does not buy or refund twice.
+	maxDowntime = 23 * time.Hour
 )
 
 var crcTable = crc32.MakeTable(crc32.Castagnoli)
@@ -70,9 +76,12 @@ func ReadFile(path string) (File, error) {
 // Load returns the unix milliseconds at which to start a group's clock. lastApplied is the time of the last
 // known entry or snapshot, 0 for none; the result is never before it. The time that the node was down is
 // added: by the boot clock if the machine has not been booted since, else by the wall clock, and then at most
-// 24 h. Without a usable file the result is lastApplied, or the wall clock's time if there is no log.
+// maxDowntime. Without a usable file or spare copy the result is lastApplied, or the wall clock's time if there is no log.
 func Load(path string, c Clock, lastApplied int64) int64 {
 	f, err := ReadFile(path)
+	if errors.Is(err, disk.ErrDamaged) {
+		f, err = ReadFile(path + spareSuffix)
+	}
 	switch {
 	case err == nil:
 		return max(lastApplied, f.Logical+f.downtime(c).Milliseconds())
@@ -103,6 +112,8 @@ type Keeper struct {
 	logical *Logical
 	applied func() uint64
 	onErr   func(error)
+
+	spareDue time.Time // only for run
 
 	stop chan struct{}
 	done chan struct{}
@@ -135,17 +146,28 @@ func (k *Keeper) run() {
 	for {
 		select {
 		case <-k.stop:
-			k.err = k.write(true)
+			k.err = k.write(k.path, true)
 			return
 		case <-tick.C:
-			if err := k.write(false); err != nil && k.onErr != nil {
+			if err := k.refresh(); err != nil && k.onErr != nil {
 				k.onErr(err)
 			}
 		}
 	}
 }
 
-func (k *Keeper) write(durable bool) error {
+// refresh writes the file, and first its spare copy if that is due.
+func (k *Keeper) refresh() error {
+	if time.Now().After(k.spareDue) {
+		if err := k.write(k.path+spareSuffix, true); err != nil {
+			return err
+		}
+		k.spareDue = time.Now().Add(spareEvery)
+	}
+	return k.write(k.path, false)
+}
+
+func (k *Keeper) write(path string, durable bool) error {
 	bootID, since := k.clock.Boot()
 	f := File{
 		Index: k.applied(), Logical: k.logical.Now(), // the index first, so that Logical is not from before that entry
@@ -155,5 +177,5 @@ func (k *Keeper) write(durable bool) error {
 	if err != nil {
 		return err
 	}
-	return disk.ReplaceFile(k.path, raw, durable)
+	return disk.ReplaceFile(path, raw, durable)
 }
