@@ -55,6 +55,7 @@ tools() {
 	have curl || missing+=(curl ca-certificates)
 	have gcc || missing+=(gcc libc6-dev) # for the race detector
 	have chromium || missing+=(chromium) # for diagrams
+	have xz || missing+=(xz-utils)       # for the sources of releases
 	have node || missing+=(nodejs)
 	have npm || missing+=(npm)
 	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
