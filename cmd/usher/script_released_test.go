@@ -136,3 +136,14 @@ func firstLost(old, now any, but []string) string {
 	}
 	return ""
 }
+
+// envFile sets the variables in a file of testdata/released, such as the ids that an earlier release has issued.
+func envFile(ts *testscript.TestScript, neg bool, args []string) {
+	for line := range strings.Lines(ts.ReadFile(args[0])) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		if value == "" {
+			ts.Fatalf("%s has no value for %s", args[0], name)
+		}
+		ts.Setenv(name, value)
+	}
+}

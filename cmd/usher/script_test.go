@@ -61,6 +61,7 @@ func (w moreInParallel) Run() int {
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
+//	envfile FILE         set a variable for each line NAME=VALUE
 //	nodowntime DIR…      let the groups of data directories go on from the time at which they were stopped
 //	eventually COMMAND   run a shell command until it succeeds
 //	await REGEXP PROGRAM ARG…   run a program until its output matches, whatever its exit status
@@ -114,6 +115,7 @@ func runScripts(t *testing.T, scripts []string, vars ...string) {
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
 			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "await": await, "powershell": powershell, "fields": fields,
+			"envfile": envFile,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
-const [client, node, base, event_id, secret, token, nodeRelease] = process.argv.slice(2);
+const [client, node, base, event_id, secret, token] = process.argv.slice(2);
 /** @type {typeof import('../../../transport/web/static/usher.js')} */
 const { Queue, Usher } = await import(pathToFileURL(client).href);
 const shop = new Usher({ base: node, token: secret });
@@ -31,18 +31,16 @@ live.watchHolder(event_id, 'ada', (holder) => (told.holder = holder), fail);
 await until('the subscriptions', () => Object.values(told).every(Boolean));
 
 const request = { quantity: 2, categories: ['seat'] };
-if (nodeRelease === 'new') {
-  const presale = (/** @type {number} */ ms) => shop.changeEvent(event_id, { channels: { fans: { key: 'fans-only', presale: { from: new Date(Date.now() + ms).toISOString(), all_seats: true } } } });
-  const others = new Usher({ base, token: secret });
-  await presale(300_000);
-  await others.joinQueue(event_id, { holder_id: 'ben', request });
-  let fan = await others.joinQueue(event_id, { holder_id: 'fan', request, channel_key: 'fans-only' });
-  others.live().watchTicket(fan.ticket, (place) => (fan = { ...fan, ...place }), fail);
-  await until('the lobby', () => told.place.in_lobby === 2);
-  await presale(0);
-  await until('the presale', () => fan.admission_token && told.changed.size === 2);
-  assert.equal(told.place.state, 'lobby');
-}
+const presale = (/** @type {number} */ ms) => shop.changeEvent(event_id, { channels: { fans: { key: 'fans-only', presale: { from: new Date(Date.now() + ms).toISOString(), all_seats: true } } } });
+const others = new Usher({ base, token: secret });
+await presale(300_000);
+await others.joinQueue(event_id, { holder_id: 'ben', request });
+let fan = await others.joinQueue(event_id, { holder_id: 'fan', request, channel_key: 'fans-only' });
+others.live().watchTicket(fan.ticket, (place) => (fan = { ...fan, ...place }), fail);
+await until('the lobby', () => told.place.in_lobby === 2);
+await presale(0);
+await until('the presale', () => fan.admission_token && told.changed.size === 2);
+assert.equal(told.place.state, 'lobby');
 
 await shop.setRoom(event_id, { state: 'paused' });
 await shop.changeEvent(event_id, { onsale_at: new Date().toISOString() });
@@ -59,18 +57,13 @@ for (const [seat, usher] of [ada, overHTTP].entries()) {
 }
 await assert.rejects(overHTTP.joinQueue(event_id, { holder_id: 'bob' }), { status: 403 });
 
-if ('accept' in Queue.prototype) { // Ada queues again, with a request of her own
-  await ada.leaveQueue(ticket);
-  await shop.setRoom(event_id, { state: 'paused' });
-  const queue = new Queue({ usher: ada, eventId: event_id, holderId: 'ada', onChange: () => {} });
-  await queue.join({ request });
-  if (nodeRelease === 'new') {
-    await until('the stock', () => queue.stock?.left);
-    await shop.setRoom(event_id, { state: 'open' });
-    await until('her turn', () => queue.token);
-    assert.equal((await queue.accept())?.holder_id, 'ada', queue.error);
-  } else {
-    assert.equal(queue.error?.code, 'bad_request');
-  }
-}
+// Ada queues again, with a request of her own.
+await ada.leaveQueue(ticket);
+await shop.setRoom(event_id, { state: 'paused' });
+const queue = new Queue({ usher: ada, eventId: event_id, holderId: 'ada', onChange: () => {} });
+await queue.join({ request });
+await until('the stock', () => queue.stock?.left);
+await shop.setRoom(event_id, { state: 'open' });
+await until('her turn', () => queue.token);
+assert.equal((await queue.accept())?.holder_id, 'ada', queue.error);
 process.exit(0);

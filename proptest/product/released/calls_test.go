@@ -6,11 +6,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"image"
+	"image/png"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/proptest/process"
 )
@@ -24,6 +27,7 @@ type call struct {
 	operators    bool              // to the operations listener
 	keep         map[string]string // field of the response → name for later calls; items.x is x of the first item
 	until        string            // the call is retried until the response has this text
+	startsWork   bool              // the body shows how far background work has got, so a later call compares it instead
 }
 
 const chart = `{"name":"Hall","categories":[{"name":"stalls"},{"name":"pit"}],"sections":[{"name":"main","rows":[{"name":"A","seats":[
@@ -47,6 +51,20 @@ const drawn = `{"name":"Club","categories":[{"name":"front","display_name":"Fron
 const atCounter = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-06","prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":3000,"currency":"EUR"}},
 "ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},"ticket_type_info":{"child":{"display_name":"Child under 14"}},
 "fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"},"display_name":"Service fee"}},"checkout":{"name":"required","terms_url":"/terms"}}`
+
+// inSeason is the first night of a series with tax, at which guests can buy.
+const inSeason = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-06-01","series":"summer","guest_checkout":true,
+"prices":{"stalls":{"amount":5000,"currency":"EUR"}},"taxes":{"VAT":{"percent":7,"included":true}}}`
+
+// withPresale is an event whose presale is open, and whose general sale is not.
+const withPresale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-08-01","onsale_at":"2099-01-01T10:00:00Z",
+"waiting_room":{"max_active":10,"new_per_minute":600},"channels":{"fans":{"key":"fans-only","presale":{"from":"2020-01-01T00:00:00Z","all_seats":true}}}}`
+
+func logo() string {
+	var file strings.Builder
+	_ = png.Encode(&file, image.NewGray(image.Rect(0, 0, 64, 64))) // a Builder does not fail
+	return file.String()
+}
 
 var admitted = map[string]string{"Admission-Token": "{admission}"}
 
@@ -151,6 +169,7 @@ var script = []call{
 	{method: "POST", path: "/v1/counter/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1"],"areas":[{"area_id":"pit","quantity":1}]}`},
 	{method: "POST", path: "/v1/counter/reservations", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-1","holder_id":"jan"}`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "PATCH", path: "/v1/reservations/{hold_id}", body: `{"seat_ids":["A-1","A-2","A-3"]}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "PATCH", path: "/v1/counter/reservations/{hold_id}", body: `{"seat_ids":["A-1","A-2","A-3"]}`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "GET", path: "/v1/events/{counter}/vouchers"},
 	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"cash"},"seller":"till 1","buyer_name":"Jan","accepted_terms":["/terms"]}`, keep: map[string]string{"booking_id": "booking_id"}},
 	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"captured"`},
@@ -168,7 +187,7 @@ var script = []call{
 	{method: "GET", path: "/v1/till/report", query: "?seller=till+1", keep: map[string]string{"to": "now"}},
 	{method: "POST", path: "/v1/till/closings", body: `{"seller":"till 1","to":"{now}","counts":[{"method":"cash","currency":"EUR","float":10000,"counted":18500}]}`},
 	{method: "GET", path: "/v1/till/closings", query: "?seller=till+1"},
-	// A chargeback of everything would take the kept fee too, which the release wrongly still shows.
+	{method: "POST", path: "/v1/bookings/{booking_id}/refund", body: `{}`},
 	{method: "POST", path: "/v1/bookings/{booking_id}/disputes", body: `{"dispute_id":"case-1","amount":{"amount":1000,"currency":"EUR"},"status":"open","reason":"fraudulent"}`},
 	{method: "GET", path: "/v1/disputes"},
 	{method: "GET", path: "/v1/bookings/{booking_id}/history"},
@@ -177,6 +196,63 @@ var script = []call{
 	{method: "GET", path: "/v1/venues/{venue_id}/report", query: "?from=2099-05-06&to=2099-05-06"},
 	{method: "POST", path: "/v1/erasures", body: `{"holder_id":"jan"}`, keep: map[string]string{"erasure_id": "erasure_id"}},
 	{method: "GET", path: "/v1/erasures/{erasure_id}"},
+
+	{method: "POST", path: "/v1/events", body: inSeason, keep: map[string]string{"event_id": "night"}},
+	{method: "POST", path: "/v1/events/{night}/copy", body: `{"event_date":"2099-06-02"}`, keep: map[string]string{"event_id": "second_night"}},
+	{method: "PATCH", path: "/v1/events/{night}/series", body: `{"name":"Summer"}`},
+	{method: "POST", path: "/v1/events/{night}/series/seats", body: `{"action":"block","seat_ids":["A-8"]}`},
+	{method: "POST", path: "/v1/events/{night}/series/vouchers", body: `{"items":[{"code":"SUMMER","percent":10}]}`},
+	{method: "POST", path: "/v1/events/{night}/series/vouchers/withdraw", body: `{"items":[{"code":"SUMMER"}]}`},
+	{method: "GET", path: "/v1/events/{night}/series"},
+	{method: "PUT", path: "/v1/events/{night}/packages/{package}", body: `{"event_ids":["{night}","{second_night}"],"prices":{"stalls":{"amount":8000,"currency":"EUR"}}}`},
+	{method: "GET", path: "/v1/events/{night}/packages"},
+	{method: "GET", path: "/v1/events/{night}/packages/{package}/seats"},
+	{method: "POST", path: "/v1/events/{night}/packages/{package}/seats", body: `{}`},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{night}","package":"{package}","seat_ids":["A-1"],"holder_id":"lea"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"cash"},"seller":"till 2"}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"captured"`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/tender", body: `{"method":"card"}`},
+	{method: "GET", path: "/v1/bookings/{booking_id}/tickets"},
+	{method: "POST", path: "/v1/events/{night}/copy", body: `{"event_date":"2099-07-01","series":"next"}`, keep: map[string]string{"event_id": "next"}},
+	{method: "POST", path: "/v1/events/{next}/copy", body: `{"event_date":"2099-07-02"}`},
+	{method: "PUT", path: "/v1/events/{next}/packages/{package}", body: `{"event_ids":["{next}","hall:2099-07-02"],"prices":{"stalls":{"amount":8000,"currency":"EUR"}}}`},
+	{method: "POST", path: "/v1/events/{next}/packages/{package}/renewals", body: `{"from_event_id":"{night}","deadline":"{deadline}"}`, startsWork: true},
+	{method: "GET", path: "/v1/events/{next}/packages/{package}/renewals", until: `"status":"done"`},
+	{method: "DELETE", path: "/v1/events/{night}/packages/{package}"},
+
+	{method: "GET", path: "/v1/events/{night}/sale-check"},
+	{method: "POST", path: "/v1/guests", body: `{"event_id":"{night}"}`},
+	{method: "POST", path: "/v1/guests/codes", body: `{"event_id":"{night}","email":"max@example.org"}`},
+	{method: "POST", path: "/v1/guests/links", body: `{"link":"{booking_id}.x"}`}, // not a link that was mailed
+	{method: "POST", path: "/v1/guests/secret/rotate", body: `{}`},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{night}","seat_ids":["A-3"],"holder_id":"max"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "DELETE", path: "/v1/reservations/{hold_id}/payment"},
+	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"sandbox"},"email":"max@example.org"}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"captured"`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/move", body: `{"event_id":"{second_night}"}`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/mail", startsWork: true},
+	{method: "GET", path: "/v1/bookings/{booking_id}/mail", until: `"sent"`},
+	{method: "GET", path: "/v1/mail"},
+	{method: "GET", path: "/v1/mail/failed"},
+	{method: "POST", path: "/v1/mail/retry"},
+	{method: "POST", path: "/v1/venues/{venue_id}/order-links", body: `{"email":"max@example.org"}`},
+
+	{method: "POST", path: "/v1/events", body: withPresale, keep: map[string]string{"event_id": "presale"}},
+	{method: "POST", path: "/v1/events/{presale}/channel", body: `{"channel_key":"fans-only"}`},
+	{method: "POST", path: "/v1/events/{presale}/queue", body: `{"holder_id":"ned","request":{"quantity":1}}`, keep: map[string]string{"ticket": "ticket"}},
+	{method: "PUT", path: "/v1/queue/{ticket}/request", body: `{"quantity":2}`},
+	{method: "GET", path: "/v1/events/{presale}/room/demand", until: `"tickets":2`},
+	{method: "DELETE", path: "/v1/queue/{ticket}/request"},
+	{method: "GET", path: "/v1/events/{presale}/room/draw/{draw_id}/{chunk}"}, // before the draw
+	{method: "GET", path: "/v1/events/{presale}/onsale/summary"},
+	{method: "POST", path: "/v1/events/{presale}/queue", body: `{"holder_id":"ola","channel_key":"fans-only","request":{"quantity":2}}`, until: `"hold_id"`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/reservations/{hold_id}/accept", body: `{"holder_id":"ola"}`},
+
+	{method: "PUT", path: "/v1/venues/{venue_id}", body: `{"name":"The Hall","contact_email":"office@hall.example"}`},
+	{method: "PUT", path: "/v1/venues/{venue_id}/logo", body: logo(), mediaType: "image/png"},
+	{method: "GET", path: "/v1/venues/{venue_id}"},
+	{method: "GET", path: "/v1/venues/{venue_id}/logo"},
+	{method: "DELETE", path: "/v1/venues/{venue_id}/logo"},
 
 	{method: "PUT", path: "/v1/charts/{other}/draft", body: `{"name":"Club","seats":2,"edited":true,"design":{"sections":[]}}`},
 	{method: "GET", path: "/v1/charts/{other}/draft"},
@@ -206,6 +282,11 @@ var script = []call{
 	{method: "PUT", path: "/v1/venues/{other}/origins", body: `{"origins":["https://shop.example"]}`},
 	{method: "GET", path: "/v1/venues/{other}/origins"},
 
+	{method: "POST", path: "/v1/staff", body: `{"email":"sue@hall.example","name":"Sue","role":"box-office","venues":["hall"]}`, keep: map[string]string{"staff_id": "staff_id"}},
+	{method: "PATCH", path: "/v1/staff/{staff_id}", body: `{"role":"door"}`},
+	{method: "GET", path: "/v1/staff"},
+	{method: "POST", path: "/v1/sign-in/mail", body: `{"email":"nobody@hall.example"}`},
+	{method: "DELETE", path: "/v1/staff/{staff_id}"},
 	{method: "GET", path: "/v1/sign-in"},
 	{method: "POST", path: "/v1/sign-in/oidc"}, // there is no identity provider
 	{method: "POST", path: "/v1/sessions", body: `{"name":"North gate","role":"door","venues":["hall"]}`, keep: map[string]string{"session_id": "session_id", "token": "link"}},
@@ -272,6 +353,9 @@ func (p *pair) calls() error {
 	for _, s := range []*server{p.old, p.now} {
 		s.kept["chart_id"], s.kept["method"], s.kept["node_id"], s.kept["code"] = "hall", "sandbox", "x", "SEASON-2"
 		s.kept["venue_id"], s.kept["other"] = "hall", "club" // other is a venue and its chart
+		s.kept["package"] = "season"
+		s.kept["deadline"] = time.Now().AddDate(0, 0, 14).Format(time.DateOnly)
+		s.kept["draw_id"], s.kept["chunk"] = strings.Repeat("0", 32), "0"
 	}
 	for i := range script {
 		c := &script[i]
@@ -288,7 +372,7 @@ func (p *pair) calls() error {
 			p.missing("%s %s: %s, was %s: %s", c.method, c.path, statusAndType(after), statusAndType(before), after.Body)
 			continue
 		}
-		if strings.HasSuffix(statusAndType(before), "json") {
+		if strings.HasSuffix(statusAndType(before), "json") && !c.startsWork {
 			p.compare(c.method+" "+c.path, []byte(before.Body), []byte(after.Body))
 		}
 	}
@@ -369,7 +453,7 @@ func dropAdded(list string, old, now any) {
 
 var (
 	letters   = regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`)
-	randomID  = regexp.MustCompile(`^((key|ses|wh|erase)_[a-z]{12,}|[a-f]{8,})$`) // about 8 % of the ids of keys have no digit
+	randomID  = regexp.MustCompile(`^((key|ses|stf|wh|erase)_[a-z]{12,}|[a-f]{8,})$`) // about 8 % of the ids of keys have no digit
 	fieldName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 )
 

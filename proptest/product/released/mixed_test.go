@@ -15,8 +15,8 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestReleasesWorkTogether takes a buyer from the lobby to a hold with each mix of node, gateway and client. On a new node,
-// others have requests, and there is a presale.
+// TestReleasesWorkTogether takes a buyer from the lobby to a hold with each mix of node, gateway and client.
+// Others have requests, and there is a presale.
 func TestReleasesWorkTogether(t *testing.T) {
 	t.Parallel()
 	binary, source := newest(t)
@@ -48,7 +48,7 @@ func TestReleasesWorkTogether(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
 			buyer := exec.CommandContext(ctx, "node", "--no-warnings", "--experimental-websocket", "../../browser/released/buyer.js",
-				filepath.Join(sources[mix.client], "transport/web/dist/usher.js"), node.API, front.API, event, shop.Secret, signed, mix.node)
+				filepath.Join(sources[mix.client], "transport/web/dist/usher.js"), node.API, front.API, event, shop.Secret, signed)
 			process.Tie(buyer)
 			if out, err := buyer.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)

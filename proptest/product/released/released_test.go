@@ -62,6 +62,7 @@ type server struct {
 
 func startServer(t *testing.T, binary string) *server {
 	flags := []string{"--trust-callers", "--webhook-network", "127.0.0.0/8"} // the script's webhook has the server's own address
+	flags = append(flags, "--mail", "file://"+t.TempDir(), "--mail-from", "tickets@hall.example")
 	n := process.Start(t, process.Config{Alone: true, Shards: 1, Binary: binary, Flags: flags}).Nodes[0]
 	return &server{n, map[string]string{"api": n.API}}
 }
