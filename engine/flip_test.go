@@ -65,7 +65,7 @@ func (d *smallDirectory) stateOf(t *testing.T, e *engine.Engine) string {
 }
 
 // flip starts a node on a copy in which one bit differs. The node must have the same state, or else both it and `usher check` must
-// name the file. A node can do without time.json, so only the check may complain about that file.
+// name the file. A node can do without time.json and its spare, so only the check may complain about those files.
 func (d *smallDirectory) flip(t *testing.T, name string, at int) {
 	dir := t.TempDir()
 	defer os.RemoveAll(dir)
@@ -83,7 +83,7 @@ func (d *smallDirectory) flip(t *testing.T, name string, at int) {
 		return
 	}
 	defer e.Close()
-	if state := d.stateOf(t, e); state != d.state || problems != "" && filepath.Base(name) != "time.json" {
+	if state := d.stateOf(t, e); state != d.state || problems != "" && !strings.Contains(name, "time.json") {
 		t.Fatalf("byte %d of %s: the node has %s, and had %s; the check says %q", at, name, state, d.state, problems)
 	}
 }

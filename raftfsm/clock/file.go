@@ -16,8 +16,9 @@ const (
 	FileName      = "time.json"
 	timeFileEvery = time.Second
 
-	// A power loss can tear the file, which is not synced. A synced spare copy then still limits what the wall clock adds.
-	spareSuffix = ".spare"
+	// SpareSuffix ends the name of a synced copy of the file. If a power loss has torn the file, the copy still limits what the wall
+	// clock adds.
+	SpareSuffix = ".spare"
 	spareEvery  = 5 * time.Minute
 
 	// maxDowntime bounds what a wall clock can add to logical time over a restart, since it may be wrong by years. After a
@@ -80,7 +81,7 @@ func ReadFile(path string) (File, error) {
 func Load(path string, c Clock, lastApplied int64) int64 {
 	f, err := ReadFile(path)
 	if errors.Is(err, disk.ErrDamaged) {
-		f, err = ReadFile(path + spareSuffix)
+		f, err = ReadFile(path + SpareSuffix)
 	}
 	switch {
 	case err == nil:
@@ -159,7 +160,7 @@ func (k *Keeper) run() {
 // refresh writes the file, and first its spare copy if that is due.
 func (k *Keeper) refresh() error {
 	if time.Now().After(k.spareDue) {
-		if err := k.write(k.path+spareSuffix, true); err != nil {
+		if err := k.write(k.path+SpareSuffix, true); err != nil {
 			return err
 		}
 		k.spareDue = time.Now().Add(spareEvery)

@@ -136,6 +136,9 @@ func (g *storedGroup) checkEnds() {
 	case !errors.Is(err, os.ErrNotExist):
 		g.problem("%v", err)
 	}
+	if _, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName+clock.SpareSuffix)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		g.problem("%v", err)
+	}
 	if n := len(g.marks); n > 0 && g.marks[n-1].term > g.report.Term {
 		g.problem("the log ends in term %d, but the stable store is at term %d: term and vote are lost", g.marks[n-1].term, g.report.Term)
 	}
