@@ -22,6 +22,8 @@ type Charge struct {
 	Amount    Money           // zero when no seat has a price
 	Options   json.RawMessage // the provider's own fields; nil in a Lookup of a payment that was authorized long ago
 	PaymentID string          // for Lookup: the provider's id of the payment, if it is known
+	// Began is about when the charge was first sent; zero: unknown. It tells whether the provider may have forgotten Key.
+	Began time.Time
 }
 
 // Call is a request to capture, void or refund a payment.
@@ -32,6 +34,7 @@ type Call struct {
 	// Amount is the part to refund in a Refund, and the charge's amount in a Capture or Void. A Void without PaymentID
 	// needs it, because a provider may have to resend the charge to find the payment.
 	Amount Money
+	Began  time.Time // that of the payment's Charge
 }
 
 // Status is the state of a payment at the provider.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"strconv"
+	"time"
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
@@ -107,13 +108,13 @@ func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 func charge(hold string, c *shard.CheckoutInfo) payment.Charge {
 	return payment.Charge{
 		Key: ChargeKey(hold, c.Try), Reference: hold, Amount: money(c, c.Amount),
-		Options: json.RawMessage(c.Options), PaymentID: c.Payment,
+		Options: json.RawMessage(c.Options), PaymentID: c.Payment, Began: began(c),
 	}
 }
 
 func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call {
 	key := ChargeKey(hold, c.Try)
-	call := payment.Call{Charge: key, PaymentID: cmp.Or(c.Payment, m.PaymentID), Amount: money(c, c.Amount)}
+	call := payment.Call{Charge: key, PaymentID: cmp.Or(c.Payment, m.PaymentID), Amount: money(c, c.Amount), Began: began(c)}
 	switch {
 	case ask == Capture:
 		call.Key = captureKey(key)
@@ -154,4 +155,11 @@ func money(c *shard.CheckoutInfo, amount int64) payment.Money {
 		return payment.Money{}
 	}
 	return payment.Money{Amount: amount, Currency: string(c.Currency[:])}
+}
+
+func began(c *shard.CheckoutInfo) time.Time {
+	if c.Began == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(c.Began).UTC()
 }

@@ -17,6 +17,9 @@
 //	Lookup      (without an id: retry the creation)
 //	            GET  /v1/payment_intents/<id>
 //
+// Once Stripe may have forgotten the key, Lookup and Void first search for the intent by its metadata, with
+// GET /v1/payment_intents/search.
+//
 // Every intent is created for a card. For another method, the confirmation replaces the intent's type
 // and capture method. They follow from the buyer's options, which are in the log, and never from
 // Config.Methods, so every node sends the same parameters under a key.

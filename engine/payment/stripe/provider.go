@@ -10,6 +10,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	stripego "github.com/stripe/stripe-go/v84"
 
@@ -97,7 +98,7 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	return out, err
 }
 
-// Lookup finds an intent by its id or, without one, by retrying its creation.
+// Lookup finds an intent by its id or, without one, by retrying its creation. It searches for an old one.
 func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 	switch {
 	case ctx.Err() != nil:
@@ -107,7 +108,7 @@ func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Paymen
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	id, err := p.find(ctx, c.PaymentID, c.Key, c.Amount)
+	id, err := p.find(ctx, c.PaymentID, c.Key, c.Amount, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
 	}
@@ -116,7 +117,7 @@ func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Paymen
 
 // find returns id if it is valid. Without an id it returns the id of the intent that was created
 // under key.
-func (p *Provider) find(ctx context.Context, id, key string, m payment.Money) (string, error) {
+func (p *Provider) find(ctx context.Context, id, key string, m payment.Money, began time.Time) (string, error) {
 	if id != "" {
 		if !strings.HasPrefix(id, "pi_") || !isID(id) {
 			return "", payment.ErrUnknownPayment
@@ -125,6 +126,11 @@ func (p *Provider) find(ctx context.Context, id, key string, m payment.Money) (s
 	}
 	if key == "" || m.Amount == 0 {
 		return "", payment.ErrUnknownPayment
+	}
+	if !began.IsZero() && time.Since(began) > keysTrustedFor {
+		if id, err := p.searchIntent(ctx, key); id != "" || err != nil {
+			return id, err
+		}
 	}
 	made, err := p.createIntent(ctx, key, m)
 	switch {

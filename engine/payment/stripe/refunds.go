@@ -26,7 +26,7 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	id, err := p.find(ctx, c.PaymentID, "", payment.Money{})
+	id, err := p.find(ctx, c.PaymentID, "", payment.Money{}, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
 	}

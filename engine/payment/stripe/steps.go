@@ -19,7 +19,7 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	id, err := p.find(ctx, c.PaymentID, c.Charge, c.Amount)
+	id, err := p.find(ctx, c.PaymentID, c.Charge, c.Amount, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
 	}
@@ -42,7 +42,7 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	id, err := p.find(ctx, c.PaymentID, c.Charge, c.Amount)
+	id, err := p.find(ctx, c.PaymentID, c.Charge, c.Amount, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
 	}

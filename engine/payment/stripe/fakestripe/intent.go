@@ -51,6 +51,8 @@ func (s *Server) execute(c Call, r *http.Request) response {
 		return s.listDisputes(r.Form)
 	case ListEvents:
 		return s.listEvents(r.Form)
+	case SearchIntents:
+		return s.searchIntents(r.Form.Get("query"))
 	case ListIntents:
 		return s.listIntents(r.Form)
 	case ListRefunds:

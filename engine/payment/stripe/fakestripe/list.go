@@ -1,6 +1,8 @@
 package fakestripe
 
 import (
+	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -30,6 +32,21 @@ func (s *Server) listIntents(query url.Values) response {
 		all = append(all, listed{pi.id, pi.created, func() any { return pi.object(e) }})
 	}
 	return pageOf("/v1/payment_intents", all, query)
+}
+
+// searchIntents returns the intents that match a query, newest first. It knows only queries for one value of the metadata.
+func (s *Server) searchIntents(query string) response {
+	var key, value string
+	if _, err := fmt.Sscanf(query, "metadata[%q]:%q", &key, &value); err != nil {
+		return failed(http.StatusBadRequest, apiError{Type: invalid, Param: "query", Message: "Unsupported query: " + query})
+	}
+	data := []any{}
+	for _, pi := range slices.Backward(s.order) {
+		if pi.metadata[key] == value {
+			data = append(data, pi.object(chargeID))
+		}
+	}
+	return done("", map[string]any{"object": "search_result", "url": "/v1/payment_intents/search", "has_more": false, "data": data})
 }
 
 // listAllRefunds returns a page of the refunds of all intents.

@@ -46,6 +46,8 @@ const (
 	ListEvents   Op = "list_events"
 	ListDisputes Op = "list_disputes"
 	ListIntents  Op = "list_intents"
+
+	SearchIntents Op = "search_intents"
 )
 
 // Fault is what goes wrong with a request. The Server first waits for Delay, then applies Kind.
@@ -218,6 +220,8 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	switch {
 	case r.Method == http.MethodPost && path == "payment_intents":
 		c.Op, c.Charge = Create, r.PostForm.Get("metadata[usher_charge]")
+	case r.Method == http.MethodGet && path == "payment_intents/search":
+		c.Op = SearchIntents
 	case r.Method == http.MethodGet && len(parts) == 2 && parts[0] == "payment_intents":
 		c.Op, c.Intent = Retrieve, parts[1]
 	case r.Method == http.MethodPost && len(parts) == 3 && parts[0] == "payment_intents":

@@ -1,0 +1,41 @@
+package stripe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	stripego "github.com/stripe/stripe-go/v84"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// keysTrustedFor is how long a charge's idempotency key is relied on to find its intent. Stripe keeps keys for at least 24 hours
+// (https://docs.stripe.com/api/idempotent_requests). The rest is a margin for clocks that differ.
+const keysTrustedFor = 20 * time.Hour
+
+// searchIntent returns the id of a charge's intent that has money or may still get some; empty: there is none. It uses
+// https://docs.stripe.com/search, which lags by up to an hour. The charge's key still finds an intent that is so new.
+func (p *Provider) searchIntent(ctx context.Context, key string) (id string, _ error) {
+	query := fmt.Sprintf("metadata[%q]:%q", metaCharge, key)
+	// One page is enough, since a charge gets at most maxKeys intents a day.
+	intents, _, err := listPage[stripego.PaymentIntent](ctx, p.api(), "/v1/payment_intents/search", "", "query", query)
+	if err != nil {
+		err = asError("search", err)
+		if errors.Is(err, payment.ErrRejected) || errors.Is(err, payment.ErrUnknownPayment) {
+			err = errors.New(err.Error()) // a refused search says nothing about the payment
+		}
+		return "", err
+	}
+	for _, pi := range intents {
+		switch found, err := asPayment(pi); {
+		case errors.Is(err, payment.ErrUnknownPayment), found.Status == payment.Voided:
+		case found.Status == payment.Declined: // the buyer's page can still try another card
+			id = pi.ID
+		default:
+			return pi.ID, nil
+		}
+	}
+	return id, nil
+}
