@@ -70,7 +70,8 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 
 	seller := h.buy(namedSeats("A-5", "A-6"))
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: seller.BookingID, SeatIDs: []string{"A-5"}}))(h)
-	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: h.buy(namedSeats("A-5")).BookingID}))(h)
+	buyer := awaitMoney(t, h.e, h.buy(namedSeats("A-5")).BookingID, engine.PaymentCaptured)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: buyer.BookingID}))(h)
 	h.move(seller, pairs{"A-6": "A-5"}, nil)
 	h.want("a resold ticket whose seat the booking has again", h.scan(seller.Tickets[0]), engine.ErrTicketEnded)
 

@@ -18,12 +18,8 @@ import (
 // try before it makes the next one: it logs a rejection under the try's key. Each try is thus either granted or closed for all
 // attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes another round of them, with new keys.
 
-const (
-	// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
-	anyOfRounds = 16
-	// closedTriesVersion is the cluster version from which all nodes close tries. Older nodes would fail at a closed one.
-	closedTriesVersion = 18
-)
+// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
+const anyOfRounds = 16
 
 // errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
 var errRoundOver = errors.New("usher: the claim needs another round")
@@ -33,7 +29,7 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	if c.key.IsZero() {
 		return c.tryRound(ctx, 0, false, h)
 	}
-	version, err := c.e.replicas.Version(ctx, closedTriesVersion)
+	version, err := c.e.replicas.Version(ctx, shard.AcrossGroupsVersion)
 	if err != nil {
 		return err
 	}
@@ -43,20 +39,21 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	if found, err := c.replayAnyItem(ctx, h); found {
 		return err
 	}
+	closing := version >= shard.AcrossGroupsVersion // older nodes would fail at a closed try
 	for round := range anyOfRounds {
-		if err := c.tryRound(ctx, round, version >= closedTriesVersion, h); err != errRoundOver {
+		if err := c.tryRound(ctx, round, closing, h); err != errRoundOver {
 			return err
 		}
 	}
 	return &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 }
 
-// catchUpWithUnclosedTries gets the holds that were granted before closedTriesVersion, to which no closed try leads. A replica that
+// catchUpWithUnclosedTries gets the holds that were granted before shard.AcrossGroupsVersion, to which no closed try leads. A replica that
 // has reached that version has them all.
 func (c *claim) catchUpWithUnclosedTries(ctx context.Context) error {
 	for _, p := range c.parts[1:] {
 		older := false
-		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { older = s.Version() < closedTriesVersion }); err != nil {
+		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { older = s.Version() < shard.AcrossGroupsVersion }); err != nil {
 			return err
 		}
 		if !older {

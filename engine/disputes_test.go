@@ -134,7 +134,7 @@ func TestDisputeWithholdsEveryRefund(t *testing.T) {
 	}{
 		"a resale": {6000, func(t *testing.T, e *engine.Engine, b engine.Booking) {
 			must(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
-			bookFor(t, e, "bob", b.EventID, "A-1")
+			awaitMoney(t, e, bookFor(t, e, "bob", b.EventID, "A-1").BookingID, engine.PaymentCaptured)
 		}},
 		"a cheaper place": {3000, func(t *testing.T, e *engine.Engine, b engine.Booking) {
 			must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "pit"}}))(t)

@@ -238,7 +238,7 @@ func TestEarlierSystemOwes(t *testing.T) {
 	if l := o.read(id).Ledger; l.ForResale != 9000 {
 		t.Errorf("%d is for resale", l.ForResale)
 	}
-	o.sell("sandbox", "A-2")
+	awaitMoney(t, o.Engine, o.sell("sandbox", "A-2"), engine.PaymentCaptured)
 	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-3": "pit"}}))
 	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(300))}))
 	b := o.want(id, "payment sale 24000 succeeded imported", "refund cancellation 5000 owed imported", "refund resale 9000 owed imported",

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
@@ -185,6 +186,7 @@ func (e *instance) startJobs() {
 		e.queues.StartPacing(term, g)
 		e.events.Watch(term, g.No())
 		e.erasures.ExpireContacts(term, g.No())
+		bookings.SettleResales(term, e.catalog, g.No())
 		renewals.Start(term, e.catalog, g.No())
 		e.events.KeepReconciled(term, g.No())
 		e.outbox.Start(term, g)

@@ -70,7 +70,7 @@ type Resale struct {
 }
 
 // GiveBack lists a booking's tickets for resale, atomically. They end, and their seats are offered to the event's waiting list
-// first. Each is refunded when someone else buys its seat.
+// first. Each is refunded when someone else has bought its seat, and that payment is captured.
 //
 // Errors: *InvalidError, also for a booking over events of different series, and for a part of a table that is sold as a whole; *TicketsMissingError if
 // the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
@@ -83,7 +83,7 @@ func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error
 // TakeBack withdraws unsold tickets from resale and restores them to their booking, atomically. They keep their ids. It also works
 // after the sale has ended.
 //
-// Errors: *SeatsUnavailableError while somebody holds one of the seats; *LimitError and *TicketsMissingError as for a claim;
+// Errors: *SeatsUnavailableError while somebody holds or is paying for one of the seats; *LimitError and *TicketsMissingError as for a claim;
 // ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, idempotency errors, and
 // consensus errors.
 func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {

@@ -56,7 +56,7 @@ func TestTicketsReturnToTheirCapOnce(t *testing.T) {
 	o.cancel(b.BookingID, b.SeatIDs[0])
 	o.ok(o.GiveBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: b.SeatIDs[1:2]}))
 	left(4)
-	o.sell("sandbox", b.SeatIDs[1])
+	awaitMoney(t, o.Engine, o.sell("sandbox", b.SeatIDs[1]), engine.PaymentCaptured)
 	left(5)
 	noError(t, o.retype(b.BookingID, b.SeatIDs[2], ""))
 	left(6)

@@ -94,6 +94,7 @@ func TestVoucherCountsTickets(t *testing.T) {
 		must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: b.SeatIDs[1:2]}))(t)
 		covers(2, 1) // the buyer can still take it back
 		payInSandbox(t, e, claim(t, e, engine.HoldRequest{EventID: event, HolderID: "bob", SeatIDs: b.SeatIDs[1:2]}).HoldID)
+		enginetest.Drain(t, e) // the ticket is resold with the capture
 		covers(3, 2)
 		noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}))
 		if v := must(e.Vouchers(ctx, event))(t)[0]; v.Used != 1 || v.TicketsUsed != 1 {

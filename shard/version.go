@@ -33,6 +33,13 @@ const RequestsVersion = 17
 // SeasonsVersion is the cluster version in which the nights of a booking change alone, and that has packages and renewals.
 const SeasonsVersion = 17
 
+// CapturedResaleVersion is the cluster version in which a resale awaits the capture of its buyer's payment.
+const CapturedResaleVersion = 18
+
+// AcrossGroupsVersion is the cluster version in which a claim for any of several groups' events logs its refused items, and the feed
+// reports tickets that another group has reissued.
+const AcrossGroupsVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

@@ -84,6 +84,7 @@ func TestWaitingList(t *testing.T) {
 	h.pay(ann.str("hold_id")).is(201)
 	ann = h.get(entry(ann), "Usher-Holder: ann").is(200).field("status", "booked").present("booking_id")
 	h.delete(entry(ann)).fails(409, "already_booked")
+	h.settled("/v1/bookings/" + ann.str("booking_id")) // the seats are resold with the capture
 	h.get(resale+"?consistency=leader", "Usher-Holder: sue").is(200).occurs(`"sold"`, 2).occurs(`"taken_back"`, 1)
 	h.get(resale+"?holder_id=ann").fails(404, "unknown_booking")
 

@@ -60,7 +60,7 @@ func (a *archivedFile) parse(data []byte) (*file, error) {
 
 // evictable reports whether a file's event was evicted, and nothing is scheduled for the file.
 func (o *Office) evictable(f *file) bool {
-	if !o.seats.Archived(f.event) || f.due() != never {
+	if !o.seats.Archived(f.event) || f.due() != never || len(f.resale.awaiting) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(f.header.cancellation.Elsewhere, func(n uint32) bool {

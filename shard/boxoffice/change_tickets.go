@@ -167,7 +167,7 @@ func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint
 	o.reseat(now, c.Event, c.Booking, after)
 	e := o.seats.Own(c.Event)
 	e.TakePlaces(c.Channel, e.Booking(c.Booking).Hold, take)
-	o.noteResold(now, o.write(c.Event), take)
+	o.noteResold(now, o.write(c.Event), c.Booking, take)
 }
 
 // reseat gives a booking the places of its exchanged tickets, which must be its own or available.
@@ -239,6 +239,9 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	}
 	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // blocked seats can be taken back too
 		return inventory.ErrSeatsUnavailable
+	}
+	if err := o.read(c.Event).resale.refuseAwaiting(c.Resales, out); err != nil {
+		return err
 	}
 	if c.Override || len(take) == 0 {
 		return nil

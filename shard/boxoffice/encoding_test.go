@@ -44,6 +44,8 @@ var encodings = []struct {
 	{&PayOut{Event: 1, Booking: 2, Payouts: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalPayout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
 	{&CorrectLedger{Event: 1, Booking: 2, Entries: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102010608000a016106"},
 	{&NoteMail{Event: 1, Booking: 2, Mail: Mail{Kind: 3, Content: MailContent{4, 5, 6, 7}, Reply: 8}}, "0102030405060708"},
+	{&SettleResales{Event: 1, Buyer: 2}, "0102"},
+	{&AnnounceBooking{Event: 1, Booking: 2, Key: inventory.Key{Hash: [16]byte{3}}}, "010203"},
 	{&QueueMail{Event: 1, Bookings: []uint32{2}, Resend: true, Key: inventory.Key{Hash: [16]byte{3}}}, "0101020103"},
 	{&ChangeVouchers{List: []Voucher{{Code: "A", Limits: VoucherLimits{Until: 1, Tickets: 3, PerUse: 4}}}}, "000000010d00000001410000000000000000020304"},
 	{&SetPartyTerms{Event: 1, Party: 2, Terms: Terms{Events: []EventTerms{{

@@ -123,7 +123,7 @@ func (o *Office) checkFile(f *file) error {
 	}
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
-		f.waitlist.check(e), f.resale.check(e, &f.paid), f.checkins.check(e), f.vouchers.check(),
+		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
 		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.issued.check(),
 	)
 	if err != nil {

@@ -44,7 +44,7 @@ func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *
 	}
 }
 
-// beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followMoves does the rest.
+// beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followPayments does the rest.
 func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, channel string, out *shard.Result) {
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
 	o.seats.HoldAndPayIn(now, &shard.Pay{
@@ -169,13 +169,14 @@ func (o *Office) isPaying(event, booking uint32) bool {
 	return o.moves.open[bookingRef{at.Event, at.Booking}] != 0
 }
 
-// followMoves continues the moves whose payments have changed.
-func (o *Office) followMoves(now int64) {
+// followPayments continues the resales and the moves whose payments have changed.
+func (o *Office) followPayments(now int64) {
 	for {
 		checkout, ok := o.seats.TakeFollowed()
 		if !ok {
 			return
 		}
+		o.followResales(now, checkout)
 		n := o.moves.byCheckout[checkout]
 		paid, known := o.seats.Checkout(checkout)
 		if n != 0 && known {

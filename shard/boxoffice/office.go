@@ -2,6 +2,8 @@ package boxoffice
 
 import (
 	"iter"
+	"maps"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -101,6 +103,9 @@ func (o *Office) install(f *file) {
 	}
 	o.slots[f.event] = slot{file: f}
 	f.issued = o.countIssued(f)
+	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
+		o.followBuyer(f.event, buyer)
+	}
 	if len(f.waitlist.lines) > 0 {
 		o.seats.WatchFreed(f.event)
 	}
@@ -152,10 +157,10 @@ func (o *Office) After(now int64) {
 		if len(f.header.cancellation.Series) > 0 {
 			tooLate = append(tooLate, sale)
 		}
-		o.noteResold(now, f, e.BookingSeats(sale.Booking))
+		o.noteResold(now, f, sale.Booking, e.BookingSeats(sale.Booking))
 	}
 	o.callOffSales(now, tooLate)
-	o.followMoves(now)
+	o.followPayments(now)
 	o.followQueues(now)
 	o.serveFreed(now)
 }

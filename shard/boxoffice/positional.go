@@ -200,6 +200,9 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrSeatsUnavailable
 			return
 		}
+		if out.Err = o.read(c.Event).resale.refuseAwaiting(open, out); out.Err != nil {
+			return
+		}
 		f := o.write(c.Event)
 		places, _ := o.Places(c.Event, c.Booking)
 		bySeat := make(map[uint32][]uint32)

@@ -113,7 +113,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()
-		o.noteResold(now, o.write(c.Event), take)
+		o.noteResold(now, o.write(c.Event), c.Booking, take)
 		e := o.seats.Event(c.Event)
 		e.AnswerBooking(c.Booking, &out.Outcome)
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
-// for a seat only when it has been sold again. Until then the buyer can take the seat back.
+// for a seat only when it has been sold again and paid: see resale_capture.go. Until it is sold, the buyer can take it back.
 //
 // Places in a standing area have no numbers, so a rule decides whose place a buyer gets. The organizer's own places are sold
 // first, and then those that were given back, oldest first. A listing therefore counts as sold when the area has fewer
@@ -20,21 +20,14 @@ import (
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
 
-// noteResold refunds the money for seats that were given back, when a booking takes them.
-func (o *Office) noteResold(now int64, f *file, seats []uint32) {
+// noteResold sells the listings of seats that were given back, when the booking record buyer takes them.
+func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	if len(f.resale.open) == 0 {
 		return
 	}
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
-		var unsold []uint32
-		for _, n := range slices.Clone(f.resale.open[TicketPlace(seat)]) {
-			if e.Booking(f.resale.get(n).Booking).State == inventory.BookingBooked {
-				unsold = append(unsold, n)
-			} else {
-				o.resell(now, f, n) // the place is the organizer's again
-			}
-		}
+		unsold := o.onSale(now, f, TicketPlace(seat))
 		left := 0
 		if no, sold, inArea := inventory.SplitCode(seat); inArea {
 			left = int(e.UnsoldPlaces(no))
@@ -43,9 +36,21 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 			}
 		}
 		for _, n := range unsold[:max(len(unsold)-left, 0)] {
-			o.resell(now, f, n)
+			o.sellTo(now, f, n, buyer)
 		}
 	}
+}
+
+// onSale returns the listings of a seat or an area that can be bought, oldest first. It ends those of cancelled bookings.
+func (o *Office) onSale(now int64, f *file, place uint32) (listings []uint32) {
+	for _, n := range slices.Clone(f.resale.open[place]) {
+		if o.isBooked(f.event, f.resale.get(n).Booking) {
+			listings = append(listings, n)
+		} else {
+			o.resell(now, f, n) // the place is the organizer's again
+		}
+	}
+	return listings
 }
 
 // resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has already been refunded in
@@ -68,7 +73,7 @@ type ResaleStatus uint8
 
 // The states of a seat for resale.
 const (
-	ResaleOpen      ResaleStatus = 1 // on sale
+	ResaleOpen      ResaleStatus = 1 // on sale, or awaiting the payment of its Buyer
 	ResaleSold      ResaleStatus = 2
 	ResaleTakenBack ResaleStatus = 3
 	// ResaleCancelled means that the booking was cancelled. It is set only when the seat is next sold; until then the status is open.
@@ -87,6 +92,7 @@ type Resale struct {
 	Ticket   uint32 // 1 + its index in the booking's tickets; 0: the older command GiveBack made the record
 	Code     uint32 // that the ticket had, if Ticket is set
 	Taxed    bool   // its sale adds a shard.JournalTax
+	Buyer    uint32 // the booking record whose payment it awaits, or has awaited; 0: none
 }
 
 // Fields lists the fields of the record.
@@ -100,6 +106,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 	f.U32(&r.Ticket)
 	f.U32(&r.Code)
 	f.Bool(&r.Taxed)
+	f.U32(&r.Buyer)
 }
 
 func (r *Resale) keptUntil() int64 {
@@ -136,20 +143,27 @@ func (o *Office) Resells(event, booking uint32) bool {
 type resale struct {
 	ledger[Resale]
 	byBooking map[uint32][]uint32 // record numbers, ascending
-	open      map[uint32][]uint32 // numbers of open records, by Place.Seat: a seat has at most one, an area any number
+	open      map[uint32][]uint32 // numbers of open records without a Buyer, by Place.Seat: a seat has at most one, an area any number
+	awaiting  map[uint32][]uint32 // numbers of the other open records, by Buyer
 }
 
 func (t *resale) init() {
 	t.byBooking, t.open = make(map[uint32][]uint32), make(map[uint32][]uint32)
+	t.awaiting = make(map[uint32][]uint32)
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if r.Status == 0 {
 			return
 		}
 		addTo(t.byBooking, r.Booking, n)
-		if r.Status == ResaleOpen {
-			addTo(t.open, r.Seat, n)
-		} else {
+		switch {
+		case r.Status != ResaleOpen:
 			removeFrom(t.open, r.Seat, n)
+			removeFrom(t.awaiting, r.Buyer, n)
+		case r.Buyer != 0:
+			removeFrom(t.open, r.Seat, n)
+			addTo(t.awaiting, r.Buyer, n)
+		default:
+			addTo(t.open, r.Seat, n)
 		}
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
@@ -243,6 +257,9 @@ func (t *resale) openOf(booking uint32) []uint32 {
 // unsold returns all seats and places that their buyers can still take back, as in shard.Hold.
 func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	for _, r := range t.all() {
+		if _, _, inArea := inventory.SplitCode(r.Seat); inArea && r.Buyer != 0 {
+			continue // the area counts the place as booked
+		}
 		if r.Status == ResaleOpen && e.Booking(r.Booking).State == inventory.BookingBooked {
 			codes = append(codes, r.Seat)
 		}
@@ -266,7 +283,7 @@ func (t *resale) check(e *inventory.Event, paid *paid) error {
 		if inArea && int(no) >= e.Areas() || !inArea && r.Seat >= e.Seats() {
 			return fmt.Errorf("resale %d is of the unknown seat %d", n, r.Seat)
 		}
-		if !inArea && r.Status == ResaleOpen && (e.Status(r.Seat) == inventory.Booked || t.open[r.Seat][0] != n) {
+		if !inArea && r.Status == ResaleOpen && r.Buyer == 0 && (e.Status(r.Seat) == inventory.Booked || t.open[r.Seat][0] != n) {
 			return fmt.Errorf("seat %d is for resale by booking %d, but is sold", r.Seat, r.Booking)
 		}
 	}

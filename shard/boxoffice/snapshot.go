@@ -158,7 +158,7 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 
 // Check verifies every invariant and returns the first violation. It reads everything.
 //
-// A seat that is offered for resale is not booked. A ticket has at most one valid check-in. A booking's valid tickets are for
+// A seat that is offered for resale is not booked, unless its payment is awaited. A ticket has at most one valid check-in. A booking's valid tickets are for
 // exactly its places, and no two share a code.
 func (o *Office) Check() error {
 	for event, s := range o.slots {

@@ -22,7 +22,7 @@ func TestOfficeFromSeeds(t *testing.T) {
 		"given back from inside", "given back again", "undone", "came back", "offered", "offered after the queue", "seats taken out", "refunded with the event", "archived",
 		boxoffice.ErrVoucherUsedUp.Error(), boxoffice.ErrTooManyVouchers.Error(), boxoffice.ErrAlreadyCheckedIn.Error(), boxoffice.ErrTicketEnded.Error(),
 		boxoffice.ErrVoucherExpired.Error(), boxoffice.ErrVoucherTooSmall.Error(), "offered with the voucher", "offered without the voucher", "offered again",
-		"booking erased", "party erased", "mail accepted", "mail rejected", "mail without an address",
+		"resold at the capture", "for resale again", "booking erased", "party erased", "mail accepted", "mail rejected", "mail without an address",
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
 	property.Seeds(t, 6, 200, reach, func(d property.Dice) (property.Tally, error) {

@@ -60,6 +60,7 @@ type ticket struct {
 type forResale struct {
 	booking uint32
 	ticket
+	awaits uint32 // the checkout that has bought it, and is not captured yet; 0: none
 }
 
 type move struct {
@@ -167,25 +168,6 @@ func (m *model) isMoving(booking uint32) bool {
 	return false
 }
 
-// sell removes sold seats and places from the resale list. Up to unsold places, which is what the area has left, stay on it.
-func (h *House) sell(codes []uint32, unsold uint32) {
-	for _, code := range codes {
-		seat, stay := code, 0
-		if code >= seats {
-			seat, stay = place, int(unsold)
-		}
-		for i, r := range slices.Backward(h.resale) { // the last ones stay
-			if r.seat != seat {
-				continue
-			}
-			if stay--; stay < 0 {
-				h.resale = slices.Delete(h.resale, i, i+1)
-				h.Seen["resold"]++
-			}
-		}
-	}
-}
-
 func (h *House) unsoldPlaces() uint32 {
 	a := h.event().Area(0)
 	return a.Capacity - a.Booked
@@ -216,8 +198,9 @@ func (h *House) follow() error {
 		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked { // cancelled at once, so its places are free again
 			unsold -= min(unsold, inventory.People([]uint32{last}))
 		}
-		h.sell(sold, unsold)
+		h.sell(n, sold, unsold)
 	}
+	h.followCaptures()
 	if err := h.followMoves(); err != nil {
 		return err
 	}

@@ -102,6 +102,9 @@ func (h *House) stepProvider() error {
 }
 
 func (h *House) report(c *shard.CheckoutInfo, l providerOutcome) error {
+	if slices.ContainsFunc(h.resale, func(r forResale) bool { return r.awaits == c.Number }) && property.OneIn(h.Dice, 3) {
+		l = declined // a failed capture would hardly ever meet a resale otherwise
+	}
 	r, err := h.provider.answer(c, l)
 	if err != nil {
 		return err

@@ -74,9 +74,9 @@ func (h *House) needsMoreThan(count, capacity uint32) bool {
 	a := h.event().Area(0)
 	forResale := uint32(0)
 	for _, r := range h.resale {
-		if r.seat == place {
+		if r.seat == place && r.awaits == 0 {
 			forResale++
-		} else if r.seat >= count {
+		} else if r.seat != place && r.seat >= count {
 			return true
 		}
 	}

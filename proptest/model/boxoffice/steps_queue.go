@@ -30,7 +30,11 @@ func (h *House) openRoom() error {
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
 func (h *House) upgrade() error {
-	_, err := h.must(command.Envelope{Cmd: &shard.Upgrade{Version: shard.IsolationVersion}})
+	next := uint32(shard.IsolationVersion)
+	if h.isolated() {
+		next = shard.CapturedResaleVersion
+	}
+	_, err := h.must(command.Envelope{Cmd: &shard.Upgrade{Version: next}})
 	return err
 }
 

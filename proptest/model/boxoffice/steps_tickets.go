@@ -59,7 +59,7 @@ func (h *House) move() error {
 		h.moves[info.Checkout] = mv
 	default:
 		h.rebook(mv)
-		h.sell(mv.take, h.unsoldPlaces())
+		h.sell(mv.booking, mv.take, h.unsoldPlaces())
 		if h.Seen["move"]++; more < 0 {
 			h.Seen["refunded move"]++
 		}
@@ -114,7 +114,7 @@ func (h *House) giveBack() error {
 	}
 	b.tickets = staying
 	for _, t := range going {
-		h.resale = append(h.resale, forResale{n, t})
+		h.resale = append(h.resale, forResale{booking: n, ticket: t})
 		if h.isolated() && b.takenBack[t.seat] > 0 {
 			b.takenBack[t.seat]--
 			h.Seen["given back again"]++
@@ -134,7 +134,7 @@ func (h *House) takeBack() error {
 	switch {
 	case h.isMoving(n):
 		want = shard.ErrPaymentOpen
-	case !h.areFree(codes(given)):
+	case !h.areFree(codes(given)), slices.ContainsFunc(h.resale, func(r forResale) bool { return r.booking == n && r.awaits != 0 }):
 		want = inventory.ErrSeatsUnavailable
 	}
 	if _, done, err := h.expect(want, &boxoffice.TakeBack{Booking: n, Key: h.NewKey()}); !done {

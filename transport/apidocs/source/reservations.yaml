@@ -125,7 +125,8 @@ tags:
       {"event_id": "inn:2030-05-02", "seat_ids": ["204"]}]}
     ```
 
-    - With `"any_of":true`, you get the first item that is available.
+    - With `"any_of":true`, you get the first item that is available. Even a rejected claim of this kind may use up its
+      idempotency key, so send a different request with a new key.
     - With `"same_seats":true`, you get the best seats that are free at every event. All items must then have the same `best`.
     - In the response, `items` gives the seats and `fencing_token` for each event, and the top-level fields describe the first
       event. To extend, release or book the hold, send the first token as `fencing_token`, or all tokens as `fencing_tokens`.

@@ -55,6 +55,9 @@ tags:
     back on sale, starting with the waiting list. When a seat is resold, the buyer is refunded what they paid for it, regardless of
     its new price. Until then, the buyer can [withdraw it from resale](#withdraw-tickets-from-resale).
 
+    A seat counts as resold once the new buyer's payment is captured, usually a moment after the booking. In between, its status stays
+    `on_sale`, and it cannot be withdrawn. If the capture fails, the seat is for resale again.
+
     | if | an unsold seat |
     |---|---|
     | the sale ends | still belongs to the buyer, who can withdraw it but gets no refund |

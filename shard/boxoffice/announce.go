@@ -1,0 +1,35 @@
+package boxoffice
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// AnnounceBooking puts a booking into the feed again, because another group has changed the tickets of one of its parts.
+type AnnounceBooking struct {
+	Event, Booking uint32
+	Key            inventory.Key
+}
+
+var opAnnounceBooking = opcode.Define[AnnounceBooking](opcode.Op{Number: 23, Since: shard.AcrossGroupsVersion, Office: true})
+
+func (*AnnounceBooking) Op() *opcode.Op { return opAnnounceBooking }
+
+func (c *AnnounceBooking) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	key(f, &c.Key)
+}
+
+// apply skips a cancelled booking, which has no tickets, so that its cancellation stays in the feed.
+func (c *AnnounceBooking) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		if !o.seats.BookingIsShown(c.Event, c.Booking) {
+			out.Err = inventory.ErrUnknownBooking
+		} else if o.isBooked(c.Event, c.Booking) {
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+		}
+	})
+}
