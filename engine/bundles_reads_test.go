@@ -93,3 +93,19 @@ func TestFeedPassesADeletedPart(t *testing.T) {
 		t.Errorf("the feed has %+v", feed)
 	}
 }
+
+func TestFeedHasTicketsThatAnotherGroupReissued(t *testing.T) {
+	t.Parallel()
+	e, refs := openNights(t, engine.Config{})
+	r := engine.ReissueRequest{BookingID: bookOnlyAtHome(t, e, refs), EventIDs: []string{refs[1].ID}, IdempotencyKey: "lost"}
+	_, page := readFeed(t, e, "")
+	reissued := must(e.ReissueTickets(t.Context(), r))(t)
+	page = must(e.Feed(t.Context(), engine.FeedQuery{After: page.Next}))(t)
+	if len(page.Items) != 1 || page.Items[0].Booking.Tickets[1].TicketID != reissued.Tickets[1].TicketID {
+		t.Errorf("the feed has %+v, want the tickets %+v", page.Items, reissued.Tickets)
+	}
+	must(e.ReissueTickets(t.Context(), r))(t)
+	if again, _ := readFeed(t, e, page.Next); len(again) > 0 {
+		t.Errorf("a retry has put %v into the feed", again)
+	}
+}

@@ -135,7 +135,7 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 	if err != nil {
 		return FeedPage{}, err
 	}
-	read := replicas.OneRead(ctx) // it begins here, so that the other parts of a booking are no older than its entry
+	read := afterEntries(ctx)
 	page, stalled := FeedPage{Items: []FeedItem{}, More: more}, false
 	for i := range entries {
 		f := &entries[i]
@@ -163,6 +163,15 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 	}
 	page.Next, page.Incomplete = r.Position(), r.Incomplete()
 	return page, nil
+}
+
+// afterEntries returns the context in which to describe entries that have been read. A booking's parts in other groups are then no
+// older than its entry, which may be the last that a shop gets. A booking in one group waits for nothing.
+func afterEntries(ctx context.Context) context.Context {
+	if replicas.LevelOf(ctx) != replicas.Local {
+		ctx = replicas.WithLevel(ctx, replicas.Linearizable)
+	}
+	return replicas.OneRead(ctx)
 }
 
 // feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
@@ -231,7 +240,7 @@ type hookBody struct {
 
 // hookMessage returns the webhook message for an entry of the feed, or nil if feedItem does.
 func (e *instance) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
-	item, err := e.feedItem(ctx, f, scope)
+	item, err := e.feedItem(afterEntries(ctx), f, scope)
 	if err != nil || item == nil {
 		return nil, err
 	}

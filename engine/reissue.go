@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -92,7 +93,25 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 			version = changed
 		}
 	}
+	if slices.ContainsFunc(parts, func(p tickets.Part) bool { return p.Event.Group != first.Group }) {
+		return version, replicas.Applied(announceReissue(ctx, first, booking, r.IdempotencyKey))
+	}
 	return version, nil
+}
+
+// announceReissue puts a booking into the feed after other groups have reissued tickets of it. Shops would otherwise keep the ended
+// tickets, because the feed lists a booking only in the group of its first event.
+func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
+	if version, err := first.Replicas.Version(ctx, shard.AcrossGroupsVersion); err != nil || version < shard.AcrossGroupsVersion {
+		return err
+	}
+	_, err := commit(ctx, txn.Op[struct{}]{
+		Event: first, Key: idempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
+		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
+			return &boxoffice.AnnounceBooking{Event: first.No, Booking: booking, Key: key}, nil
+		},
+	})
+	return err
 }
 
 // reissueSeason commits op for all nights of a booking in a series at once.
