@@ -30,6 +30,7 @@ func (a *API) mailStatus(c *Request) (Response, error) {
 }
 
 func readFailedMailQuery(c *Request) (q mail.FailedQuery) {
+	c.Consistency()
 	q.After, q.Limit = c.Query().Page()
 	return q
 }
