@@ -36,6 +36,7 @@ type BackupReport struct {
 	Manifest   Manifest         `json:"manifest"`
 	Groups     []GroupTotals    `json:"groups"`                     // by number; the first is the directory
 	Unfinished []UnfinishedSale `json:"unfinished_sales,omitempty"` // only Restore sets it
+	Isolated   bool             `json:"isolated,omitempty"`         // as in RestoreReport; only Restore sets it
 }
 
 // GroupTotals has the totals of a group's state after the log entry Index.

@@ -258,12 +258,12 @@ func checkHooks(all []Hook) error {
 
 // guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end
 // the process. It replaces fields of c, but does not modify the embedder's own maps and structs.
-func (c *Config) guarded(alarm func()) *guard.Guard {
+func (c *Config) guarded(alarm func(), isolation *isolation) *guard.Guard {
 	c.Logger = guard.Logger(c.Logger)
 	g := guard.New(c.Logger, alarm)
 	providers := make(map[string]payment.Provider, len(c.Payments))
 	for method, p := range c.Payments {
-		providers[method] = g.Provider(method, p)
+		providers[method] = g.GatedProvider(method, p, isolation.gateFor(p))
 	}
 	c.Payments = providers
 	if c.Clock != nil {

@@ -61,6 +61,7 @@ type instance struct {
 	shipper    *continuous.Shipper // nil without Config.Backup
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
+	isolation  *isolation
 	outbox     *webhooks.Outbox
 	mail       *mailing.Service
 	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due

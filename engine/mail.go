@@ -126,6 +126,12 @@ func (e *instance) newMailing() *mailing.Service {
 	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
 	if sender := e.cfg.Mail; sender != nil {
 		s.Send = func(ctx context.Context, m *mail.Message) error {
+			switch err := e.isolation.check(ctx); {
+			case errors.Is(err, errIsolated):
+				return &mail.RejectedError{Code: 554, Reason: err.Error()} // RFC 5321: transaction failed
+			case err != nil:
+				return err
+			}
 			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
 			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // most likely over this message, so the others need not wait
 				return &mail.RejectedError{Code: 451, Reason: "the sender panicked"} // RFC 5321: local error in processing

@@ -58,7 +58,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		return nil, err
 	}
 	alarms := metrics.NewAlarms()
-	g := cfg.guarded(alarms.Inc)
+	isolation := new(isolation)
+	g := cfg.guarded(alarms.Inc, isolation)
 	scheduler := jobs.New(cfg.Clock)
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
@@ -67,6 +68,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.impl = e
 	e.sandboxLog.Store(sandboxLog)
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
+	isolation.replicas = e.replicas
+	e.isolation = isolation
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
@@ -152,6 +155,7 @@ func (e *instance) open(ctx context.Context) error {
 	if e.cfg.Mail != nil {
 		outbox.Mail = e.mail.Message
 	}
+	e.isolation.silence(&outbox)
 	if e.outbox, err = webhooks.NewOutbox(outbox, add); err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
@@ -164,6 +168,7 @@ func (e *instance) startJobs() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
+	e.wg.Go(func() { e.isolation.announce(e.ctx, e.cfg.Logger, e.WaitReady) })
 	if e.shipper != nil { // not a job: it follows real time, and a test that drains the engine must not wait for the store
 		e.wg.Go(func() { e.shipper.Run(e.ctx) })
 	}

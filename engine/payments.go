@@ -140,7 +140,8 @@ func (eng *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery
 	if err := e.checkReady(ctx); err != nil {
 		return ledger.MismatchPage{}, err
 	}
-	return e.payments.Reconcile(ctx, q)
+	page, err := e.payments.Reconcile(ctx, q)
+	return page, refuseIsolated(err)
 }
 
 // EndPaymentRequest records that a refund was made without the provider, or written off.
@@ -200,7 +201,7 @@ func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Head
 		return NoticeResult{}, err
 	}
 	res, err := e.payments.HandleWebhook(ctx, method, h, body)
-	return NoticeResult(res), err
+	return NoticeResult(res), refuseIsolated(err)
 }
 
 // TrustsCaller reports whether a payment method records money that was collected elsewhere, and so is only for operators: see

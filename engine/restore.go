@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -31,12 +32,19 @@ type UnfinishedSale struct {
 	OrderReference string `json:"order_reference,omitempty"`
 }
 
-type unfinishedSales []UnfinishedSale
+// restoredFacts collects what the reports say about the restored groups.
+type restoredFacts struct {
+	unfinished []UnfinishedSale
+	isolated   bool
+}
 
-func (all *unfinishedSales) add(group int, m machine.Machine) {
-	if m, ok := m.(*machine.Seats); ok {
+func (f *restoredFacts) add(group int, m machine.Machine) {
+	switch m := m.(type) {
+	case *machine.Directory:
+		f.isolated = m.Dir.IsIsolated()
+	case *machine.Seats:
 		for _, s := range tickets.Unfinished(group, m.Office) {
-			*all = append(*all, UnfinishedSale(s))
+			f.unfinished = append(f.unfinished, UnfinishedSale(s))
 		}
 	}
 }
@@ -54,6 +62,8 @@ type RecoverReport struct {
 	Erasures    int              `json:"erasures"`
 	RevokedKeys []string         `json:"revoked_keys,omitempty"`
 	Unfinished  []UnfinishedSale `json:"unfinished_sales,omitempty"`
+	Access      AccessReport     `json:"access,omitzero"`
+	Isolated    bool             `json:"isolated,omitempty"`
 }
 
 // RecoverGroup describes one recovered group.
@@ -76,6 +86,10 @@ type RestoreOptions struct {
 	// When their nodes meet the new cluster, or a gateway that knows it, they stop selling permanently: see OtherClusterError. Leave it
 	// false for a rehearsal or a staging copy.
 	Replace bool
+	// Isolated makes a copy for rehearsals. Whatever its Config, it sends no mail and no webhooks, and calls no payment provider but
+	// payment.Sandbox and payment.External, which contact nobody. That is permanent, and also holds for nodes that join it and for
+	// restores of its backups. It excludes Replace. A copy with neither contacts buyers, shops and providers like its original.
+	Isolated bool
 }
 
 // Lineage names a cluster and those that it replaces. It has no secrets, and its JSON is meant for other nodes and gateways.
@@ -117,8 +131,8 @@ func (eng *Engine) Meet(others ...Lineage) Lineage {
 //
 // Everything that the old cluster granted after the backup is lost: its ids are unknown, and its fencing
 // tokens are lower than all new ones. What it ended after the backup is valid again: cancelled and used tickets,
-// withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. API keys that were revoked and personal data
-// that was erased after the backup are back, unless you restore it as a [BackupSource.File].
+// withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. Later erasures, revocations of keys and the
+// decisions of an [AccessReport] are undone too, unless you restore the backup as a [BackupSource.File].
 //
 // The whole backup is verified before anything is written. Errors: ErrBadBackup, ErrFolderInUse,
 // *DirInUseError, *InvalidError.
@@ -133,13 +147,22 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	if err != nil {
 		return nil, err
 	}
-	var unfinished unfinishedSales
-	f.Visit = unfinished.add
+	var facts restoredFacts
+	f.Visit = facts.add
 	r, err := backupReport(f.Restore(ctx, backup))
 	if r != nil {
-		r.Unfinished = unfinished
+		r.Unfinished = facts.unfinished
+		r.Isolated = facts.isolated
 	}
-	return r, err
+	return r, restoreError(err)
+}
+
+// restoreError names the option that the backup does not allow.
+func restoreError(err error) error {
+	if errors.Is(err, backup.ErrIsolatedData) {
+		return input.Invalid("Replace", "%v", backup.ErrIsolatedData)
+	}
+	return err
 }
 
 // Recover creates the data directory dir from the directory of one stopped node, for a cluster that has permanently
@@ -149,7 +172,7 @@ func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverR
 	return RecoverWith(ctx, from, dir, o, BackupSource{})
 }
 
-// RecoverWith is Recover for a node that may lack erasures and revocations of keys. It takes them from later.Store and
+// RecoverWith is Recover for a node that may lack erasures and decisions about access. It takes them from later.Store and
 // later.ErasuresFrom, and has the errors of RestoreFrom too.
 func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later BackupSource) (*RecoverReport, error) {
 	switch {
@@ -163,9 +186,16 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 		return nil, err
 	}
 	var reapplied erasures.Reapplied
-	var unfinished unfinishedSales
-	f.Visit, f.Amend = unfinished.add, func(all []machine.Machine) (err error) {
-		reapplied, err = later.reapply(ctx, &continuous.State{Machines: all})
+	var access AccessReport
+	var facts restoredFacts
+	f.Visit = facts.add
+	f.Amend = func(all []machine.Machine) (err error) {
+		s := &continuous.State{Machines: all}
+		reapplied, err = later.reapply(ctx, s)
+		if err != nil {
+			return err
+		}
+		access, err = later.repeatAccess(ctx, s, later.stores())
 		return err
 	}
 	r, err := f.Recover(ctx, from)
@@ -174,18 +204,21 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	}
 	return &RecoverReport{
 		From: r.From, LogStore: LogStore(r.LogStore), Voters: r.Voters, Warnings: append(r.Warnings, reapplied.Warnings...),
-		Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Unfinished: unfinished,
+		Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Unfinished: facts.unfinished, Access: access, Isolated: facts.isolated,
 		Groups: convert(r.Groups, func(g backup.RecoverGroup) RecoverGroup {
 			return RecoverGroup{groupTotals(g.GroupTotals), g.Known, g.Time}
 		}),
-	}, ownError(err)
+	}, restoreError(ownError(err))
 }
 
 func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error) {
 	if dir == "" {
 		return f, input.Invalid("Dir", "is required")
 	}
-	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace}
+	if o.Isolated && o.Replace {
+		return f, input.Invalid("Isolated", "an isolated copy cannot replace a cluster")
+	}
+	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace, Isolated: o.Isolated}
 	if f.NodeID == "" {
 		f.NodeID = replicas.FreshNodeID()
 	}
@@ -213,13 +246,13 @@ type BackupSource struct {
 	// At is the moment, by the wall clock of the node that shipped; zero means the latest.
 	At time.Time
 	// File, if not nil, is a backup that [Engine.Backup] has written. It is restored instead of a cut, and only the erasures and
-	// revocations come from Store, which keeps them beyond the retention time. At must be zero.
+	// decisions about access come from Store, even beyond its retention time. At must be zero.
 	File io.Reader
 	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At.
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
 	Progress func(done, total int)
-	// ErasuresFrom has more continuous backups whose erasures and revocations of keys are applied: those of the clusters that were
+	// ErasuresFrom has more continuous backups whose erasures and decisions about access are applied: those of the clusters that were
 	// restored from this data before. Decrypt must open them too.
 	ErasuresFrom []objectstore.Store
 }
@@ -241,11 +274,15 @@ type RestoreReport struct {
 	// RevokedKeys has the ids of the API keys that were revoked after the cut, and were revoked again.
 	RevokedKeys []string         `json:"revoked_keys,omitempty"`
 	Unfinished  []UnfinishedSale `json:"unfinished_sales,omitempty"`
+	Access      AccessReport     `json:"access,omitzero"`
+	// Isolated is true if the result is an isolated copy, by RestoreOptions.Isolated or because the backup is that of such a copy.
+	Isolated bool `json:"isolated,omitempty"`
 }
 
 // RestoreFrom creates the data directory dir from a continuous backup, with the latest cut at or before from.At. A cut has a prefix of
 // each group's log, and nothing in it depends on an entry outside it. The result is like that of [Restore], which says what is lost and what is
-// valid again. Personal data that [Engine.Erase] has removed after the cut is erased again, and keys are revoked again, as far as the stores know of it.
+// valid again. Personal data that [Engine.Erase] has removed after the cut is erased again, keys are revoked again, and the decisions of an
+// [AccessReport] are repeated, as far as the stores know of them.
 //
 // All groups are held in memory and verified before anything is written. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup,
 // ErrFolderInUse, *DirInUseError, *InvalidError, and those of the store, whose calls are retried for half a minute.
@@ -287,22 +324,36 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	}
 	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Partial: s.Partial}
 	r.Warnings = append([]string{}, reapplied.Warnings...)
+	later := from.stores()
+	if from.File == nil && from.At.IsZero() && !s.Partial { // the cut is the end of Store
+		later = later[1:]
+	}
+	r.Access, err = from.repeatAccess(ctx, s, later)
+	if err != nil {
+		return nil, err
+	}
+	var facts restoredFacts
 	for group, m := range s.Machines {
-		(*unfinishedSales)(&r.Unfinished).add(group, m)
+		facts.add(group, m)
 		r.Groups = append(r.Groups, GroupTotals{group, s.Indexes[group], Totals(machine.TotalsOf(m))})
 	}
 	if err := use(s); err != nil {
-		return nil, ownError(err)
+		return nil, restoreError(ownError(err))
 	}
+	r.Unfinished = facts.unfinished
+	r.Isolated = s.Directory().IsIsolated()
 	return r, nil
+}
+
+// stores returns Store, unless it is nil, and then ErasuresFrom.
+func (from BackupSource) stores() []objectstore.Store {
+	all := append([]objectstore.Store{from.Store}, from.ErasuresFrom...)
+	return slices.DeleteFunc(all, func(s objectstore.Store) bool { return s == nil })
 }
 
 // reapply applies the erasures and revocations of all stores to s. The warnings include those of s.
 func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (reapplied erasures.Reapplied, err error) {
-	for _, store := range append([]objectstore.Store{from.Store}, from.ErasuresFrom...) {
-		if store == nil {
-			continue
-		}
+	for _, store := range from.stores() {
 		if err := s.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
 			return reapplied, err
 		}

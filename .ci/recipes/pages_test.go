@@ -30,6 +30,7 @@ var elsewhere = map[string]string{
 	clusterPage + ": Change the CA":                           "TestClusterCertificatesRenewed in proptest/cluster",
 	backupPage + ": Continuous backup":                        "TestRunbook in proptest/cluster/disaster",
 	backupPage + ": Restore to a moment":                      "TestRunbook in proptest/cluster/disaster",
+	backupPage + ": Rehearse with an isolated copy":           "TestRunbook in proptest/cluster/disaster",
 	backupPage + ": Move a sale to another region":            "TestRunbook in proptest/cluster/disaster",
 	backupPage + ": Buyers whose sales were lost":             "TestRunbook in proptest/cluster/disaster",
 	installPage + ": Download and verify":                     "TestInstallArchive, in the step release",

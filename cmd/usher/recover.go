@@ -35,7 +35,10 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
-	advice := aftermath{readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace}
+	advice := aftermath{
+		readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
+		replaces: c.Replace, isolated: rep.Isolated,
+	}
 	if c.JSON {
 		return advice.printJSON(t, rep)
 	}

@@ -19,11 +19,12 @@ import (
 type newNodeFlags struct {
 	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
 	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
-	Replace  bool   `env:"-" help:"The result replaces the old cluster: its nodes stop selling permanently when they meet the new one, or a gateway that knows it. Leave it out for a rehearsal or a staging copy."`
+	Replace  bool   `env:"-" xor:"purpose" help:"The result replaces the old cluster: its nodes stop selling permanently when they meet the new one, or a gateway that knows it."`
+	Isolated bool   `env:"-" xor:"purpose" help:"The result is a copy for rehearsals. Whatever flags it is started with, it sends no mail or webhooks, and calls no payment provider. This cannot be undone."`
 }
 
 func (f *newNodeFlags) options() engine.RestoreOptions {
-	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace}
+	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Isolated: f.Isolated}
 }
 
 // restoreCmd makes a data directory from a backup, or verifies one.
@@ -78,7 +79,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
-	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify}
+	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify}
 	if c.JSON {
 		return advice.printJSON(t, rep)
 	}

@@ -11,12 +11,14 @@ import (
 
 // aftermath is what an operator must know after a restore or a recovery. docs/operations/backup.md has the details.
 type aftermath struct {
-	cut                 time.Time // the moment whose state was restored; zero if it is unknown
-	readStores          bool      // erasures and revocations came from a continuous backup
-	erasures            int
-	revokedKeys         []string
-	unfinished          []engine.UnfinishedSale
-	replaces, rehearsal bool
+	cut                time.Time // the moment whose state was restored; zero if it is unknown
+	readStores         bool      // erasures and revocations came from a continuous backup
+	erasures           int
+	revokedKeys        []string
+	unfinished         []engine.UnfinishedSale
+	access             engine.AccessReport
+	replaces, isolated bool
+	verifyOnly         bool
 }
 
 // erasureCaveat says which erasures and revocations the restore cannot know of.
@@ -28,10 +30,12 @@ func (a *aftermath) erasureCaveat() string {
 		"Repeat them (usher erase, usher key revoke), or take them from a continuous backup with --erasures-from."
 }
 
-// printJSON prints a report as JSON. The report has no field for erasureCaveat, so that goes to standard error.
+// printJSON prints a report as JSON. The report has no fields for the caveats, so they go to standard error.
 func (a *aftermath) printJSON(t *cli.Term, report any) error {
-	if !a.rehearsal {
+	if !a.verifyOnly {
 		t.Notef("%s", a.erasureCaveat())
+		t.Notef("Before buyers can reach the server, %s.", strings.Join(strings.Fields(a.accessCheck()), " "))
+		t.Notef("%s", strings.ReplaceAll(a.purpose(), "\n", " "))
 	}
 	return t.JSON(report)
 }
@@ -43,7 +47,16 @@ func (a *aftermath) print(t *cli.Term) {
 	if len(a.revokedKeys) > 0 {
 		t.Line("These API keys were revoked after the cut, and are revoked again: %s.", strings.Join(a.revokedKeys, ", "))
 	}
-	if a.rehearsal {
+	if len(a.access.Repeated) > 0 {
+		t.Printf("These changes of access after the cut are repeated:\n")
+	}
+	for _, change := range a.access.Repeated {
+		t.Line("  - %s", change)
+	}
+	for _, unknown := range a.access.Unknown {
+		t.Line("WARNING: %s", unknown)
+	}
+	if a.verifyOnly {
 		return
 	}
 	t.Line("%s", a.erasureCaveat())
@@ -59,16 +72,40 @@ func (a *aftermath) print(t *cli.Term) {
 	if !a.cut.IsZero() {
 		since = exact(a.cut.Add(-5 * time.Minute).Truncate(time.Minute)) // the provider's clock may be behind
 	}
-	if t.Printf(undone, since); a.replaces {
-		t.Printf("This data replaces the old cluster that it comes from, whose nodes stop selling when they meet the new nodes or their gateways.\n" +
-			"Until then, keep buyers away from them.\n")
-	} else {
-		t.Printf("This is a copy: the old cluster is not stopped, and takes precedence if they meet. To take over its sales, run this again with --replace before you sell.\n")
+	t.Printf(undone, a.accessCheck(), since)
+	t.Printf("%s\n", a.purpose())
+}
+
+// accessCheck says which decisions about access the restore cannot know of.
+func (a *aftermath) accessCheck() string {
+	which := "all later changes of access, which are not known without --erasures-from"
+	if a.readStores {
+		which = "the changes of access that did not reach the backup, such as those of its last seconds"
 	}
+	return "repeat " + which + `:
+    roles, venues, addresses and removals of staff (usher staff list), a rotation of the guest secret
+    (usher key rotate-guest-secret), and the webhooks, webhook secrets and origins of venues`
+}
+
+// purpose says what the result does to the old cluster, and whom it contacts.
+func (a *aftermath) purpose() string {
+	switch {
+	case a.replaces:
+		return `This data replaces the old cluster that it comes from, whose nodes stop selling when they meet the new nodes or their gateways.
+Until then, keep buyers away from them.`
+	case a.isolated:
+		return `This is an isolated copy: it sends no mail or webhooks and calls no payment provider, whatever flags it is started with.
+It can never take over the old cluster's sales.`
+	}
+	return `This is a copy: the old cluster is not stopped, and takes precedence if they meet. To take over its sales, run this again with --replace before you sell.
+WARNING: this copy will contact real buyers, shops and payment providers, even if nobody calls it. For a rehearsal, run this again
+with --isolated. Otherwise start it with --pause-venue-webhooks, and without --mail, --hook and the live payment key.`
 }
 
 const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
   - give it another --backup-to, such as a new prefix
+  - %s
+  - create the keys, staff, webhooks and origins that were added since, and repeat changes to events, such as the keys of channels
   - compare the payment provider's records with the bookings: later payments have no booking, and refunded tickets admit again
     (usher payments reconcile --since %s)
   - withdraw vouchers and invitations again; those that were used since can be used once more

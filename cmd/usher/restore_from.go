@@ -21,13 +21,13 @@ import (
 
 // storeFlags say how continuous backups are read.
 type storeFlags struct {
-	ErasuresFrom []string `sep:"none" placeholder:"URL" help:"A continuous backup of the same cluster, or of one that was restored from it. Its later erasures and key revocations are applied again. Repeatable."`
+	ErasuresFrom []string `sep:"none" placeholder:"URL" help:"A continuous backup of the same cluster, or of one that was restored from it. Its later erasures, key revocations and other changes of access are applied again. Repeatable."`
 	IdentityFile string   `placeholder:"FILE" help:"The file from age-keygen that decrypts continuous backups; - reads standard input."`
 	AllowPartial bool     `help:"If an object of a continuous backup is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
 }
 
 // fromStore restores a continuous backup, or with --verify only checks it. If file is not nil, it restores that backup file instead,
-// and takes only the later erasures and key revocations from the continuous backups.
+// and takes only the later erasures and decisions about access from the continuous backups.
 func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader) error {
 	source, err := c.source(ctx, c.From, t.In)
 	if err != nil {
@@ -47,7 +47,8 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
 	advice := aftermath{
-		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, replaces: c.Replace, rehearsal: c.Verify,
+		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
+		replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify,
 	}
 	if c.JSON {
 		return advice.printJSON(t, rep)

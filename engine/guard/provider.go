@@ -13,7 +13,13 @@ import (
 // Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and
 // the provider is queried again later. The result implements payment.Notifier or payment.Believer if p does.
 func (g *Guard) Provider(method string, p payment.Provider) payment.Provider {
-	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p}
+	return g.GatedProvider(method, p, nil)
+}
+
+// GatedProvider is Provider with a gate, which may be nil. An error of the gate is returned in place of each call that begins a
+// payment or may reach the provider's servers.
+func (g *Guard) GatedProvider(method string, p payment.Provider, gate func(context.Context) error) payment.Provider {
+	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p, gate}
 	_, believes := p.(payment.Believer)
 	n, notifies := p.(payment.Notifier)
 	switch {
@@ -31,6 +37,7 @@ type provider struct {
 	guard *Guard
 	name  string
 	inner payment.Provider
+	gate  func(context.Context) error
 }
 
 // notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends
@@ -51,36 +58,46 @@ func (believer) BelievesCaller()          {}
 func (believingNotifier) BelievesCaller() {}
 
 func (p *provider) Check(options json.RawMessage) error {
-	return p.guard.Run(p.name, "Check", func() error { return p.inner.Check(options) })
+	return p.run(context.Background(), "Check", func() error { return p.inner.Check(options) })
 }
 
 func (p *provider) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-	return call(p, "Authorize", func() (payment.Payment, error) { return p.inner.Authorize(ctx, c) })
+	return call(ctx, p, "Authorize", func() (payment.Payment, error) { return p.inner.Authorize(ctx, c) })
 }
 
 func (p *provider) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return call(p, "Capture", func() (payment.Payment, error) { return p.inner.Capture(ctx, c) })
+	return call(ctx, p, "Capture", func() (payment.Payment, error) { return p.inner.Capture(ctx, c) })
 }
 
 func (p *provider) Void(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return call(p, "Void", func() (payment.Payment, error) { return p.inner.Void(ctx, c) })
+	return call(ctx, p, "Void", func() (payment.Payment, error) { return p.inner.Void(ctx, c) })
 }
 
 func (p *provider) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
-	return call(p, "Refund", func() (payment.Payment, error) { return p.inner.Refund(ctx, c) })
+	return call(ctx, p, "Refund", func() (payment.Payment, error) { return p.inner.Refund(ctx, c) })
 }
 
 func (p *provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-	return call(p, "Lookup", func() (payment.Payment, error) { return p.inner.Lookup(ctx, c) })
+	return call(ctx, p, "Lookup", func() (payment.Payment, error) { return p.inner.Lookup(ctx, c) })
 }
 
 func (n *notifier) ReadNotice(h http.Header, body []byte, now time.Time) (payment.Notice, error) {
-	return call(&n.provider, "ReadNotice", func() (payment.Notice, error) { return n.inner.ReadNotice(h, body, now) })
+	return call(context.Background(), &n.provider, "ReadNotice", func() (payment.Notice, error) { return n.inner.ReadNotice(h, body, now) })
 }
 
-// call is Guard.Run for a method of the provider that has a result.
-func call[T any](p *provider, method string, f func() (T, error)) (result T, err error) {
-	err = p.guard.Run(p.name, method, func() (err error) {
+// run is Guard.Run behind the gate.
+func (p *provider) run(ctx context.Context, method string, f func() error) error {
+	if p.gate != nil {
+		if err := p.gate(ctx); err != nil {
+			return err
+		}
+	}
+	return p.guard.Run(p.name, method, f)
+}
+
+// call is run for a method of the provider that has a result.
+func call[T any](ctx context.Context, p *provider, method string, f func() (T, error)) (result T, err error) {
+	err = p.run(ctx, method, func() (err error) {
 		result, err = f()
 		return err
 	})

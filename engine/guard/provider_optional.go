@@ -39,7 +39,7 @@ func (p *provider) RecentNotices(ctx context.Context, since time.Time) ([]paymen
 	if !ok {
 		return nil, errors.ErrUnsupported
 	}
-	return call(p, "RecentNotices", func() ([]payment.Notice, error) { return inner.RecentNotices(ctx, since) })
+	return call(ctx, p, "RecentNotices", func() ([]payment.Notice, error) { return inner.RecentNotices(ctx, since) })
 }
 
 func (p *provider) Disputes(ctx context.Context, paymentID string) ([]payment.Dispute, error) {
@@ -47,7 +47,7 @@ func (p *provider) Disputes(ctx context.Context, paymentID string) ([]payment.Di
 	if !ok {
 		return nil, errors.ErrUnsupported
 	}
-	return call(p, "Disputes", func() ([]payment.Dispute, error) { return inner.Disputes(ctx, paymentID) })
+	return call(ctx, p, "Disputes", func() ([]payment.Dispute, error) { return inner.Disputes(ctx, paymentID) })
 }
 
 func (p *provider) Payments(ctx context.Context, since time.Time, after string) (page []payment.Listed, next string, err error) {
@@ -55,7 +55,7 @@ func (p *provider) Payments(ctx context.Context, since time.Time, after string) 
 	if !ok {
 		return nil, "", errors.ErrUnsupported
 	}
-	err = p.guard.Run(p.name, "Payments", func() (err error) {
+	err = p.run(ctx, "Payments", func() (err error) {
 		page, next, err = inner.Payments(ctx, since, after)
 		return err
 	})
@@ -67,7 +67,7 @@ func (p *provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 	if !ok {
 		return nil, nil
 	}
-	return call(p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
+	return call(ctx, p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
 }
 
 func (p *provider) SeeTo(ctx context.Context, refund, how string) error {
@@ -75,5 +75,5 @@ func (p *provider) SeeTo(ctx context.Context, refund, how string) error {
 	if !ok {
 		return payment.ErrUnknownPayment
 	}
-	return p.guard.Run(p.name, "SeeTo", func() error { return inner.SeeTo(ctx, refund, how) })
+	return p.run(ctx, "SeeTo", func() error { return inner.SeeTo(ctx, refund, how) })
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/internal/raftnet"
@@ -36,6 +37,8 @@ type NewFolder struct {
 	At time.Time
 	// Replace says that the new cluster replaces the one whose data it gets. Otherwise it is a copy: see directory.Lineage.
 	Replace bool
+	// Isolated makes a copy that contacts nobody: see directory.Era.
+	Isolated bool
 	// Amend may change the states that Recover has read. Visit gets each state before it is written. Both may be nil.
 	Amend func([]machine.Machine) error
 	Visit func(group int, m machine.Machine)
@@ -189,10 +192,8 @@ func (f *NewFolder) write(groups int, writeGroups func() error) (err error) {
 // beginEra begins a new era of a group's state, so that new holds and bookings cannot be mistaken for those of the old cluster.
 func (f *NewFolder) beginEra(m machine.Machine) error {
 	if m, ok := m.(*machine.Directory); ok {
-		if d := m.Dir; f.Replace {
-			d.RestoreAncestry(d.Ancestry().Replacement(d.Names(), f.At.UnixMilli()))
-		} else {
-			d.RestoreAncestry(d.Ancestry().Copy(d.Names()))
+		if err := f.setOrigin(m.Dir); err != nil {
+			return err
 		}
 	}
 	if err := m.BeginEra(f.Seed, f.At.UnixMilli()); err != nil {
@@ -200,6 +201,25 @@ func (f *NewFolder) beginEra(m machine.Machine) error {
 	}
 	if err := m.Check(); err != nil {
 		return fmt.Errorf("in the new era: %w", err)
+	}
+	return nil
+}
+
+// ErrIsolatedData is returned for NewFolder.Replace if the data is that of an isolated copy.
+var ErrIsolatedData = errors.New("the data is that of an isolated copy, which cannot replace a cluster")
+
+// setOrigin records how the new cluster relates to the one whose data it gets.
+func (f *NewFolder) setOrigin(d *directory.Directory) error {
+	if f.Isolated {
+		d.Isolate()
+	}
+	if d.IsIsolated() && f.Replace {
+		return ErrIsolatedData
+	}
+	if f.Replace {
+		d.RestoreAncestry(d.Ancestry().Replacement(d.Names(), f.At.UnixMilli()))
+	} else {
+		d.RestoreAncestry(d.Ancestry().Copy(d.Names()))
 	}
 	return nil
 }

@@ -99,7 +99,7 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 // TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
 // that can apply them.
 func TestForwarded(t *testing.T) {
-	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry"}
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate"}
 	for _, op := range opcode.All() {
 		c := op.New()
 		name, toDirectory, toShards := reflect.TypeOf(c).Elem().Name(), Forwardable(c, 0), Forwardable(c, 1)

@@ -212,6 +212,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 1}}}},
 		{Cmd: &waitroom.Join{Room: 1, Wide: true, Entrants: []waitroom.Entrant{wide}}},
 		{Cmd: &waitroom.JoinInvited{Room: 1, Wide: true, Guests: []waitroom.Guest{{Entrant: wide, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &directory.Isolate{}},
 	}
 }
 

@@ -21,6 +21,8 @@ type Era struct {
 	BackupID ID128
 	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots have it as a SetAncestry.
 	Ancestry Ancestry
+	// Isolated marks a copy for rehearsals, which contacts nobody. Later restores keep it. Snapshots have it as an Isolate.
+	Isolated bool
 }
 
 // SetBackupID sets Era.BackupID, unless that is set already.
@@ -59,6 +61,23 @@ func (d *Directory) Ancestry() Ancestry { return d.era.Ancestry }
 
 // RestoreAncestry sets Era.Ancestry, for a snapshot or a restore.
 func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
+
+// Isolate sets Era.Isolated. An older release would not honor that, and cannot read a snapshot with this op.
+type Isolate struct{}
+
+var opIsolate = opcode.Define[Isolate](opcode.Op{Number: 207, Since: 18, SnapshotOnly: true})
+
+func (*Isolate) Op() *opcode.Op        { return opIsolate }
+func (*Isolate) Fields(*fields.Fields) {}
+
+// IsIsolated returns Era.Isolated.
+func (d *Directory) IsIsolated() bool { return d.era.Isolated }
+
+// Isolate sets Era.Isolated, for a snapshot or a restore. It raises the cluster version to the one that can read the snapshot.
+func (d *Directory) Isolate() {
+	d.era.Isolated = true
+	d.nodes.Version = max(d.nodes.Version, opIsolate.Since)
+}
 
 // Names returns what identifies this cluster. Restored changes all of them.
 func (d *Directory) Names() (n ClusterNames) {

@@ -23,6 +23,11 @@ type ClusterNames struct {
 	Secrets  [][16]byte // only operators can know these: no buyer, shop or gateway
 }
 
+// Overlap reports whether both name the same cluster.
+func (n ClusterNames) Overlap(other ClusterNames) bool {
+	return overlap(inHex(n.public()), inHex(other.public()))
+}
+
 // Ancestry says where a cluster comes from. It is zero for one that was never restored. Its slices are never changed.
 type Ancestry struct {
 	// Replaced has the clusters that this one replaces: the one whose backup was restored, and those that it had replaced.

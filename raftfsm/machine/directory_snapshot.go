@@ -64,6 +64,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	if !z.Era.Ancestry.IsZero() {
 		e.entry(0, 0, (*directory.SetAncestry)(&z.Era.Ancestry))
 	}
+	if z.Era.Isolated {
+		e.entry(0, 0, &directory.Isolate{})
+	}
 	for _, ch := range z.Charts {
 		for off := 0; off == 0 || off < len(ch.Data); off += shard.ChunkBytes {
 			e.entry(z.Time, 0, &shard.ChartChunk{
@@ -268,6 +271,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 		d.SetMembership(*c)
 	case *directory.SetAncestry:
 		d.RestoreAncestry(directory.Ancestry(*c))
+	case *directory.Isolate:
+		d.Isolate()
 	case *directory.PutKey:
 		if !d.RestoreKey(directory.Key(*c)) {
 			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)

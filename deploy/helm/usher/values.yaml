@@ -185,7 +185,7 @@ restore:
   at: ""
   # Whether the continuous backup needs an identity file, which you pipe in with kubectl attach.
   encrypted: true
-  # Flags of `usher restore`, such as --allow-partial. Give --replace unless this is a staging copy.
+  # Flags of `usher restore`, such as --allow-partial. Give --replace, or --isolated for a staging copy.
   extraArgs: []
 
 networkPolicy:

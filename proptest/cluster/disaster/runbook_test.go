@@ -140,6 +140,13 @@ func TestRunbook(t *testing.T) {
 		t.Errorf("want one booked seat at that moment:\n%s", out)
 	}
 
+	spare := newMachine(t, work)
+	endRehearsal := background(t, spare.command(strings.Replace(blocks(t, "Rehearse with an isolated copy", 1)[0], "usher serve", "exec usher serve", 1)))
+	spare.await("usher doctor || true", "This is an isolated copy")
+	spare.await("usher bookings cancel " + kept.BookingID + " --key-file admin.key") // a refund at Stripe would be a third mismatch below
+	spare.await("usher payments open", "refund")
+	endRehearsal()
+
 	weed.set(down)
 	lost := buy(t, api, "0-2")
 	api.Must(t, http.StatusOK, process.Request{Method: http.MethodDelete, Path: "/v1/bookings/" + refunded.BookingID}, nil)

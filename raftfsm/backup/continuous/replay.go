@@ -93,7 +93,8 @@ func (p *plan) needed() (names []string) {
 type replayer struct {
 	*plan
 	State
-	fsms []*machine.FSM
+	fsms   []*machine.FSM
+	groups int // how many groups are replayed, beginning with the directory
 }
 
 // replay loads a checkpoint and applies the segments. With a *badObject it returns the last cut before that object, or nil if there is none.
@@ -105,8 +106,11 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	}
 	r.total += planned - r.done
 	defer func() { r.total -= planned - r.done }() // what it has not read
-	rp := &replayer{plan: p}
-	for group := range p.Groups {
+	rp := &replayer{plan: p, groups: len(p.Groups)}
+	if r.onlyDirectory {
+		rp.groups = 1
+	}
+	for group := range rp.groups {
 		if err := r.loadBase(ctx, rp, group); err != nil {
 			return nil, err
 		}
@@ -127,8 +131,9 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, indexes(head.To)) {
-			return nil, &badObject{f.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", indexes(head.To), rp.Indexes)}
+		ends := indexes(head.To[:min(len(head.To), rp.groups)])
+		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, ends) {
+			return nil, &badObject{f.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", ends, rp.Indexes)}
 		}
 		rp.noteComplete(time.UnixMilli(head.Complete))
 		seq++
@@ -174,6 +179,7 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 			}
 			at = rec.at
 			rp.Cut = later(rp.Cut, at)
+		case rec.group >= rp.groups:
 		case rec.group >= len(rp.Indexes) || l.Index > rp.Indexes[rec.group]+1:
 			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, l.Index)}
 		case l.Index > rp.Indexes[rec.group]: // else the snapshot has it

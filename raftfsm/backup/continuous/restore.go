@@ -55,6 +55,8 @@ type restorer struct {
 	location    location
 	checkpoints []checkpointName
 	done, total int // objects
+
+	onlyDirectory bool // the other groups are left out: see LoadDirectory
 }
 
 func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {

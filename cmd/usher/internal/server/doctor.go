@@ -64,7 +64,8 @@ type nodeFacts struct {
 	Backup           engine.BackupStatus
 	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
-	Mail *mailFacts // nil: the node sends none
+	Mail     *mailFacts // nil: the node sends none
+	Isolated bool       // Engine.Isolated
 
 	Files uint64 // how many may be open; 0: unknown
 	Clock system.Clock
@@ -78,7 +79,7 @@ type check func(*nodeFacts) transport.Finding
 
 // checks are in order of importance.
 var checks = []check{
-	checkPanics, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
+	checkPanics, checkIsolation, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
 	checkCertificate, checkBackup, checkBackupLocation, checkBackupEncryption, checkCluster, checkZones, checkProxies,
 	checkOnlineSales, checkGuestMail, checkMail, checkMailLinks,
 	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkClock, checkFiles, checkWarnings,

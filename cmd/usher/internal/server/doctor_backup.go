@@ -100,3 +100,10 @@ func checkBackupEncryption(f *nodeFacts) transport.Finding {
 	}
 	return checkPassed(id, "The continuous backup is encrypted.")
 }
+
+func checkIsolation(f *nodeFacts) transport.Finding {
+	if !f.Isolated {
+		return noFinding
+	}
+	return mustDo("isolated", "This is an isolated copy, which sends no mail or webhooks and calls no payment provider.", "To sell, restore the original's backup with --replace.")
+}

@@ -61,7 +61,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	if limit, err := system.FileLimit(); err == nil {
 		f.Files = limit
 	}
-	if n.Mail != nil {
+	f.Isolated = n.Engine.Isolated()
+	if n.Mail != nil && !f.Isolated {
 		f.Mail = n.Mail.facts(ctx)
 	}
 	return f

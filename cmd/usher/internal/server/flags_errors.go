@@ -14,6 +14,8 @@ var FlagOf = map[string]string{
 	"EraseWithin": "--erase-within", "Payments": "--payments", "PaymentGrace": "--payment-grace", "Hooks": "--hook", "Mail": "--mail",
 	"WebhookNetworks": "--webhook-network", "PauseVenueWebhooks": "--pause-venue-webhooks", "TokenAudience": "--token-audience",
 
+	"Replace": "--replace", "Isolated": "--isolated", "ErasuresFrom": "--erasures-from",
+
 	"Backup": "--backup-to", "Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
 
 	"Cluster":        "--raft-listen",

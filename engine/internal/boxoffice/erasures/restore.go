@@ -64,7 +64,7 @@ type Reapplied struct {
 // Reapply applies erasures and revocations to a restored state, except for those that it has already. machines has all groups by
 // number, at a consistent cut. records has the data of Records, in any order, and may have duplicates.
 func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
-	r := &restored{machines: machines, dir: machines[0].(*machine.Directory).Dir}
+	r := newRestored(machines)
 	var list []*directory.PutErasure
 	notes := make(map[[16]byte][]command.Command)
 	for _, data := range records {
@@ -113,8 +113,13 @@ func (r *restored) revoke(c *directory.RevokeKey) {
 		return
 	}
 	r.done.Keys = append(r.done.Keys, c.ID)
+	r.audit("DELETE /v1/keys/"+c.ID, "it was revoked after the moment that was restored")
+}
+
+// audit adds a call that the restore has repeated to the audit log.
+func (r *restored) audit(call, reason string) {
 	// Strings and numbers can always be encoded.
-	action, _ := json.Marshal(directory.AuditRecord{Name: "restore", Action: "DELETE /v1/keys/" + c.ID, Reason: "it was revoked after the moment that was restored"})
+	action, _ := json.Marshal(directory.AuditRecord{Name: "restore", Action: call, Reason: reason})
 	result, _ := json.Marshal(directory.AuditRecord{Status: http.StatusOK})
 	r.apply(0, &directory.EndAudit{Number: r.apply(0, &directory.BeginAudit{Action: string(action)}).Number, Result: string(result)})
 }
@@ -162,6 +167,10 @@ type restored struct {
 	dir      *directory.Directory
 	done     Reapplied
 	mu       sync.Mutex // for concurrent commits; views are not concurrent with them
+}
+
+func newRestored(machines []machine.Machine) *restored {
+	return &restored{machines: machines, dir: machines[0].(*machine.Directory).Dir}
 }
 
 func (r *restored) viewDirectory(f func(*directory.Directory)) error {

@@ -1,0 +1,141 @@
+package erasures
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/machine"
+)
+
+// This file repeats later changes of staff, of the guest secret, of webhooks and of origins in a restored state.
+//
+// Unlike a revocation, such a change has no record in the store. Records are never pruned, so they would keep addresses and secrets
+// beyond the retention time. The directory at the end of the backup has the result of all changes, whichever release has made them.
+
+// AccessHistory is what one backup location knows about the time after the restored cut. Before is its first state in that time,
+// and After its last.
+type AccessHistory struct{ Before, After directory.Access }
+
+// RepeatAccess gives the staff, the guest secret, the webhooks and the origins of a restored state their form in h.After, and removes
+// those that h has removed. It adds none. It returns what it has repeated, and what an operator must check, without addresses of
+// people and without secrets.
+func RepeatAccess(machines []machine.Machine, h AccessHistory) (repeated, unknown []string) {
+	m := &accessMerge{restored: newRestored(machines), AccessHistory: h}
+	own := m.dir.TakeAccess()
+	for _, p := range own.Staff {
+		m.putStaff(p)
+	}
+	if own.GuestSecret != nil {
+		m.putGuestSecret(own.GuestSecret)
+	}
+	for _, w := range own.Webhooks {
+		m.putWebhook(w)
+	}
+	for _, o := range own.Origins {
+		m.putOrigins(o)
+	}
+	return m.repeated, m.unknown
+}
+
+// accessMerge is one call of RepeatAccess.
+type accessMerge struct {
+	*restored
+	AccessHistory
+	repeated, unknown []string
+}
+
+// label names a record for the report, and has the calls by which the audit log names its change and its removal.
+type label struct{ name, change, removal string }
+
+func (m *accessMerge) putStaff(own *directory.Staff) {
+	path := "/v1/staff/" + own.ID
+	l := label{"staff member " + own.ID, "PATCH " + path, "DELETE " + path}
+	p := latest(m, l, own, own.Revision, func(a directory.Access) (*directory.Staff, uint32) {
+		for _, p := range a.Staff {
+			if p.ID == own.ID {
+				return p, p.Revision
+			}
+		}
+		return nil, 0
+	})
+	if p == nil {
+		m.put(l, &directory.RemoveStaff{ID: own.ID})
+		return
+	}
+	m.put(l, &directory.PutStaff{Staff: *p})
+}
+
+func (m *accessMerge) putGuestSecret(own *directory.GuestSecret) {
+	l := label{name: "the guest secret", change: "POST /v1/guests/secret/rotate"}
+	secret := latest(m, l, own, own.Revision, func(a directory.Access) (*directory.GuestSecret, uint32) {
+		if a.GuestSecret == nil || a.GuestSecret.Identity != own.Identity { // that cluster cannot have rotated this secret
+			return own, own.Revision
+		}
+		return a.GuestSecret, a.GuestSecret.Revision
+	})
+	m.put(l, &directory.PutGuestSecret{GuestSecret: *secret})
+}
+
+func (m *accessMerge) putWebhook(own *directory.Webhook) {
+	id := webhooks.WebhookID(own)
+	path := "/v1/venues/" + own.Venue + "/webhooks/" + id
+	l := label{"webhook " + id + " of " + own.Venue, "PATCH " + path, "DELETE " + path}
+	w := latest(m, l, own, own.Revision, func(a directory.Access) (*directory.Webhook, uint32) {
+		if w := a.Webhook(own.Venue, own.ID); w != nil && w.Created == own.Created { // an idempotency key can bring an id back
+			return w, w.Revision
+		}
+		return nil, 0
+	})
+	if w != nil {
+		m.put(l, &directory.PutWebhook{Webhook: *w})
+	}
+}
+
+func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
+	kept := slices.DeleteFunc(slices.Clone(own.Origins), func(origin string) bool {
+		l := label{name: "origin " + origin + " of " + own.Venue, removal: "PUT /v1/venues/" + own.Venue + "/origins"}
+		return latest(m, l, &origin, 0, func(a directory.Access) (*string, uint32) {
+			if slices.Contains(a.OriginsOf(own.Venue), origin) {
+				return &origin, 0
+			}
+			return nil, 0
+		}) == nil
+	})
+	m.put(label{name: "the list of origins of " + own.Venue}, &directory.SetOrigins{Venue: own.Venue, Origins: kept})
+}
+
+// latest returns the version of a record that the restored state should have, or nil if the record was removed. find returns the
+// record and its revision in another state, or nil.
+func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find func(directory.Access) (*T, uint32)) *T {
+	before, revisionBefore := find(m.Before)
+	after, revision := find(m.After)
+	switch {
+	case reflect.DeepEqual(own, after):
+		return own
+	case before != nil && after == nil:
+		m.noteRepeated(l.name+" was removed", l.removal)
+		return nil
+	case revision > min(ownRevision, revisionBefore):
+		m.noteRepeated(l.name+" was changed", l.change)
+		return after
+	}
+	// The other cluster may have been restored from an earlier moment, or have made a change that its backup no longer shows.
+	m.unknown = append(m.unknown, l.name+" is different or missing in another cluster's backup, which does not show why: check it")
+	return own
+}
+
+func (m *accessMerge) noteRepeated(what, call string) {
+	m.repeated = append(m.repeated, what)
+	m.audit(call, what+" after the moment that was restored")
+}
+
+// put stores a record. That fails only if two clusters have given one address or URL to different records.
+func (m *accessMerge) put(l label, c command.Command) {
+	if err := m.apply(0, c).Err; err != nil {
+		m.unknown = append(m.unknown, fmt.Sprintf("%s is left out, because the backups contradict each other (%v)", l.name, err))
+	}
+}

@@ -1,0 +1,130 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// This file keeps an isolated copy from contacting buyers, shops and payment providers: see RestoreOptions.Isolated.
+
+var errIsolated = errors.New("this is an isolated copy, which sends no mail or webhooks and calls no payment provider")
+
+// Isolated reports whether the engine's data was restored with RestoreOptions.Isolated. A node that has just joined a cluster knows
+// that once it is ready.
+func (eng *Engine) Isolated() bool {
+	e := instanceOf(eng)
+	if !e.isOpen() {
+		return false
+	}
+	isolated, _, _ := e.isolation.read()
+	return isolated
+}
+
+// isolation knows whether the cluster is an isolated copy.
+type isolation struct {
+	replicas *replicas.Set
+	known    atomic.Pointer[bool] // set once, since only a restore changes it
+}
+
+// read does not wait. A copy's log begins with the snapshot that isolates it, so any entry of the directory decides.
+func (i *isolation) read() (isolated, known bool, err error) {
+	if cached := i.known.Load(); cached != nil {
+		return *cached, true, nil
+	}
+	err = i.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		isolated = d.IsIsolated()
+		known = isolated || d.Now() > 0
+	})
+	if known {
+		i.known.Store(new(isolated))
+	}
+	return isolated, known, err
+}
+
+// check returns nil if the cluster may contact others, and otherwise errIsolated or a read error. A new node may lead a group before
+// it has the directory, so it catches up first.
+func (i *isolation) check(ctx context.Context) error {
+	if _, known, _ := i.read(); !known && !i.replicas.Alone() {
+		if err := i.replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+			return err
+		}
+	}
+	isolated, _, err := i.read()
+	if isolated {
+		return errIsolated
+	}
+	return err
+}
+
+// announce tells operators of an isolated copy, as soon as the node knows.
+func (i *isolation) announce(ctx context.Context, log *slog.Logger, waitReady func(context.Context) error) {
+	if _, known, _ := i.read(); !known && waitReady(ctx) != nil {
+		return
+	}
+	if isolated, _, _ := i.read(); isolated {
+		log.Warn("usher: " + errIsolated.Error())
+		i.replicas.Node().SetWarning("isolation", "This is an isolated copy for rehearsals: keep buyers away from it.")
+	}
+}
+
+// gateFor returns the gate of a provider, or nil for the built-in providers that contact nobody, with which a rehearsal can sell.
+func (i *isolation) gateFor(p payment.Provider) func(context.Context) error {
+	switch p.(type) {
+	case *payment.Sandbox, *payment.External:
+		return nil
+	}
+	return func(ctx context.Context) error {
+		switch err := i.check(ctx); {
+		case errors.Is(err, errIsolated):
+			return &payment.NotDoneError{After: time.Minute, Err: err}
+		case err != nil:
+			return &payment.NotDoneError{Err: err}
+		}
+		return nil
+	}
+}
+
+// silence makes an isolated copy's outbox find no message for any change. Hooks, the webhooks of venues and queued mail all get
+// their messages from these two functions.
+func (i *isolation) silence(outbox *webhooks.Config) {
+	message := outbox.Message
+	outbox.Message = func(ctx context.Context, e *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
+		if err := i.check(ctx); err != nil {
+			return nil, ignoreIsolated(err)
+		}
+		return message(ctx, e, scope)
+	}
+	if mail := outbox.Mail; mail != nil {
+		outbox.Mail = func(ctx context.Context, e *webhooks.Entry) (*webhooks.Message, error) {
+			if err := i.check(ctx); err != nil {
+				return nil, ignoreIsolated(err)
+			}
+			return mail(ctx, e)
+		}
+	}
+}
+
+func ignoreIsolated(err error) error {
+	if errors.Is(err, errIsolated) {
+		return nil
+	}
+	return err
+}
+
+// refuseIsolated turns the gate's error into a rejection, since a retry of the call would fail too.
+func refuseIsolated(err error) error {
+	if errors.Is(err, errIsolated) {
+		return input.Invalid("provider", "%v", errIsolated)
+	}
+	return err
+}

@@ -1,0 +1,179 @@
+package engine_test
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/objectstore"
+	"github.com/usherhq/usher/engine/objectstore/storetest"
+)
+
+// accessRig is an engine with a continuous backup, three admins, a guest, two webhooks and two origins.
+type accessRig struct {
+	*testing.T
+	e        *engine.Engine
+	clock    *enginetest.Clock
+	store    *storetest.Memory
+	bare     time.Time // a moment before the staff, webhooks and origins
+	staff    []string
+	hooks    []integration.Ref
+	oldGuest guest.Request
+}
+
+func newAccessRig(t *testing.T) *accessRig {
+	t.Parallel()
+	ctx := t.Context()
+	r := &accessRig{T: t, clock: enginetest.NewClock(time.Now())}
+	r.open("")
+	r.oldGuest.EventID = enginetest.Hall(t, r.e, func(s *engine.EventSpec) { s.GuestCheckout = true })
+	r.oldGuest.RefreshToken = must(r.e.GuestToken(ctx, r.oldGuest))(t).RefreshToken
+	r.bare = r.flush()
+	for _, name := range []string{"ada", "bob", "eve"} {
+		p := must(r.e.Access().AddStaff(ctx, access.NewStaff{Email: name + "@example.org", Name: name, Role: access.Admin}))(t)
+		r.staff = append(r.staff, p.StaffID)
+	}
+	for _, url := range []string{"https://a.example/", "https://b.example/"} {
+		w := must(r.e.Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: "club", Settings: integration.Settings{URL: url}}))(t)
+		r.hooks = append(r.hooks, integration.Ref{VenueID: "club", WebhookID: w.WebhookID})
+	}
+	r.setOrigins("https://a.example", "https://b.example")
+	return r
+}
+
+// open continues with another engine and a new store.
+func (r *accessRig) open(dir string) {
+	r.store = new(storetest.Memory)
+	backup := &engine.ContinuousBackup{Store: r.store, Interval: 10 * time.Millisecond}
+	r.e = start(r, engine.Config{Dir: dir, Groups: 1, Clock: r.clock, Backup: backup, PauseVenueWebhooks: true})
+	r.flush()
+}
+
+// flush returns a moment that has all earlier changes and no later one.
+func (r *accessRig) flush() time.Time {
+	noError(r, r.e.FlushBackup(r.Context()))
+	defer r.clock.Advance(time.Second)
+	return r.clock.Now()
+}
+
+func (r *accessRig) restore(from engine.BackupSource) engine.AccessReport {
+	dir := r.TempDir()
+	report := must(engine.RestoreFrom(r.Context(), from, dir, engine.RestoreOptions{Replace: true}))(r)
+	r.open(dir)
+	return report.Access
+}
+
+func (r *accessRig) setOrigins(origins ...string) {
+	must(r.e.Integrations().SetOrigins(r.Context(), integration.Origins{VenueID: "club", Origins: origins}))(r)
+}
+
+// decide makes one decision of each kind, and returns a check that the rig's engine has them all.
+func (r *accessRig) decide() (check func(what string)) {
+	ctx := r.Context()
+	noError(r, r.e.Access().RemoveStaff(ctx, r.staff[2]))
+	for _, c := range []access.StaffChange{ // ada and bob swap their addresses
+		{StaffID: r.staff[0], Email: new("eve@example.org"), Role: new(access.Door), Venues: &[]string{"club"}},
+		{StaffID: r.staff[1], Email: new("ada@example.org")},
+		{StaffID: r.staff[0], Email: new("bob@example.org")},
+	} {
+		must(r.e.Access().ChangeStaff(ctx, c))(r)
+	}
+	must(r.e.RotateGuestSecret(ctx, guest.Rotation{}))(r)
+	newGuest := guest.Request{EventID: r.oldGuest.EventID}
+	newGuest.RefreshToken = must(r.e.GuestToken(ctx, newGuest))(r).RefreshToken
+	noError(r, r.e.Integrations().DeleteWebhook(ctx, r.hooks[1]))
+	r.setOrigins("https://b.example")
+	state := func() []any {
+		x := r.e.Integrations()
+		rotated := must(x.RotateSecret(ctx, integration.Rotation{Ref: r.hooks[0], IdempotencyKey: "once"}))(r) // a retry shows the secret
+		return []any{rotated, must(r.e.Access().Staff(ctx))(r), must(x.Webhooks(ctx, "club"))(r), must(x.Origins(ctx, "club"))(r)}
+	}
+	want := state()
+	r.flush()
+	return func(what string) {
+		r.Helper()
+		if got := state(); !reflect.DeepEqual(got, want) {
+			r.Errorf("%s has\n%+v, want\n%+v", what, got, want)
+		}
+		if errOf(r.e.GuestToken(ctx, r.oldGuest)) == nil || errOf(r.e.GuestToken(ctx, newGuest)) != nil {
+			r.Errorf("%s does not have the new guest secret", what)
+		}
+	}
+}
+
+func TestRestoreRepeatsDecisionsAboutAccess(t *testing.T) {
+	r := newAccessRig(t)
+	file := backupOf(t, r.e)
+	cut := r.flush()
+	check := r.decide()
+	store := r.store
+	for what, from := range map[string]engine.BackupSource{"a cut": {Store: store, At: cut}, "a file": {Store: store, File: bytes.NewReader(file)}} {
+		if report := r.restore(from); len(report.Repeated) != 6 || len(report.Unknown) > 0 {
+			t.Errorf("%s: %+v", what, report)
+		}
+		check(what)
+	}
+}
+
+func TestRestoreRepeatsDecisionsOfASuccessor(t *testing.T) {
+	r := newAccessRig(t)
+	r.flush()
+	first := r.store
+	stale := t.TempDir()
+	must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: first}, stale, engine.RestoreOptions{}))(t)
+	r.restore(engine.BackupSource{Store: first})
+	check := r.decide()
+	second := r.store
+	r.restore(engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{second, first}})
+	check("a restore")
+
+	dir := t.TempDir()
+	must(engine.RecoverWith(t.Context(), stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))(t)
+	r.open(dir)
+	check("a recovery")
+}
+
+func TestRestoreKeepsWhatASuccessorNeverHad(t *testing.T) {
+	r := newAccessRig(t)
+	r.flush()
+	first := r.store
+	r.restore(engine.BackupSource{Store: first, At: r.bare})
+	report := r.restore(engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{r.store}})
+	if hooks := must(r.e.Integrations().Webhooks(t.Context(), "club"))(t); len(hooks) != 2 || len(report.Repeated) > 0 || len(report.Unknown) != 7 {
+		t.Errorf("%d webhooks are left: %+v", len(hooks), report)
+	}
+}
+
+func TestRestoreTakesNoAccessFromAnOlderStore(t *testing.T) {
+	r := newAccessRig(t)
+	r.flush()
+	older := r.store.Clone()
+	check := r.decide()
+	r.restore(engine.BackupSource{Store: older, File: bytes.NewReader(backupOf(t, r.e))})
+	check("a newer file")
+}
+
+func TestRestoreReportsUnreadableDecisions(t *testing.T) {
+	r := newAccessRig(t)
+	cut := r.flush()
+	r.setOrigins("https://b.example")
+	r.flush()
+	intact := r.store.Names("log/")
+	r.decide()
+	store := r.store.Clone()
+	for _, name := range store.Names("log/") {
+		if !slices.Contains(intact, name) {
+			store.Corrupt(name)
+		}
+	}
+	if report := r.restore(engine.BackupSource{Store: store, At: cut}); len(report.Repeated) != 1 || len(report.Unknown) != 1 {
+		t.Errorf("%+v", report)
+	}
+}

@@ -1,0 +1,43 @@
+package continuous
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/machine"
+)
+
+// DirectoryCut is the state of group 0 at a cut.
+type DirectoryCut struct {
+	*directory.Directory
+	Cut time.Time
+	// Partial says that the location should have a later cut, which cannot be read.
+	Partial bool
+}
+
+// LoadDirectory replays only group 0, up to src.At or to the location's first moment, whichever is later. It stops early at a
+// corrupt segment. A restore learns from it what was decided after the restored cut. Errors: as Load.
+func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
+	src.AllowPartial = true
+	r, err := newRestorer(ctx, src)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.checkpoints) == 0 {
+		return nil, fmt.Errorf("%w at this location", ErrNoBackup)
+	}
+	if first := r.checkpoints[0].at; r.isAfterTarget(first) {
+		r.At = first
+	}
+	r.onlyDirectory = true
+	s, err := r.loadCut(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &DirectoryCut{s.Directory(), s.Cut, s.Partial}, nil
+}
+
+// Directory returns the state of group 0.
+func (s *State) Directory() *directory.Directory { return s.Machines[0].(*machine.Directory).Dir }
