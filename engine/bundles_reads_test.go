@@ -87,6 +87,8 @@ func TestFeedPassesADeletedPart(t *testing.T) {
 	commit(t, e, other.Group, &shard.Resolve{Txn: shard.Txn{Home: uint16(home.Group), Bundle: 1}, State: shard.BundleCancelled})
 	commit(t, e, home.Group, &shard.Book{Event: home.No, Hold: 1})
 	commit(t, e, home.Group, &shard.CancelSeats{Event: home.No, Booking: 1})
+	reissue := engine.ReissueRequest{BookingID: home.BookingID(1), EventIDs: []string{other.ID}}
+	wantRefusal(t, "a reissue of the part", errOf(e.ReissueTickets(t.Context(), reissue)), engine.ErrNotOfBooking)
 	noError(t, e.DeleteEvent(t.Context(), engine.EventDeletion{EventID: other.ID}))
 	feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
 	if len(feed) != 1 || feed[0].Booking.Items[1].EventID != other.ID {

@@ -56,7 +56,11 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, i
 			return nil, input.Invalid("event_ids", "has %s, which is not an event of the booking", id)
 		}
 	}
+	parts = slices.DeleteFunc(parts, func(p Part) bool { return p.Booking == 0 })
 	parts = slices.DeleteFunc(parts, func(p Part) bool { return len(eventIDs) > 0 && !slices.Contains(eventIDs, p.Event.ID) })
+	if len(parts) == 0 {
+		return nil, inventory.ErrNotOfBooking
+	}
 	if len(ids) == 0 {
 		return withTickets(ctx, parts, resales)
 	}
@@ -74,7 +78,7 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, i
 func withTickets(ctx context.Context, parts []Part, resales bool) (others []Part, _ error) {
 	for _, p := range parts {
 		has, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
-			empty := p.Booking != 0 && len(v.Inventory().BookingSeats(p.Booking)) == 0 && !(resales && v.Office.Resells(v.No, p.Booking))
+			empty := len(v.Inventory().BookingSeats(p.Booking)) == 0 && !(resales && v.Office.Resells(v.No, p.Booking))
 			return !empty && !v.Office.IsCancelled(v.No), nil
 		})
 		if err != nil {
