@@ -129,6 +129,22 @@ func TestTornAppendIsDropped(t *testing.T) {
 	}
 }
 
+func TestFlippedBitBeforeATornAppend(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir, WAL)
+	log := NewSealedLog(s.Log, nil, nil)
+	noError(t, log.StoreLog(testkit.Entry(1, "sold")), log.StoreLogs(testkit.Entries(2, 6, 240)), s.Close())
+	path := filepath.Join(dir, walDirName, fmt.Sprintf("%020d-%016x.wal", 1, 0))
+	data, err := os.ReadFile(path)
+	noError(t, err)
+	data[bytes.Index(data, []byte("sold"))] ^= 1
+	clear(data[sectorBytes:])
+	noError(t, os.WriteFile(path, data, 0o600))
+	if _, err := Open(dir, WAL, 0, false); !errors.Is(err, disk.ErrDamaged) {
+		t.Errorf("Open returns %v", err)
+	}
+}
+
 // TestOldListOfSegmentsGainsAChecksum alternates with raft-wal's own metadata store, as upgrades and rollbacks do.
 func TestOldListOfSegmentsGainsAChecksum(t *testing.T) {
 	dir := t.TempDir()

@@ -20,6 +20,9 @@ const sectorBytes = 512
 
 // isTorn reports whether the bytes of the last segment from start on, where no intact append begins, can be a torn append.
 func isTorn(data []byte, start int) bool {
+	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
+		return false // only an append after this one can be torn
+	}
 	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
 }
 

@@ -110,7 +110,8 @@ func intactAppends(data []byte) (end int, entries uint64) {
 	}
 }
 
-// readAppend returns the encoded entries and the end of the append that begins at start, if it is intact.
+// readAppend returns the encoded entries and the end of the append that begins at start, and whether it is intact. The end is 0
+// if its frames lead to no commit.
 func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 	for at := max(start, walFileHeader); at < len(data); {
 		kind, value := walFrame(data[at:])
