@@ -35,7 +35,7 @@ func (n *node) fillInWrite(d time.Duration) {
 func (n *node) fillAt(pattern, counter string) {
 	calls := regexp.MustCompile(pattern)
 	n.Disk.FillsAt = func(call string) bool {
-		if !calls.MatchString(call) || kernel.OneIn(3) {
+		if !calls.MatchString(call) || kernel.OneIn(4) {
 			return false
 		}
 		note("the disk of %s is full at: %s", n.Name, call)
@@ -54,14 +54,20 @@ func (n *node) fill(d time.Duration) { n.Disk.FullUntil = max(n.Disk.FullUntil, 
 // It is killed a little later, because only a start reads the whole log.
 func (n *node) fillInTruncation(d time.Duration) {
 	n.harmNetwork(plan.Fault{Kind: plan.Isolate, For: d})
+	truncates := make(chan struct{}, 1)
 	n.onTruncate = func(group int) {
 		n.onTruncate = nil
 		n.fillAt(store.GroupDir("", group)+`/(wal/|log\.db)`, "full disk in a truncation")
+		truncates <- struct{}{}
 	}
-	time.Sleep(3 * time.Second)
-	n.onTruncate = nil
-	n.Disk.FillsAt = nil
-	n.crash(false, 0)()
+	select {
+	case <-truncates:
+		time.Sleep(500 * time.Millisecond)
+		n.Disk.FillsAt = nil
+		n.crash(false, 0)()
+	case <-time.After(6 * time.Second): // it had no such entries
+		n.onTruncate = nil
+	}
 }
 
 // flipAnyBit flips a bit in one of the node's files, including its unlinked archives. A small file is as likely as a large one. It
