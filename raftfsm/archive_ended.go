@@ -1,6 +1,7 @@
 package raftfsm
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -28,7 +29,7 @@ func (g *Group) newMachine(dir string) machine.Machine {
 func (g *Group) startArchiving() {
 	if g.node.cfg.ArchiveAfter >= 0 {
 		g.jobs.Go(func() { g.archiveEnded() })
-		g.jobs.Poll(archiveEvery, g.archiveEnded)
+		g.jobs.Poll(cmp.Or(g.node.cfg.ArchiveInterval, archiveEvery), g.archiveEnded)
 	}
 }
 

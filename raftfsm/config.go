@@ -109,6 +109,8 @@ type Tuning struct {
 	// TrailingLogs, SnapshotEntries and SnapshotInterval replace trailingLogs, snapshotEntries and snapshotInterval.
 	TrailingLogs, SnapshotEntries uint64
 	SnapshotInterval              time.Duration
+	// ArchiveInterval is how often a replica looks for ended events to evict; 0 means archiveEvery.
+	ArchiveInterval time.Duration
 	// SegmentBytes is the size of a segment of the log: see store.Open.
 	SegmentBytes int
 	// FileSystem returns the free space; nil asks the real file system.

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -96,8 +97,7 @@ func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values
 
 // Draw returns the plan of a seed: 3 to 5 nodes with 3 or 5 voters, 1 to 3 groups, the log store, sizes, latencies and faults.
 // Wall clocks jump by up to ten minutes, and monotonic clocks differ in speed by up to 9 %, just within what the leader lease
-// allows. Every plan has real claims, standing places, multi-event holds, payments, moves and refunds. Each optional workload is
-// in two of five plans.
+// allows. Every plan has real claims, standing places, multi-event holds, payments, moves and refunds.
 func Draw(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 0))
 	const ms = time.Millisecond
@@ -113,9 +113,7 @@ func Draw(seed uint64) Plan {
 	if p.Nodes == 5 {
 		p.Voters = oneOf(r, 3, 5)
 	}
-	for _, on := range []*bool{&p.Room, &p.Gateway, &p.Backup, &p.Webhooks, &p.Erasure, &p.Mail} {
-		*on = r.IntN(5) < 2
-	}
+	p.drawFeatures(r)
 	// Each run leaves out half of the kinds, so that the others meet more often (Groce et al., "Swarm Testing").
 	var pool []kindRule
 	for len(pool) == 0 {
@@ -139,8 +137,19 @@ func Draw(seed uint64) Plan {
 			p.Disaster = ""
 		}
 	}
-	p.Pricing, p.Requests, p.Exchanges = r.IntN(5) < 2, r.IntN(5) < 2, r.IntN(5) < 2
 	return p
+}
+
+// drawFeatures turns on a random subset of the optional workloads. Most plans get a few, and so stay short. Some get most of them,
+// so that combinations of four or five features occur too.
+func (p *Plan) drawFeatures(r *rand.Rand) {
+	share := oneOf(r, 0.15, 0.25, 0.35, 0.65)
+	features := p.features()
+	for _, name := range slices.Sorted(maps.Keys(features)) {
+		*features[name] = r.Float64() < share
+	}
+	p.Ballot = p.Ballot && p.Requests
+	p.Eviction = p.Eviction && !p.EarlyFaults
 }
 
 func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {

@@ -40,6 +40,22 @@ type Plan struct {
 	Requests bool
 	// Exchanges adds a series of two nights, whose buyers exchange tickets for the other night.
 	Exchanges bool
+	// Ballot makes the event of Requests a ballot.
+	Ballot bool
+	// Packages sells a series of two nights as a package too. With Eviction, last season's packages are renewed.
+	Packages bool
+	// Eviction adds past events, which each node evicts at another time, and late refunds. It cannot be combined with EarlyFaults.
+	Eviction bool
+	// Cancellation adds an event that is cancelled during the sale.
+	Cancellation bool
+	// Choices adds claims with any_of and same_seats.
+	Choices bool
+	// Keys gives a venue to a second organizer, whose keys are replaced and revoked.
+	Keys bool
+	// Feed makes shops follow the feed during the sale. Otherwise only the audit reads it.
+	Feed bool
+	// These add steps to the buyers of the other workloads.
+	Guests, Vouchers, Resale, Waitlist, Door bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
 	Disaster string
 
@@ -111,13 +127,21 @@ func (p *Plan) settings() *flag.FlagSet {
 	} {
 		s.DurationVar(v, name, *v, "")
 	}
-	for name, v := range map[string]*bool{
-		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
-		"mail": &p.Mail, "pricing": &p.Pricing, "requests": &p.Requests, "exchanges": &p.Exchanges,
-	} {
+	s.BoolVar(&p.EarlyFaults, "early-faults", p.EarlyFaults, "")
+	for name, v := range p.features() {
 		s.BoolVar(v, name, *v, "")
 	}
 	return s
+}
+
+// features returns the switches of the optional workloads, by their names in a script.
+func (p *Plan) features() map[string]*bool {
+	return map[string]*bool{
+		"room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure, "mail": &p.Mail,
+		"pricing": &p.Pricing, "requests": &p.Requests, "exchanges": &p.Exchanges, "ballot": &p.Ballot, "packages": &p.Packages,
+		"eviction": &p.Eviction, "cancellation": &p.Cancellation, "choices": &p.Choices, "keys": &p.Keys, "feed": &p.Feed,
+		"guests": &p.Guests, "vouchers": &p.Vouchers, "resale": &p.Resale, "waitlist": &p.Waitlist, "door": &p.Door,
+	}
 }
 
 // String returns the plan as a script. It leaves out the settings that have their defaults.

@@ -45,6 +45,10 @@ func RarePaths() []string {
 		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
 		"mail deferred", "mail repeated after a lost reply", "mail repeated after a failover", "postponement mailed",
 		"request changed", "nothing fitted", "offer in a presale", "offer after a failover", "offer accepted", "offer booked", "offer expired",
+		"event evicted", "refund after eviction", "erasure after eviction", "package", "renewal held", "renewal missed", "ballot result mailed",
+		"cancelled event refunded", "booking outlived a night", "payment met a cancellation", "ticket resold", "resale withdrawn",
+		"waiting party served", "waiting party left", "check-in", "pass scanned", "ended ticket refused", "voucher used up", "any_of retried",
+		"same seats", "guest booking", "guest secret rotated", "revoked key refused", "feed interrupted",
 		"kept money refunded", "ticket type sold out", "tax refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {

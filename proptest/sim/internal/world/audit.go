@@ -20,6 +20,8 @@ func audit() {
 	note("the audit begins")
 	for _, b := range buyers {
 		switch {
+		case b.resolve != nil:
+			b.resolve()
 		case b.unsureClaim != 0:
 			b.resolveClaim()
 		case b.unsureMove != 0:
@@ -33,11 +35,15 @@ func audit() {
 		eventually("acknowledged writes", func() error { return inspect(n, checkState) })
 	}
 	eventually("money", checkMoney)
+	eventually("views", func() error { return inspect(anyNode(), checkViews) })
+	for _, s := range feedShops {
+		eventually("feed", s.checkFeed)
+	}
 	if script.Room {
 		checkDraw()
 	}
 	if script.Webhooks {
-		eventually("webhooks", checkWebhooks)
+		eventually("webhooks", webhookShop.check)
 	}
 	if script.Mail {
 		eventually("mail", checkMail)
@@ -88,29 +94,16 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 		}
 	}
 	ctx = engine.WithConsistency(ctx, engine.Stale) // the reads above have brought every group up to date
-	for _, b := range buyers {
-		if b.booking.BookingID == "" {
-			continue
-		}
+	for _, b := range customers() {
 		got, err := e.BookingByID(ctx, b.booking.BookingID)
 		if err != nil {
 			return fmt.Errorf("%s's booking: %w", b.holder, err)
 		}
-		if !b.matchesBooking(got) {
-			return fmt.Errorf("%s's booking is %s with %v, but the buyer has %v", b.holder, got.Status, got.SeatIDs, b.parts)
+		if err := b.compare(got); err != nil {
+			return err
 		}
 	}
-	return enginetest.Check(e)
-}
-
-// matchesBooking reports whether a booking is as the buyer has left it.
-func (b *buyer) matchesBooking(booking engine.Booking) bool {
-	if b.parts == nil {
-		return booking.Status == engine.BookingCancelled
-	}
-	has := partsOf(booking.Items, engine.HoldItem{EventID: booking.EventID, SeatIDs: booking.SeatIDs})
-	differs := func(ev *event) bool { return !slices.Equal(seatsIn(ev, has), seatsIn(ev, b.parts)) }
-	return booking.Status == engine.BookingBooked && !differs(eventByID(booking.EventID)) && !slices.ContainsFunc(series, differs)
+	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
 }
 
 // seatsIn returns the seats of some parts in an event, sorted.
@@ -124,9 +117,10 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	return ids
 }
 
-// compare checks a seat map against what the buyers have. The pit is their standing area; the lawn has only short test holds.
+// compare checks a seat map against what the buyers have. The lawn has only short holds, which must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
-	want, pit := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount), map[engine.SeatStatus]int{}
+	want := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
+	standing := map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}} // then by area
 	for no := firstClubSeat; ev == requestEvent && no < seatCount; no++ {
 		want[no] = engine.SeatBlocked
 	}
@@ -135,7 +129,9 @@ func (ev *event) compare(m *engine.SeatMap) error {
 			if p.EventID != ev.id {
 				continue
 			}
-			pit[b.status] += places(p.Areas)
+			for _, a := range p.Areas {
+				standing[b.status][a.AreaID] += a.Quantity
+			}
 			for _, id := range p.SeatIDs {
 				want[seatNumber(id)] = b.status
 			}
@@ -146,11 +142,11 @@ func (ev *event) compare(m *engine.SeatMap) error {
 			return fmt.Errorf("seat %s of %s is %s, but must be %s:%v", seatID(no), ev.id, got, status, ev.seats[no])
 		}
 	}
-	if got := m.Areas[0]; got.Held != pit[engine.SeatHeld] || got.Booked != pit[engine.SeatBooked] {
-		return fmt.Errorf("the pit of %s is %+v, but buyers have %v", ev.id, got, pit)
-	}
-	if lawn := m.Areas[1]; lawn.Free != lawn.Capacity {
-		return fmt.Errorf("%d holds on the lawn of %s have not expired", lawn.Held, ev.id)
+	for _, got := range m.Areas {
+		held, booked := standing[engine.SeatHeld][got.AreaID], standing[engine.SeatBooked][got.AreaID]
+		if got.Held != held || got.Booked != booked || got.Free != got.Capacity-held-booked {
+			return fmt.Errorf("an area of %s is %+v, but buyers hold %d places and have booked %d", ev.id, got, held, booked)
+		}
 	}
 	return nil
 }

@@ -179,6 +179,7 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			return err
 		}
 		for _, b := range page.Items {
+			checkWhole("a restore", b)
 			for _, p := range partsOf(b.Items, engine.HoldItem{EventID: b.EventID, SeatIDs: b.SeatIDs}) {
 				booked[p.EventID] = append(booked[p.EventID], p.SeatIDs...)
 			}
@@ -195,10 +196,7 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			}
 		}
 	}
-	for _, b := range buyers {
-		if b.booking.BookingID == "" {
-			continue
-		}
+	for _, b := range customers() {
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:
 			kept = append(kept, b)
@@ -216,5 +214,5 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			return fmt.Errorf("the restore to %v has %s's booking, but lacks the earlier one of %s", moment, b.holder, m.holder)
 		}
 	}
-	return enginetest.Check(e)
+	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
 }

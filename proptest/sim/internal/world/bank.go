@@ -87,10 +87,7 @@ func checkMoney() error {
 		}
 	}
 	return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
-		for _, b := range buyers {
-			if b.booking.BookingID == "" {
-				continue
-			}
+		for _, b := range customers() {
 			booking, err := e.BookingByID(engine.WithConsistency(ctx, engine.Stale), b.booking.BookingID)
 			if err != nil {
 				return err
@@ -100,11 +97,8 @@ func checkMoney() error {
 				paid += kept[entry.PaymentID]
 				delete(kept, entry.PaymentID)
 			}
-			if cost := cost(booking); paid != cost || booking.Ledger.Net != cost {
+			if cost := b.cost(b.paidFor()...); paid != cost || booking.Ledger.Net != cost {
 				return fmt.Errorf("%s's tickets cost %d, the provider has kept %d, and the ledger says %+v", b.holder, cost, paid, *booking.Ledger)
-			}
-			if err := errors.Join(checkTax(booking), checkShares(booking)); err != nil {
-				return fmt.Errorf("%s's booking: %w", b.holder, err)
 			}
 		}
 		if len(kept) > 0 {
@@ -112,26 +106,4 @@ func checkMoney() error {
 		}
 		return nil
 	})
-}
-
-// cost returns the price of a booking's tickets by the price list, not by what the booking says.
-func cost(b engine.Booking) (cents int64) {
-	for _, t := range b.Tickets {
-		if cents += listPrice(t) + ticketFee; script.Pricing {
-			cents += feeTax
-		}
-	}
-	return cents
-}
-
-func listPrice(t engine.Ticket) int64 {
-	switch {
-	case t.AreaID != "":
-		return pitPrice
-	case t.TicketType != "": // early birds pay as much as children
-		return childPrice
-	case seatNumber(t.SeatID) >= firstPremium:
-		return premiumPrice
-	}
-	return seatPrice
 }

@@ -19,21 +19,18 @@ var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pend
 
 // pay books the hold, and reports whether the buyer has a booking to keep.
 func (b *buyer) pay() bool {
-	outcome := paymentOutcomes[rand.N(len(paymentOutcomes))]
-	r := engine.BookRequest{HoldID: b.hold.HoldID, PaymentMethod: "bank", IdempotencyKey: b.holder + "-book"}
-	if outcome != "" {
-		r.PaymentOptions = fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
-	}
-	r.Email = b.email()
+	outcome := oneOf(paymentOutcomes)
 	b.countTaken(-1)
-	booking, s, err := call(b.holder+" pays "+outcome, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) })
+	booking, s, err := b.sendPayment(outcome)
 	switch outcome {
 	case "decline":
 		if !errors.Is(err, engine.ErrPaymentDeclined) {
 			fail("response", "%s's payment was declined, but Book returned: %v", b.holder, err)
 		}
 		count("payment declined")
-		b.recordOp(free, s.start, s.end)
+		if !b.hold.Renewal { // a renewal outlasts a decline
+			b.recordOp(free, s.start, s.end)
+		}
 		return false
 	case "capture_fail": // the seats are booked before the capture, and freed after it
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
@@ -44,14 +41,36 @@ func (b *buyer) pay() bool {
 	}
 	expect(b.holder+"'s payment", err)
 	b.countTaken(1)
-	b.booking, b.booked, b.status = booking, s, engine.SeatBooked
+	b.status = engine.SeatBooked
+	b.update(booking)
 	b.recordOp(book, s.start, s.end)
+	for _, p := range b.parts {
+		eventByID(p.EventID).sold(b, p.SeatIDs...)
+	}
+	if b.guestToken != "" {
+		count("guest booking")
+	}
 	eventByID(booking.EventID).acknowledge(booking.Version)
-	if len(b.parts) > 1 && script.Groups > 1 {
+	if len(b.request.Items) > 1 && !b.request.AnyOf && script.Groups > 1 {
 		count("multi-group booking")
 		b.awaitAllNights()
 	}
 	return true
+}
+
+func (b *buyer) sendPayment(outcome string) (engine.Booking, span, error) {
+	r := engine.BookRequest{HoldID: b.hold.HoldID, PaymentMethod: "bank", PaymentOptions: paymentOptions(outcome), IdempotencyKey: b.holder + "-book"}
+	r.Email = b.email()
+	booking, s, err := call(b.holder+" pays "+outcome, as(b, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) }))
+	b.booked = s
+	return booking, s, err
+}
+
+func paymentOptions(outcome string) []byte {
+	if outcome == "" {
+		return nil
+	}
+	return fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
 }
 
 // awaitAllNights waits until every event of a multi-event booking shows it. Cancelling first could hide that one never does.
@@ -67,12 +86,41 @@ func (b *buyer) awaitAllNights() {
 	}
 }
 
-// changeBooking may move, exchange or cancel tickets, and mostly cancels the booking in the end.
+// changeBooking may change or use some tickets, and mostly cancels the booking in the end.
 func (b *buyer) changeBooking() {
 	think()
-	if b.inSeries() && len(b.booking.SeatIDs) == 2 {
+	b.changeTickets()
+	if b.unsureMove != 0 {
+		return
+	}
+	if script.Door && kernel.OneIn(3) {
+		b.checkIn()
+	}
+	waitsForResale := b.forSale != nil && kernel.OneIn(2)
+	if !waitsForResale && !kernel.OneIn(8) {
+		b.cancelAll()
+	}
+	if script.Erasure && kernel.OneIn(8) {
+		b.erase()
+	}
+}
+
+// changeTickets may resell, exchange, move or cancel a ticket of a pair or a package.
+func (b *buyer) changeTickets() {
+	isPackage := b.hold.Package != ""
+	if !isPackage && len(b.booking.SeatIDs) != 2 {
+		return
+	}
+	switch {
+	case script.Resale && kernel.OneIn(2):
+		b.resell()
+	case isPackage:
+		if kernel.OneIn(2) {
+			b.cancelNight()
+		}
+	case script.Exchanges && b.inSeries():
 		b.changeNights()
-	} else if len(b.parts) == 1 && len(b.booking.SeatIDs) == 2 {
+	default:
 		if kernel.OneIn(3) {
 			b.move()
 		}
@@ -80,36 +128,48 @@ func (b *buyer) changeBooking() {
 			b.cancelSeat()
 		}
 	}
-	if b.unsureMove != 0 {
-		return
-	}
-	if !kernel.OneIn(8) {
-		b.countTaken(-1)
-		s := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
-		b.recordOp(free, s.start, s.end)
-	}
-	if script.Erasure && kernel.OneIn(8) {
-		b.erase()
-	}
 }
 
-func (b *buyer) cancel(r engine.CancelRequest) (s span) {
+func (b *buyer) cancel(r engine.CancelRequest) (engine.Booking, span) {
 	r.BookingID = b.booking.BookingID
-	b.booking, s = mustCall(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.CancelBooking(ctx, r) })
-	eventByID(b.booking.EventID).acknowledge(b.booking.Version)
-	return s
+	b.countTaken(-1)
+	response, s := mustCall(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.CancelBooking(ctx, r) })
+	eventByID(response.EventID).acknowledge(response.Version)
+	return response, s
+}
+
+func (b *buyer) cancelAll() {
+	ticket := oneOf(b.tickets())
+	response, s := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
+	b.recordOp(free, s.start, s.end)
+	b.forSale = nil
+	b.update(response)
+	b.checkEnded(ticket)
+}
+
+// cancelFirstSeat sends a request that ends the ticket of the buyer's first seat.
+func (b *buyer) cancelFirstSeat(r engine.CancelRequest) {
+	response, s := b.cancel(r)
+	b.giveUp(b.parts[0].SeatIDs[0], s)
+	b.countTaken(1)
+	b.update(response)
+}
+
+// cancelNight cancels the first of two nights with one seat each.
+func (b *buyer) cancelNight() {
+	b.cancelFirstSeat(engine.CancelRequest{EventIDs: []string{b.parts[0].EventID}, IdempotencyKey: b.holder + "-cancel-night"})
+	count("night cancelled")
 }
 
 func (b *buyer) cancelSeat() {
 	seat := b.parts[0].SeatIDs[0]
 	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
-	b.countTaken(-1)
-	b.giveUp(seat, b.cancel(r))
-	b.countTaken(1)
+	b.cancelFirstSeat(r)
 	count("partial refund")
 	if r.KeepAll { // checkMoney expects it back, exactly once
 		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
-		b.booking, _ = mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.RefundKept(ctx, refund) })
+		refunded, _ := mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.RefundKept(ctx, refund) })
+		b.update(refunded)
 		count("kept money refunded")
 	}
 }
@@ -118,6 +178,15 @@ func (b *buyer) giveUp(seat string, s span) {
 	p := &b.parts[0]
 	eventByID(p.EventID).record([]string{seat}, operation{holder: b.holder, verb: free, start: s.start, end: s.end})
 	p.SeatIDs = slices.DeleteFunc(slices.Clone(p.SeatIDs), func(id string) bool { return id == seat })
+}
+
+// take records that a change of the booking has added a seat to its first part.
+func (b *buyer) take(seat string, s span) {
+	ev := eventByID(b.parts[0].EventID)
+	ev.record([]string{seat}, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
+	ev.record([]string{seat}, operation{holder: b.holder, verb: book, start: s.start, end: s.end})
+	ev.sold(b, seat)
+	b.parts[0].SeatIDs = append(b.parts[0].SeatIDs, seat)
 }
 
 // move exchanges a ticket for a seat that may cost more or less.
@@ -136,15 +205,12 @@ func (b *buyer) move() {
 			s.start = b.unsureMove
 		}
 		count("move")
-		b.booking = moved
 		b.giveUp(from, s)
 		if b.earlySeat == from {
 			b.earlySeat = to
 		}
-		ev := eventByID(moved.EventID)
-		ev.record([]string{to}, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
-		ev.record([]string{to}, operation{holder: b.holder, verb: book, start: s.start, end: s.end})
-		b.parts[0].SeatIDs = append(b.parts[0].SeatIDs, to)
+		b.take(to, s)
+		b.update(moved)
 		return s, nil
 	}
 	if s, err := b.tryMove(); err != nil && s.unsure {

@@ -31,16 +31,26 @@ type buyer struct {
 	booking engine.Booking // as last changed; zero without one
 	booked  span
 
+	// Who makes the calls. With neither field, the caller is trusted.
+	guestToken string
+	usesKey    bool // of the second organizer
+
 	// What the buyer has in the end.
 	parts     []engine.HoldItem
 	status    engine.SeatStatus
-	earlySeat string // has an early-bird ticket, as long as it is in parts
-	earlyIn   string // the event of that seat
+	earlySeat string          // has an early-bird ticket, as long as it is in parts
+	earlyIn   string          // the event of that seat
+	forSale   []engine.Ticket // listed for resale, and not sold yet
 
 	// A rejected claim or move that began at this time may have taken effect all the same; see span.unsure.
 	unsureClaim, unsureMove time.Duration
 	tryMove                 func() (span, error) // sends the move, and records its result
-	erasure                 string               // its id
+	resolve                 func()               // if not nil, the audit first calls it to undo what a delayed attempt may have done
+
+	erasure     string // its id
+	usedTicket  string // the id of the ticket that was checked in
+	takesBack   bool   // has tried to withdraw a ticket from resale
+	changedLate bool   // has begun to change a booking of a past event
 }
 
 var buyers []*buyer
@@ -51,22 +61,45 @@ func newBuyer() *buyer {
 	return b
 }
 
+// customers returns the buyers who have booked, even if they have cancelled since.
+func customers() []*buyer {
+	return slices.DeleteFunc(slices.Clone(buyers), func(b *buyer) bool { return b.booking.BookingID == "" })
+}
+
 // runBuyers lets buyers arrive until the end of the sale, and returns when all have left.
 func runBuyers() {
 	var wg sync.WaitGroup
-	active, onSale := 0, slices.Concat(nights, series)
+	active := 0
 	for ; script.Buyers > 0 && kernel.Now() < saleEnd; time.Sleep(rand.N(2 * time.Second / time.Duration(script.Buyers))) {
 		if active < maxBuyers {
 			active++
 			wg.Go(func() {
-				if b := newBuyer(); b.claim(randomClaim(onSale[rand.N(len(onSale))], true)) {
-					b.proceed()
-				}
+				newBuyer().shop(oneOf(onSale()))
 				active--
 			})
 		}
 	}
 	wg.Wait()
+}
+
+// shop makes one of the claims that the plan has, and goes on with the hold or the waiting list.
+func (b *buyer) shop(ev *event) {
+	var held bool
+	switch {
+	case script.Choices && kernel.OneIn(8):
+		held = b.claimAnyOf()
+	case script.Choices && kernel.OneIn(10):
+		held = b.claimSameSeats()
+	case script.Packages && slices.Contains(series, ev) && kernel.OneIn(3):
+		held = b.claimPackage(series, rand.N(seatCount))
+	default:
+		held = b.claim(randomClaim(ev, true))
+	}
+	if held {
+		b.proceed()
+	} else if script.Waitlist && len(b.request.SeatIDs) > 0 && seatNumber(b.request.SeatIDs[0]) < hotSeats {
+		waitForSeats(ev)
+	}
 }
 
 func think() { time.Sleep(rand.N(400 * time.Millisecond)) }
@@ -79,9 +112,7 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	switch kind := rand.N(10); {
 	case kind < 3 && manyNights:
 		r.EventID = ""
-		for _, i := range rand.Perm(len(nights)) {
-			r.Items = append(r.Items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(seatsPerRow))}})
-		}
+		r.Items = sharedSeats()
 	case kind < 4:
 		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
 	case kind < 6:
@@ -93,6 +124,9 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 			r.Tickets[0].Type = earlyBird
 		}
 	}
+	if script.Vouchers && r.EventID != "" && !slices.Contains(series, ev) && kernel.OneIn(2) {
+		r.Voucher = halfPrice
+	}
 	if kernel.OneIn(10) {
 		r.TTL = shortTTL
 	}
@@ -102,18 +136,21 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 // send makes a claim, through the gateway or at the nodes.
 func (b *buyer) send(r engine.HoldRequest) (engine.Hold, span, error) {
 	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
-	if script.Gateway && len(r.Items) == 0 && r.Best == nil && kernel.OneIn(3) {
+	if script.Gateway && len(r.Items) == 0 && r.Best == nil && r.Package == "" && kernel.OneIn(3) {
 		return retry(what, func() (engine.Hold, string, error) {
-			h, err := holdAtGateway(r)
+			h, err := withSecret(b, func(secret string) (engine.Hold, error) { return holdAtGateway(r, secret) })
 			return h, gateway.Name, err
 		})
 	}
-	return call(what, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
+	return call(what, as(b, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
 }
 
 // claim reports whether the buyer has got a hold.
 func (b *buyer) claim(r engine.HoldRequest) bool {
 	r.HolderID, r.IdempotencyKey = b.holder, b.holder
+	if r.EventID != "" && r.AdmissionToken == "" {
+		r.HolderID = b.signIn(r.EventID)
+	}
 	b.request = r
 	h, s, err := b.send(r)
 	if err != nil && s.unsure {
@@ -121,6 +158,10 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	}
 	if errors.Is(err, engine.ErrTicketTypeSoldOut) {
 		count("ticket type sold out")
+		return false
+	}
+	if r.Voucher != "" && errors.Is(err, engine.ErrVoucherUsedUp) {
+		count("voucher used up")
 		return false
 	}
 	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); ok {
@@ -141,6 +182,9 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 }
 
 func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
+	if b.request.AnyOf || b.request.SameSeats { // the rejection is about several events
+		return
+	}
 	ev := eventByID(taken.EventID)
 	ev.checkFresh("the rejection of "+b.holder, taken.Version, s.lastAttempt)
 	for _, c := range taken.Conflicts {
@@ -163,6 +207,14 @@ func partsOf(items []engine.HoldItem, single engine.HoldItem) []engine.HoldItem 
 	return []engine.HoldItem{single}
 }
 
+func holdParts(h engine.Hold) []engine.HoldItem {
+	return partsOf(slices.Clone(h.Items), engine.HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version})
+}
+
+func (b *buyer) readHold(id string) engine.Hold {
+	return read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, id) })
+}
+
 func places(areas []engine.AreaRequest) (n int) {
 	for _, a := range areas {
 		n += a.Quantity
@@ -176,7 +228,7 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
 		b.earlySeat, b.earlyIn = t[0].SeatID, h.EventID
 	}
-	b.parts = partsOf(h.Items, engine.HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version})
+	b.parts = holdParts(h)
 	for _, p := range b.parts {
 		ev := eventByID(p.EventID)
 		ev.record(p.SeatIDs, operation{holder: b.holder, verb: hold, token: p.FencingToken, start: start, end: end})
@@ -189,13 +241,17 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 		if ev.earlyBirds += b.earlyBirdsIn(ev); ev.earlyBirds > earlyBirdCap {
 			fail("oversold", "%s got an early-bird ticket of %s, where buyers now have %d of %d", b.holder, ev.id, ev.earlyBirds, earlyBirdCap)
 		}
+		ev.vouchers += b.vouchersIn(ev)
+		if ev.vouchers > voucherUses {
+			fail("oversold", "%s has used the voucher of %s, which now has %d of %d uses", b.holder, ev.id, ev.vouchers, voucherUses)
+		}
 	}
 }
 
-// recordOp records an operation in the history of each of the buyer's seats. For a multi-event hold it has no end, because some groups may
+// recordOp records an operation in the history of each of the buyer's seats. For a hold over unrelated events it has no end, because some groups may
 // apply it after the response.
 func (b *buyer) recordOp(v verb, start, end time.Duration) {
-	if len(b.parts) > 1 {
+	if len(b.parts) > 1 && !b.inSeries() {
 		end = never
 	}
 	for _, p := range b.parts {
@@ -206,23 +262,24 @@ func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	}
 }
 
-// countTaken updates the counts of standing places and early-bird tickets that are certainly taken. Call it with -1 before a call that
+// countTaken updates the counts of standing places, early-bird tickets and vouchers that are certainly taken. Call it with -1 before a call that
 // may free the buyer's, and with 1 for what is left after it.
 func (b *buyer) countTaken(sign int) {
 	for _, p := range b.parts {
 		ev := eventByID(p.EventID)
 		ev.inPit += sign * places(p.Areas)
 		ev.earlyBirds += sign * b.earlyBirdsIn(ev)
+		ev.vouchers += sign * b.vouchersIn(ev)
 	}
 }
 
 // proceed does something with the hold. Most buyers free their seats in the end, so that the hall does not sell out.
 func (b *buyer) proceed() {
 	think()
-	if kernel.OneIn(8) {
+	if b.request.HolderID != "" && kernel.OneIn(8) {
 		b.retryLate()
 	}
-	if len(b.parts) == 1 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
+	if len(b.parts) == 1 && len(placeNames(b.parts)) == 2 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
 		b.exceedLimit()
 	}
 	if (b.inSeries() || kernel.OneIn(2)) && b.pay() {
@@ -238,6 +295,10 @@ func (b *buyer) proceed() {
 func (b *buyer) retryLate() {
 	count("late retry")
 	again, _, err := b.send(b.request)
+	b.checkRetry(again, err)
+}
+
+func (b *buyer) checkRetry(again engine.Hold, err error) {
 	if err != nil || again.HoldID != b.hold.HoldID || again.FencingToken != b.hold.FencingToken {
 		fail("idempotency", "%s got the hold %s, but a retry got %q: %v", b.holder, b.hold.HoldID, again.HoldID, err)
 	}
@@ -246,7 +307,7 @@ func (b *buyer) retryLate() {
 // exceedLimit asks for more than the holder may have besides the hold. A late attempt may win, but nothing else uses its area.
 func (b *buyer) exceedLimit() {
 	r := engine.HoldRequest{
-		EventID: b.hold.EventID, HolderID: b.holder, IdempotencyKey: b.holder + "-more", TTL: time.Second,
+		EventID: b.hold.EventID, HolderID: b.hold.HolderID, IdempotencyKey: b.holder + "-more", TTL: time.Second,
 		Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: holderLimit - 1}},
 	}
 	_, _, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
@@ -258,9 +319,9 @@ func (b *buyer) exceedLimit() {
 
 func (b *buyer) release() {
 	b.countTaken(-1)
-	_, s := mustCall(b.holder+" releases", func(ctx context.Context, e *engine.Engine) (any, error) {
+	_, s := mustCall(b.holder+" releases", as(b, func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
-	})
+	}))
 	b.recordOp(free, s.start, s.end)
 }
 
@@ -268,7 +329,7 @@ func (b *buyer) release() {
 // hold that an earlier attempt has won, a new one, or a rejection.
 func (b *buyer) resolveClaim() {
 	h, _, err := b.send(b.request)
-	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
+	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrVoucherUsedUp, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
 		return
 	}
 	if b.got(h, b.unsureClaim, never); b.request.TTL == shortTTL {

@@ -30,10 +30,9 @@ func isAny(err error, kinds ...error) bool {
 	return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
 }
 
-func anyNode() *node {
-	all := members()
-	return all[rand.N(len(all))]
-}
+func oneOf[T any](values []T) T { return values[rand.N(len(values))] }
+
+func anyNode() *node { return oneOf(members()) }
 
 // attempt calls f in a node's process. A node that is paused calls it late, as it would read a request from its socket.
 func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error)) (v T, err error) {

@@ -141,9 +141,17 @@ func (n *node) config(p *kernel.Process) engine.Config {
 	if script.Erasure {
 		c.EraseWithin = 16 * time.Second
 	}
+	if script.Eviction {
+		c.Clock = holidayClock{p}
+		c.ArchiveAfter = archiveAfter[(slices.Index(nodes, n)+int(script.Seed%maxNodes))%maxNodes]
+	}
 	tune(&c, raftfsm.Tuning{
 		SnapshotEntries: uint64(script.SnapshotEntries), TrailingLogs: uint64(script.TrailingLogs), SnapshotInterval: 2 * time.Second,
-		SegmentBytes: script.SegmentKiB << 10, FileSystem: n.fileSystem, OnApplied: n.compareDigest,
+		SegmentBytes: script.SegmentKiB << 10, FileSystem: n.fileSystem, ArchiveInterval: 2 * time.Second,
+		OnApplied: func(group int, index uint64, m machine.Machine) {
+			n.compareDigest(group, index, m)
+			n.noteEvicted(group, m)
+		},
 	})
 	return c
 }
@@ -237,7 +245,7 @@ func serveAPI(e *engine.Engine, addr string) (stop func()) {
 	if !script.Gateway {
 		return func() {}
 	}
-	s, err := transport.New(transport.Config{Engine: transport.View(e)})
+	s, err := transport.New(transport.Config{Engine: transport.View(e), TrustCallers: script.Keys})
 	must(err)
 	l := listen(addr)
 	ctx, cancel := context.WithCancel(context.Background())

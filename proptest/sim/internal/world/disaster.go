@@ -96,6 +96,6 @@ func probeGateway() error {
 	id := fmt.Sprint("probe", probes)
 	_, err := holdAtGateway(engine.HoldRequest{
 		EventID: nights[0].id, HolderID: id, IdempotencyKey: id, TTL: time.Minute, Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: 1}},
-	})
+	}, "")
 	return err
 }

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -57,18 +56,42 @@ type event struct {
 	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
 	inPit        int               // places that are certainly taken in the pit, the small standing area
 	earlyBirds   int               // tickets that certainly have that type
+	vouchers     int               // holds and bookings that certainly use the voucher
+	checkedIn    int
+	sellers      [seatCount]*buyer // who has last listed each seat for resale
 }
 
 var (
 	events []*event // the nights, and then those of the optional workloads
 	nights []*event // without a waiting room
-	series []*event // none unless the plan has exchanges
+	series []*event // none unless the plan has exchanges or packages
 
-	roomEvent, requestEvent *event // nil unless the plan has that workload
+	roomEvent, requestEvent, cancelledEvent *event // nil unless the plan has that workload
 )
 
 func eventByID(id string) *event {
 	return events[slices.IndexFunc(events, func(e *event) bool { return e.id == id })]
+}
+
+// onSale returns the events of the ordinary buyers.
+func onSale() []*event { return slices.Concat(nights, series) }
+
+// categoryOf returns a seat's category. Only premium seats have another price than the rest.
+func categoryOf(no int) string {
+	switch {
+	case no < hotSeats:
+		return "front"
+	case no/seatsPerRow == firstShared/seatsPerRow:
+		return "shared"
+	case no < firstPremium:
+		return "seated"
+	}
+	return "premium"
+}
+
+// seatPrices returns a price list in which all seats cost the same.
+func seatPrices(cents int64) map[string]engine.Money {
+	return map[string]engine.Money{"front": euros(cents), "shared": euros(cents), "seated": euros(cents), "premium": euros(cents)}
 }
 
 func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
@@ -80,12 +103,9 @@ func createEvents() {
 		Areas: []chart.Area{
 			{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: pitCapacity},
 			{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 10_000}, // for probe
+			{AreaID: "terrace", Name: "Terrace", Category: "standing", Capacity: cancelledBuyers},
 		},
-		Seat: func(i int, s *chart.Seat) {
-			if i >= firstPremium {
-				s.Category = "premium"
-			}
-		},
+		Seat: func(i int, s *chart.Seat) { s.Category = categoryOf(i) },
 	})
 	mustCall("put the chart", func(ctx context.Context, e *engine.Engine) (engine.ChartInfo, error) {
 		info, _, err := e.PutChart(ctx, "hall", hall)
@@ -94,30 +114,46 @@ func createEvents() {
 	for range max(2, script.Groups) {
 		nights = append(nights, createEvent(nil))
 	}
+	if script.Keys {
+		createOrganizer()
+	}
+	if script.Eviction {
+		sellPastEvents()
+	}
 	if script.Room {
 		roomEvent = createEvent(withRoom)
 	}
 	if script.Requests {
 		requestEvent = createEvent(withPresale)
 	}
-	if script.Exchanges {
-		createSeries()
+	if script.Exchanges || script.Packages {
+		series = createSeries("run", "2099-12-29", "2099-12-30")
+	}
+	if script.Packages {
+		putPackage(series)
+	}
+	if script.Cancellation {
+		cancelledEvent = createSeries("run", "2099-12-28")[0]
 	}
 }
 
 func createEvent(change func(*engine.EventSpec)) *event {
 	spec := engine.EventSpec{
 		VenueID: fmt.Sprint("v", len(events)+1), EventDate: "2099-12-31", ChartID: "hall", IdempotencyKey: fmt.Sprint("event-", len(events)),
-		Prices: map[string]engine.Money{"seated": euros(seatPrice), "premium": euros(premiumPrice), "standing": euros(pitPrice)},
-		Limits: &engine.Limits{PerHolder: holderLimit},
+		Prices: seatPrices(seatPrice), Limits: &engine.Limits{PerHolder: holderLimit}, HoldSeconds: 3600, GuestCheckout: script.Guests,
 	}
-	spec.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(childPrice), "premium": euros(childPrice)}}
+	spec.Prices["premium"] = euros(premiumPrice)
+	spec.Prices["standing"] = euros(pitPrice)
+	spec.TicketTypes = map[string]map[string]engine.Money{"child": seatPrices(childPrice)}
 	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(ticketFee))}}
 	if script.Mail {
 		spec.MailTo = engine.MailToEveryone
 	}
 	if script.Pricing {
 		withPricing(&spec)
+	}
+	if script.Vouchers {
+		spec.Vouchers = map[string]pricing.Voucher{halfPrice: {Percent: 50_00, Uses: voucherUses}}
 	}
 	if change != nil {
 		change(&spec)
@@ -138,7 +174,7 @@ func probe(n *node, ev *event) error {
 	}
 	_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
 	kernel.Trace("probe of %s at %s: %v", ev.id, n.Name, err)
-	if errors.Is(err, engine.ErrNotOnSale) { // the room has not opened yet
+	if isAny(err, engine.ErrNotOnSale, engine.ErrEventCancelled) && !slices.Contains(onSale(), ev) { // its sale has not begun, or is over
 		return nil
 	}
 	expect("a probe at "+n.Name, err, retryable...)

@@ -16,13 +16,7 @@ import (
 // exchangeTargets is how many seats exchanges compete for. Half of them are premium seats.
 const exchangeTargets = 12
 
-func createSeries() {
-	for _, date := range []string{"2099-12-29", "2099-12-30"} {
-		series = append(series, createEvent(func(s *engine.EventSpec) { s.VenueID, s.Series, s.EventDate = "theatre", "run", date }))
-	}
-}
-
-func (b *buyer) inSeries() bool { return slices.Contains(series, eventByID(b.hold.EventID)) }
+func (b *buyer) inSeries() bool { return slices.Contains(series, eventByID(b.parts[0].EventID)) }
 
 // changeNights exchanges a booking's two tickets back and forth. If they end up on different nights, it may cancel one of these.
 func (b *buyer) changeNights() {
@@ -32,11 +26,8 @@ func (b *buyer) changeNights() {
 		}
 		think()
 	}
-	if p := b.parts[0]; len(b.parts) == 2 && kernel.OneIn(2) {
-		b.countTaken(-1)
-		b.giveUp(p.SeatIDs[0], b.cancel(engine.CancelRequest{EventIDs: []string{p.EventID}, IdempotencyKey: b.holder + "-cancel-night"}))
-		b.countTaken(1)
-		count("night cancelled")
+	if len(b.parts) == 2 && kernel.OneIn(2) {
+		b.cancelNight()
 	}
 }
 
@@ -47,9 +38,7 @@ func (b *buyer) exchange(key string) {
 	r := engine.MoveRequest{
 		BookingID: b.booking.BookingID, EventIDs: []string{from.EventID}, EventID: to.id, Seats: map[string]string{}, IdempotencyKey: key, PaymentMethod: "bank",
 	}
-	if outcome := paymentOutcomes[rand.N(len(paymentOutcomes))]; outcome != "" {
-		r.PaymentOptions = fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
-	}
+	r.PaymentOptions = paymentOptions(oneOf(paymentOutcomes))
 	var wanted []string
 	for i, no := range rand.Perm(exchangeTargets)[:1+rand.N(len(from.SeatIDs))] {
 		wanted = append(wanted, seatID(firstPremium-exchangeTargets/2+no))
@@ -95,13 +84,13 @@ func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s spa
 		}
 	}
 	b.parts = slices.DeleteFunc([]engine.HoldItem{b.parts[0], there}, func(p engine.HoldItem) bool { return len(p.SeatIDs) == 0 })
-	if !b.matchesBooking(moved) {
-		fail("exchange", "%s must have %v, but the response has %v", b.holder, b.parts, moved.Items)
-	}
-	if count("exchange"); cost(moved) > cost(b.booking) {
+	to.sold(b, seats...)
+	count("exchange")
+	if b.cost(moved.Tickets...) > b.cost(b.booking.Tickets...) {
 		count("exchange paid")
 	}
-	if b.booking = moved; s.unsure {
+	b.update(moved)
+	if s.unsure {
 		count("exchange retried")
 	}
 	eventByID(moved.EventID).acknowledge(moved.Version)
@@ -123,15 +112,4 @@ func (b *buyer) watchTickets() (stop func()) {
 		}
 	}()
 	return func() { stopped = true }
-}
-
-// checkShares checks that each night of a booking in the series has the money of its own tickets.
-func checkShares(b engine.Booking) error {
-	for _, ev := range series {
-		night := engine.Booking{Tickets: slices.DeleteFunc(slices.Clone(b.Tickets), func(t engine.Ticket) bool { return t.EventID != ev.id })}
-		if got := b.Ledger.OfEvent(ev.id).Net; got != cost(night) {
-			return fmt.Errorf("its tickets for %s cost %d, but that night has %d of %+v", ev.id, cost(night), got, *b.Ledger)
-		}
-	}
-	return nil
 }

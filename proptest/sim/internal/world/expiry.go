@@ -3,7 +3,6 @@
 package main
 
 import (
-	"context"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -45,9 +44,7 @@ func (b *buyer) abandon(claimed time.Duration) {
 func (b *buyer) checkExpiry(claimed span) {
 	isOverAt := func(at time.Duration) bool {
 		time.Sleep(at - kernel.Now())
-		h := read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
-			return e.HoldByID(ctx, b.hold.HoldID)
-		})
+		h := b.readHold(b.hold.HoldID)
 		return h.Status != engine.HoldHeld || !h.ServerTime.Before(h.ExpiresAt) // the status waits for the leader's sweep
 	}
 	shortest, longest := expiryWindow()

@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	gateways "github.com/usherhq/usher/transport/gateway"
@@ -42,15 +43,30 @@ func startGateway() {
 	})
 }
 
+// rejections has the engine's errors for the codes that a claim may get.
+var rejections = map[string]error{
+	"ticket_type_sold_out": engine.ErrTicketTypeSoldOut,
+	"voucher_used_up":      engine.ErrVoucherUsedUp,
+	"admission_replayed":   engine.ErrAdmissionReplayed,
+	"admission_expired":    engine.ErrAdmissionExpired,
+	"unauthenticated":      access.ErrUnauthenticated,
+}
+
 // holdAtGateway makes one attempt of a claim over HTTP, and converts the response to what Engine.Hold would return.
-func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
+func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err error) {
 	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
 	if len(r.Areas) > 0 {
 		fields["areas"] = r.Areas
 	} else {
 		fields["seats"] = []map[string]string{{"seat_id": r.SeatIDs[0]}, {"seat_id": r.SeatIDs[1], "ticket_type": r.Tickets[0].Type}}
 	}
+	if r.Voucher != "" {
+		fields["voucher"] = r.Voucher
+	}
 	header := http.Header{"Idempotency-Key": {r.IdempotencyKey}}
+	if secret != "" {
+		header.Set("Authorization", "Bearer "+secret)
+	}
 	if r.AdmissionToken != "" {
 		header.Set("Admission-Token", r.AdmissionToken)
 	}
@@ -80,12 +96,8 @@ func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 			taken.Conflicts = append(taken.Conflicts, engine.SeatConflict{SeatID: c.SeatID, Status: status})
 		}
 		return h, taken
-	case problem.Code == "ticket_type_sold_out":
-		return h, engine.ErrTicketTypeSoldOut
-	case problem.Code == "admission_replayed":
-		return h, engine.ErrAdmissionReplayed
-	case problem.Code == "admission_expired":
-		return h, engine.ErrAdmissionExpired
+	case rejections[problem.Code] != nil:
+		return h, rejections[problem.Code]
 	case problem.Retryable && problem.Outcome == string(engine.OutcomeNotApplied):
 		return h, fmt.Errorf("%w: %s", errRefused, problem.Code)
 	case problem.Retryable:

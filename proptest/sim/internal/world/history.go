@@ -139,7 +139,7 @@ func (ev *event) record(seatIDs []string, o operation) {
 // saw records a seat's status in a response. A multi-event claim that loses holds some of its seats for a while, and does not
 // say which, so seeing one of those held proves nothing. Likewise, an offer may expire before its buyer has seen it.
 func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
-	if status != engine.SeatHeld || no/seatsPerRow != firstShared/seatsPerRow && ev != requestEvent {
+	if status != engine.SeatHeld || categoryOf(no) != "shared" && ev != requestEvent {
 		ev.seats[no] = append(ev.seats[no], operation{holder: holder, verb: see, status: status, start: start, end: end})
 	}
 }

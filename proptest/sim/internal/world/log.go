@@ -22,6 +22,7 @@ var rareMessages = [][2]string{
 	{"restored from snapshot", "snapshot restored"},
 	{"clearing log suffix", "log suffix replaced"},
 	{"has lost its leader", "early election"},
+	{"evicted ended events", "event evicted"},
 	{"backup has a gap", "backup gap"},
 }
 

@@ -25,8 +25,10 @@ const postponedTo = 21
 // letter is a message that the mail server has accepted.
 type letter struct {
 	id        string
-	tickets   []string // their ids, sorted
-	postponed bool     // it has the new time of the last night
+	tickets   []string // their ids and prices, sorted
+	forResale int
+	cancelled bool // it says that an event is cancelled
+	postponed bool // it has the new time of the last night
 
 	at         time.Duration
 	from       *kernel.Process
@@ -36,8 +38,9 @@ type letter struct {
 }
 
 var (
-	mailboxes = map[string][]*letter{} // by address; each has one booking
-	upsets    []time.Duration          // when faults began and elections were won
+	mailboxes    = map[string][]*letter{}     // by address; each has one booking
+	offersMailed = map[string]*mail.Message{} // by address, the latest admission or renewal
+	upsets       []time.Duration              // when faults began and elections were won
 )
 
 // mailServer is the mail server as one process sees it. It is slow, defers some messages, and loses some replies.
@@ -53,15 +56,15 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 		count("mail deferred")
 		return &mail.RejectedError{Code: 451}
 	}
+	if len(m.Orders) == 0 {
+		kernel.Trace("mail %s to %s: %s", m.ID, m.To, m.Kind)
+		offersMailed[m.To] = m
+		return nil
+	}
 	l := &letter{
 		id: m.ID, at: kernel.Now(), from: s.client, elections: kernel.Counters[plan.Elections], underFault: len(faulted) > 0, replyLost: kernel.OneIn(100),
 	}
-	for _, ev := range m.Orders[0].Events {
-		for _, t := range ev.Tickets {
-			l.tickets, l.postponed = append(l.tickets, t.TicketID), l.postponed || ev.StartsAt.Hour() == postponedTo
-		}
-	}
-	slices.Sort(l.tickets)
+	l.read(m)
 	kernel.Trace("mail %s to %s: %s with %d tickets", m.ID, m.To, m.Kind, len(l.tickets))
 	if m.Kind == mail.EventPostponed {
 		count("postponement mailed")
@@ -74,11 +77,35 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 	return nil
 }
 
+// read copies what a message says about its order. The order must not lack the tickets of an unrelated event.
+func (l *letter) read(m *mail.Message) {
+	l.forResale = m.Orders[0].ForResale
+	for _, ev := range m.Orders[0].Events {
+		l.cancelled = l.cancelled || ev.Cancelled
+		for _, t := range ev.Tickets {
+			l.tickets = append(l.tickets, idAndPrice(engine.Ticket{TicketID: t.TicketID, Price: t.Price}))
+			l.postponed = l.postponed || ev.StartsAt.Hour() == postponedTo
+		}
+	}
+	slices.Sort(l.tickets)
+	r := addressee(m.To).request
+	if len(r.Items) > 1 && !r.AnyOf && len(l.tickets) > 0 && len(l.tickets) != len(r.Items) {
+		fail("whole booking", "%s has booked %d events, but is mailed %v", m.To, len(r.Items), l.tickets)
+	}
+}
+
+func idAndPrice(t engine.Ticket) string { return fmt.Sprint(t.TicketID, " ", t.Price) }
+
+func addressee(to string) *buyer {
+	return buyers[slices.IndexFunc(buyers, func(b *buyer) bool { return b.email() == to })]
+}
+
 // checkRepeat checks that a buyer is told the same twice only if the first sender could not record its success.
 func checkRepeat(to string, l *letter) {
 	for _, first := range slices.Backward(mailboxes[to]) {
 		switch {
-		case first.postponed != l.postponed || !slices.Equal(first.tickets, l.tickets):
+		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
+		case first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets):
 			continue
 		case first.replyLost:
 			count("mail repeated after a lost reply")
@@ -106,21 +133,14 @@ func postpone() {
 	})
 }
 
-// checkMail checks that each buyer who was not erased has been sent their present tickets and times, or their cancellation.
+// checkMail checks that each buyer has been sent their present tickets and times, or their cancellation. That is not promised after an
+// erasure, or after the end of the event.
 func checkMail() error {
-	for _, b := range buyers {
-		if b.booking.BookingID == "" || b.erasure != "" {
+	for _, b := range customers() {
+		if b.erasure != "" || slices.Contains(pastCustomers, b) {
 			continue
 		}
-		var want letter
-		// The response to the payment can lack the tickets of a group that has booked its part a moment later.
-		booking := read(b.holder+"'s tickets", func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
-			return e.BookingByID(ctx, b.booking.BookingID)
-		})
-		for _, t := range booking.Tickets {
-			want.tickets, want.postponed = append(want.tickets, t.TicketID), want.postponed || t.EventID == nights[len(nights)-1].id
-		}
-		slices.Sort(want.tickets)
+		want := letter{tickets: describe(b.tickets(), idAndPrice), postponed: len(nights[len(nights)-1].filter(b.tickets())) > 0}
 		got := mailboxes[b.email()]
 		if !slices.ContainsFunc(got, func(l *letter) bool { return l.postponed == want.postponed && slices.Equal(l.tickets, want.tickets) }) {
 			return fmt.Errorf("none of the %d messages to %s has the tickets %v (postponed: %t)", len(got), b.holder, want.tickets, want.postponed)

@@ -68,6 +68,7 @@ func main() {
 func run() {
 	var faults, clients sync.WaitGroup
 	stuck := time.AfterFunc(script.Length+settleLimit, failStuck)
+	beforeHoliday = script.Eviction
 	startServices()
 	startCluster()
 	if script.EarlyFaults {
@@ -80,22 +81,7 @@ func run() {
 	if !script.EarlyFaults {
 		faults.Go(injectFaults)
 	}
-	clients.Go(runBuyers)
-	if script.Room {
-		clients.Go(runFans)
-	}
-	if script.Requests {
-		clients.Go(runAskers)
-	}
-	if script.Mail {
-		clients.Go(postpone)
-	}
-	if script.Gateway {
-		startWatchers()
-	}
-	if slices.ContainsFunc(script.Wants, func(w plan.Want) bool { return w.Counter == plan.LongestPause }) {
-		clients.Go(measurePauses)
-	}
+	startClients(&clients)
 	faults.Wait()
 	note("the faults have ended")
 	stuck.Reset(script.Length + settleLimit)
@@ -109,6 +95,29 @@ func run() {
 		}
 	}
 	finish(nil)
+}
+
+// startClients starts the workloads of the plan.
+func startClients(clients *sync.WaitGroup) {
+	start := func(planned bool, workload func()) {
+		if planned {
+			clients.Go(workload)
+		}
+	}
+	clients.Go(runBuyers)
+	start(script.Room, runFans)
+	start(script.Requests, runAskers)
+	start(script.Mail, postpone)
+	start(script.Gateway, startWatchers)
+	start(script.Cancellation, cancelEvent)
+	start(script.Guests, rotateGuestSecret)
+	start(script.Keys, rotateKeys)
+	start(script.Eviction, changePastBookings)
+	start(script.Eviction && script.Packages, renew)
+	for _, s := range feedShops {
+		start(script.Feed, s.followFeed)
+	}
+	start(slices.ContainsFunc(script.Wants, func(w plan.Want) bool { return w.Counter == plan.LongestPause }), measurePauses)
 }
 
 func count(counter string) { kernel.Counters[counter]++ }

@@ -16,10 +16,47 @@ const (
 	earlyBird    = "early"
 	earlyBirdCap = 2  // in each event
 	feeTax       = 48 // cents: 19 % on top of ticketFee
+
+	halfPrice   = "HALF" // the code of the voucher
+	voucherUses = 3      // in each event
 )
 
-// includedTax has the 7 % that each price includes, in cents.
-var includedTax = map[int64]int64{seatPrice: 393, premiumPrice: 589, childPrice: 196, pitPrice: 164}
+// cost returns what some of the buyer's tickets cost by the price list, not by what the booking says.
+func (b *buyer) cost(tickets ...engine.Ticket) (cents int64) {
+	for _, t := range tickets {
+		cents += b.price(t) + ticketFee
+		if script.Pricing {
+			cents += feeTax
+		}
+	}
+	return cents
+}
+
+// price returns the price of a ticket without its fee.
+func (b *buyer) price(t engine.Ticket) int64 {
+	switch {
+	case b.hold.Package != "":
+		return packageShare
+	case b.request.Voucher != "":
+		return listPrice(t) / 2
+	}
+	return listPrice(t)
+}
+
+func listPrice(t engine.Ticket) int64 {
+	switch {
+	case t.AreaID != "":
+		return pitPrice
+	case t.TicketType != "": // early birds pay as much as children
+		return childPrice
+	case seatNumber(t.SeatID) >= firstPremium:
+		return premiumPrice
+	}
+	return seatPrice
+}
+
+// includedTax returns the 7 % that a price includes, rounded to cents.
+func includedTax(price int64) int64 { return (price*7 + 107/2) / 107 }
 
 func withPricing(spec *engine.EventSpec) {
 	spec.TicketTypes[earlyBird] = spec.TicketTypes["child"]
@@ -55,16 +92,42 @@ func (ev *event) checkEarlyBirds(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
+func (b *buyer) vouchersIn(ev *event) int {
+	if b.request.Voucher != "" && b.request.EventID == ev.id && b.parts != nil {
+		return 1
+	}
+	return 0
+}
+
+// checkVoucher checks that the voucher counts exactly the holds and bookings that buyers have with it.
+func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
+	if !script.Vouchers {
+		return nil
+	}
+	got, err := e.Vouchers(ctx, ev.id)
+	if err != nil {
+		return err
+	}
+	want := 0
+	for _, b := range buyers {
+		want += b.vouchersIn(ev)
+	}
+	if got[0].Used != want {
+		return fmt.Errorf("%d buyers use the voucher, but it counts %d", want, got[0].Used)
+	}
+	return nil
+}
+
 // checkTax checks that a ledger, and the sum of its entries, have exactly the tax of the tickets that are left.
-func checkTax(b engine.Booking) error {
+func (b *buyer) checkTax(booking engine.Booking) error {
 	if !script.Pricing {
 		return nil
 	}
 	var want, inEntries int64
-	for _, t := range b.Tickets {
-		want += includedTax[listPrice(t)] + feeTax
+	for _, t := range b.paidFor() {
+		want += includedTax(b.price(t)) + feeTax
 	}
-	for _, entry := range b.Ledger.Entries {
+	for _, entry := range booking.Ledger.Entries {
 		if entry.Tax == nil {
 			continue
 		}
@@ -72,8 +135,8 @@ func checkTax(b engine.Booking) error {
 			count("tax refunded")
 		}
 	}
-	if got := b.Ledger.Tax; got == nil || got.Amount != want || inEntries != want || got.Net+want != b.Ledger.Net {
-		return fmt.Errorf("its tickets have %d of tax, its entries %d, and its ledger of %d has %+v", want, inEntries, b.Ledger.Net, got)
+	if got := booking.Ledger.Tax; got == nil || got.Amount != want || inEntries != want || got.Net+want != booking.Ledger.Net {
+		return fmt.Errorf("its tickets have %d of tax, its entries %d, and its ledger of %d has %+v", want, inEntries, booking.Ledger.Net, got)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -16,13 +17,13 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This workload sells an event by requests: first in a presale for a club, which has the last row, and then to everybody.
+// This workload sells an event by requests: first in a presale for a club, which has the last row, and then to everybody. As
+// a ballot, its offers last long, and are announced by mail.
 
 const (
 	askerCount    = 28
 	clubKey       = "members-only"
 	firstClubSeat = seatCount - seatsPerRow
-	offerTime     = 4 * time.Second // short enough to end during a fault
 )
 
 // asker is a buyer who waits with a request.
@@ -38,6 +39,7 @@ var (
 	askers              []*asker
 	presaleAt, onsaleAt time.Time
 	presaleOfAllSeats   bool
+	offerTime           = 4 * time.Second // short enough to end during a fault, except in a ballot
 )
 
 func withPresale(spec *engine.EventSpec) {
@@ -47,7 +49,11 @@ func withPresale(spec *engine.EventSpec) {
 	for no := firstClubSeat; no < seatCount; no++ {
 		club.SeatIDs = append(club.SeatIDs, seatID(no))
 	}
-	spec.OnsaleAt, spec.HoldSeconds, spec.Channels = &onsaleAt, 3600, map[string]engine.Channel{"club": club}
+	if script.Ballot {
+		offerTime = 30 * time.Minute
+	}
+	spec.OnsaleAt = &onsaleAt
+	spec.Channels = map[string]engine.Channel{"club": club}
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: maxActive, NewPerMinute: 6000, FirstUseSeconds: int(offerTime.Seconds()), SessionSeconds: 3600}
 }
 
@@ -75,6 +81,10 @@ func randomRequest() *engine.SeatRequest {
 func (a *asker) visit() {
 	time.Sleep(rand.N(lobbyTime))
 	joined := a.join()
+	a.checkLine()
+	if script.Ballot && joined.unsure {
+		a.resolve = a.leaveAllLines
+	}
 	elections := kernel.Counters[plan.Elections]
 	for (a.place.State == engine.QueueLobby || a.place.State == engine.QueueWaiting) && !a.place.NothingLeft {
 		if a.poll(); kernel.OneIn(8) {
@@ -99,6 +109,9 @@ func (a *asker) join() (s span) {
 	r := engine.JoinRequest{EventID: requestEvent.id, HolderID: a.holder, Request: randomRequest()}
 	if a.member {
 		r.ChannelKey = clubKey
+	}
+	if script.Ballot {
+		r.Email = a.email()
 	}
 	if a.place, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) }); !s.unsure {
 		a.wanted = r.Request
@@ -130,8 +143,43 @@ func (a *asker) leave() {
 	})
 }
 
-func (a *asker) readHold(id string) engine.Hold {
-	return read(a.holder+" reads the offer", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, id) })
+// inClubLine reports whether the asker waits in the line of the presale. A member who comes after the presale joins the general
+// line if the club has no free seats.
+func (a *asker) inClubLine() bool { return a.place.Channel != "" }
+
+// checkLine checks the line that a join has chosen.
+func (a *asker) checkLine() {
+	afterPresale := !a.place.ServerTime.Before(onsaleAt)
+	if a.inClubLine() != a.member && !(a.member && afterPresale) {
+		fail("requests", "%s (member: %t) is in the line %q at %v of the presale", a.holder, a.member, a.place.Channel, a.place.ServerTime.Sub(presaleAt))
+	}
+}
+
+// leaveAllLines ends any place that a delayed attempt to join has got. In a ballot, its offer would outlast the run.
+func (a *asker) leaveAllLines() {
+	a.join()
+	a.leave()
+	if a.inClubLine() {
+		a.member = false
+		a.leaveAllLines()
+	}
+}
+
+// awaitMail waits for the message with which a ballot announces the asker's offer.
+func (a *asker) awaitMail() {
+	eventually("ballot", func() error {
+		var seats []string
+		if m := offersMailed[a.email()]; m != nil {
+			for _, t := range m.Event.Tickets {
+				seats = append(seats, t.SeatID)
+			}
+		}
+		if !slices.Equal(seats, a.hold.SeatIDs) {
+			return fmt.Errorf("%s has won %v, but was mailed %v", a.holder, a.hold.SeatIDs, seats)
+		}
+		return nil
+	})
+	count("ballot result mailed")
 }
 
 // accepts reports whether a category fits the request.
@@ -146,7 +194,7 @@ func (a *asker) checkMiss() {
 	if !a.accepts("seated") && !a.accepts("premium") {
 		want = engine.NoHoldPrice
 	}
-	if a.place.NoHold != want || !a.member && a.accepts("seated") {
+	if a.place.NoHold != want || !a.inClubLine() && a.accepts("seated") {
 		fail("requests", "%s has asked for %+v, and got nothing because of %q", a.holder, a.place.Request, a.place.NoHold)
 	}
 }
@@ -161,18 +209,15 @@ func (a *asker) checkOffer() {
 	fits := len(a.hold.SeatIDs) == a.place.Request.Quantity
 	allowed := !admitted.Before(presaleAt) && (a.member || !early)
 	for i, id := range a.hold.SeatIDs {
-		no, category := seatNumber(id), "seated"
-		if no >= firstPremium {
-			category = "premium"
-		}
-		fits = fits && a.accepts(category) && no == seatNumber(a.hold.SeatIDs[0])+i
-		allowed = allowed && (a.member == (no >= firstClubSeat) || early && presaleOfAllSeats)
+		no := seatNumber(id)
+		fits = fits && a.accepts(categoryOf(no)) && no == seatNumber(a.hold.SeatIDs[0])+i
+		allowed = allowed && (a.inClubLine() == (no >= firstClubSeat) || early && presaleOfAllSeats)
 	}
 	if !fits || !allowed {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.place.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
 	for _, b := range askers {
-		if b.member == a.member && b.hold.HoldID != "" && (b.place.Drawn < a.place.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
+		if b.inClubLine() == a.inClubLine() && b.hold.HoldID != "" && (b.place.Drawn < a.place.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
 			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.place.Drawn, b.holder, b.place.Drawn)
 		}
 	}
@@ -183,10 +228,13 @@ func (a *asker) useOffer(joined span) {
 	a.hold = a.readHold(a.place.HoldID)
 	a.got(a.hold, joined.start, kernel.Now())
 	a.checkOffer()
+	if script.Ballot && script.Mail && !joined.unsure && kernel.OneIn(3) {
+		a.awaitMail()
+	}
 	switch think(); {
 	case kernel.OneIn(5):
 		a.leave()
-	case kernel.OneIn(5) || !a.accept():
+	case !script.Ballot && kernel.OneIn(5) || !a.accept():
 		for a.place.State == engine.QueueAdmitted {
 			a.poll()
 		}

@@ -1,0 +1,70 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// These claims leave a choice between events, or of seats in several events, to the cluster.
+
+// claimAnyOf claims a seat on any night while a rival holds the first choice. When the rival has gone, it retries at every node.
+// A node that lags does not know the first result, and could grant the first choice as well.
+func (b *buyer) claimAnyOf() bool {
+	r := engine.HoldRequest{Items: sharedSeats(), AnyOf: true, TTL: time.Hour}
+	rival := newBuyer()
+	blocks := rival.claim(engine.HoldRequest{Items: r.Items[:1], TTL: time.Hour})
+	held := b.claim(r)
+	if blocks {
+		rival.release()
+	}
+	if !held {
+		return false
+	}
+	if len(b.parts) != 1 || blocks && b.hold.EventID == rival.hold.EventID {
+		fail("any_of", "%s asked for one of %v, and got %v", b.holder, r.Items, b.parts)
+	}
+	count("any_of retried")
+	for _, n := range members() {
+		go b.retryAt(n)
+	}
+	return true
+}
+
+// retryAt sends the claim once more. If the node responds, it must return the first hold.
+func (b *buyer) retryAt(n *node) {
+	again, err := attempt(n, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, b.request) })
+	if !isAny(err, retryable...) {
+		b.checkRetry(again, err)
+	}
+}
+
+// claimSameSeats claims the best seat of the shared row that is free on all nights.
+func (b *buyer) claimSameSeats() bool {
+	r := engine.HoldRequest{SameSeats: true, TTL: time.Hour}
+	for _, item := range sharedSeats() {
+		r.Items = append(r.Items, engine.ItemRequest{EventID: item.EventID, Best: &engine.BestRequest{Quantity: 1, Category: "shared"}})
+	}
+	if !b.claim(r) {
+		return false
+	}
+	differs := func(p engine.HoldItem) bool { return !slices.Equal(p.SeatIDs, b.parts[0].SeatIDs) }
+	if len(b.parts) != len(nights) || slices.ContainsFunc(b.parts, differs) {
+		fail("same_seats", "%s asked for the same seat on all nights, and got %v", b.holder, b.parts)
+	}
+	count("same seats")
+	return true
+}
+
+// sharedSeats returns a random seat of the shared row for each night, in a random order.
+func sharedSeats() (items []engine.ItemRequest) {
+	for _, i := range rand.Perm(len(nights)) {
+		items = append(items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(seatsPerRow))}})
+	}
+	return items
+}

@@ -1,0 +1,174 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/raftfsm/machine"
+)
+
+// This workload gives the cluster a past. An event is evicted only when its idempotency keys have expired, a day after its last
+// change. So the cluster first sells three events, and is then shut down while the nodes' clocks advance by some days. During the
+// sale and its faults, each node evicts these events at its own time, and late refunds and erasures load them again.
+
+const (
+	day = 24 * time.Hour
+	// holiday is how long the cluster is shut down. The sales of its past events end one and two days before kernel.Start.
+	holiday    = 3 * day
+	pastBuyers = 10
+)
+
+// archiveAfter has the values of Config.ArchiveAfter, one for each node: at once, never, with the later events in the middle of the
+// sale, only the earlier event, and with that one in the middle of the sale.
+var archiveAfter = [maxNodes]time.Duration{time.Second, -1, day + 20*time.Second, day * 3 / 2, 2*day + 15*time.Second, time.Hour}
+
+var (
+	beforeHoliday bool
+	lastSeason    []*event
+	pastCustomers []*buyer
+	subscribers   []*buyer // the past customers with a package
+	// evicted has the ids of each replica's evicted events, as of its last entry.
+	evicted = map[replica][]string{}
+)
+
+type replica struct {
+	node  string
+	group int
+}
+
+// holidayClock is the clock of a node's process. It skips the holiday, which the simulator's own time does not have.
+type holidayClock struct{ *kernel.Process }
+
+func (c holidayClock) Wall() time.Time {
+	if beforeHoliday {
+		return c.Process.Wall().Add(-holiday)
+	}
+	return c.Process.Wall()
+}
+
+func (c holidayClock) Boot() (string, time.Duration) {
+	id, uptime := c.Process.Boot()
+	if beforeHoliday {
+		return id, uptime
+	}
+	return id, uptime + holiday
+}
+
+// sellPastEvents sells packages of last season, and bookings of a gala, some together with a night that is still to come.
+func sellPastEvents() {
+	lastSeason = createSeries("last", "2026-12-29", "2026-12-30")
+	putPackage(lastSeason)
+	gala := createEvent(func(s *engine.EventSpec) { s.EventDate = "2026-12-30" })
+	var wg sync.WaitGroup
+	for i := range pastBuyers {
+		wg.Go(func() { newBuyer().buyPastEvent(gala, i) })
+	}
+	wg.Wait()
+	skipHoliday()
+}
+
+func (b *buyer) buyPastEvent(gala *event, i int) {
+	switch {
+	case i < 2:
+		seat := []string{seatID(firstShared + i)}
+		order := []*event{gala, oneOf(nights)}
+		b.claim(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: order[i].id, SeatIDs: seat}, {EventID: order[1-i].id, SeatIDs: seat}}})
+	case i < 5:
+		b.claim(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: gala.id, SeatIDs: pair(i * seatsPerRow)}}})
+	default:
+		b.claimPackage(lastSeason, i-2) // the first subscriber has a hot seat
+	}
+	if b.pay() {
+		pastCustomers = append(pastCustomers, b)
+		if b.hold.Package != "" {
+			subscribers = append(subscribers, b)
+		}
+	}
+	b.request = engine.HoldRequest{} // its idempotency key expires, so it must not be retried
+}
+
+func skipHoliday() {
+	awaitReady()
+	upsets = append(upsets, kernel.Now())
+	var stopping sync.WaitGroup
+	for _, n := range nodes {
+		n.keptDown++
+		stopping.Go(func() { n.restart(0) })
+	}
+	stopping.Wait()
+	note("%v pass", holiday)
+	beforeHoliday = false
+	for _, n := range nodes {
+		n.keptDown--
+	}
+	awaitReady()
+}
+
+func awaitReady() {
+	for _, n := range nodes {
+		eventually("start", func() error {
+			return inspect(n, func(ctx context.Context, e *engine.Engine) error { return e.WaitReady(ctx) })
+		})
+	}
+}
+
+// changePastBookings returns when some of the past customers have been refunded or erased.
+func changePastBookings() {
+	var wg sync.WaitGroup
+	for _, b := range pastCustomers {
+		if kernel.OneIn(2) {
+			wg.Go(b.changeLate)
+		}
+	}
+	wg.Wait()
+}
+
+func (b *buyer) changeLate() {
+	time.Sleep(kernel.Between(script.Length/6, script.Length))
+	b.changedLate = true
+	wasEvicted := isEvicted(b.booking.EventID)
+	counter := "refund after eviction"
+	switch {
+	case script.Erasure && kernel.OneIn(2):
+		b.erase()
+		counter = "erasure after eviction"
+	case b.hold.Package != "" && kernel.OneIn(2):
+		b.cancelNight()
+	case len(b.parts) == 1 && kernel.OneIn(2):
+		b.cancelSeat()
+	default:
+		b.cancelAll()
+	}
+	if wasEvicted {
+		count(counter)
+	}
+}
+
+// noteEvicted records the evicted events of a replica that has applied an entry.
+func (n *node) noteEvicted(group int, m machine.Machine) {
+	seats, ok := m.(*machine.Seats)
+	if !ok {
+		return
+	}
+	var ids []string
+	for _, no := range seats.State.ArchivedEvents() {
+		ids = append(ids, seats.State.Facts(no).ID)
+	}
+	evicted[replica{n.Name, group}] = ids
+}
+
+// isEvicted reports whether any node has evicted an event.
+func isEvicted(eventID string) bool {
+	for _, ids := range evicted {
+		if slices.Contains(ids, eventID) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,75 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// resell lists the ticket of the buyer's first seat for resale, and may try to take it back. Other buyers find the seat by chance.
+func (b *buyer) resell() {
+	ev, seat := eventByID(b.parts[0].EventID), b.parts[0].SeatIDs[0]
+	tickets := ev.filter(b.tickets())
+	ticket := tickets[slices.IndexFunc(tickets, func(t engine.Ticket) bool { return t.SeatID == seat })]
+
+	// The next buyer's response may arrive before the seller's, so the listing is recorded first.
+	b.forSale = []engine.Ticket{ticket}
+	ev.sellers[seatNumber(seat)] = b
+	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-resell"}
+	_, s := mustCall(r.IdempotencyKey, as(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.GiveBack(ctx, r) }))
+	b.giveUp(seat, s)
+
+	time.Sleep(rand.N(2 * time.Second))
+	if kernel.OneIn(2) {
+		b.takeBack(ticket)
+	} else {
+		b.checkEnded(ticket)
+	}
+}
+
+func (b *buyer) takeBack(ticket engine.Ticket) {
+	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-take-back"}
+	b.takesBack = true
+	b.tryMove = func() (span, error) {
+		_, s, err := call(r.IdempotencyKey, as(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.TakeBack(ctx, r) }))
+		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable, engine.ErrNotForResale)
+		if err != nil {
+			return s, err
+		}
+		if b.forSale == nil {
+			fail("resale", "%s has taken back %s, which was resold", b.holder, placeOf(ticket))
+		}
+		s.start = cmp.Or(b.unsureMove, s.start)
+		b.take(ticket.SeatID, s)
+		count("resale withdrawn")
+		return s, nil
+	}
+	if s, err := b.tryMove(); err != nil && s.unsure {
+		b.unsureMove = s.start
+	}
+}
+
+// sold records that a buyer has paid for seats. Whoever has listed one of the seats is owed a refund from now on. A payment whose
+// capture fails does not count.
+func (ev *event) sold(to *buyer, seatIDs ...string) {
+	for _, id := range seatIDs {
+		seller := ev.sellers[seatNumber(id)]
+		if seller == nil || seller.forSale == nil {
+			continue
+		}
+		seller.forSale = nil
+		if seller != to {
+			count("ticket resold")
+		}
+	}
+}
+
+// paidFor returns the tickets whose price the organizer keeps: the valid tickets, and those that wait for another buyer.
+func (b *buyer) paidFor() []engine.Ticket { return append(b.tickets(), b.forSale...) }

@@ -1,0 +1,199 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/report"
+)
+
+// This file compares the tickets and the money in each view of a booking with what its buyer has. The feed and the webhooks are in
+// shop.go, mail is in mail.go, and the door is in door.go.
+
+// checkViews checks what a shop can read about each event and booking.
+func checkViews(ctx context.Context, e *engine.Engine) error {
+	ctx = engine.WithConsistency(ctx, engine.Stale) // the audit repeats the check if this node lags
+	for _, ev := range events {
+		if err := errors.Join(ev.checkList(ctx, e), ev.checkReport(ctx, e), ev.checkDoor(ctx, e), ev.checkVoucher(ctx, e)); err != nil {
+			return fmt.Errorf("%s: %w", ev.id, err)
+		}
+	}
+	for _, b := range customers() {
+		if err := b.checkSignedTickets(ctx, e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkWhole checks a booking in any state: it must have one ticket for each of its places, in all its events.
+func checkWhole(source string, b engine.Booking) {
+	if b.Status != engine.BookingBooked {
+		return
+	}
+	places := placeNames(partsOf(b.Items, engine.HoldItem{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas}))
+	if tickets := describe(b.Tickets, placeOf); !slices.Equal(tickets, places) {
+		fail("whole booking", "in %s, %s has booked %v, but has tickets for %v", source, b.HolderID, places, tickets)
+	}
+}
+
+// update stores the response to a change of the booking. The buyer's parts must have the change already.
+func (b *buyer) update(response engine.Booking) {
+	checkWhole("a response", response)
+	if got, want := describe(response.Tickets, placeOf), placeNames(b.parts); !slices.Equal(got, want) {
+		fail("tickets", "%s must have %v, but the response has %v", b.holder, want, got)
+	}
+	for _, t := range response.Tickets {
+		if t.Price == nil || t.Price.Amount != b.cost(t) {
+			fail("money", "%s's ticket for %s costs %d, but the response says %v", b.holder, placeOf(t), b.cost(t), t.Price)
+		}
+	}
+	b.booking = response
+}
+
+// tickets returns the buyer's valid tickets. A resale or a cancelled event ends tickets of the last response.
+func (b *buyer) tickets() []engine.Ticket {
+	places := placeNames(b.parts)
+	return slices.DeleteFunc(slices.Clone(b.booking.Tickets), func(t engine.Ticket) bool { return !slices.Contains(places, placeOf(t)) })
+}
+
+// compare checks that a booking has the status, the tickets and the money with which the buyer has left it.
+func (b *buyer) compare(got engine.Booking) error {
+	checkWhole("the audit", got)
+	status := engine.BookingBooked
+	if b.parts == nil {
+		status = engine.BookingCancelled
+	}
+	if got.Status != status {
+		return fmt.Errorf("%s's booking %s is %q, but the buyer has %v", b.holder, b.booking.BookingID, got.Status, b.parts)
+	}
+	if err := b.compareTickets(got.Tickets); err != nil {
+		return err
+	}
+	if want := b.cost(b.paidFor()...); got.Ledger == nil || got.Ledger.Net != want {
+		return fmt.Errorf("%s's tickets cost %d, but the ledger says %+v", b.holder, want, got.Ledger)
+	}
+	if err := errors.Join(b.checkTax(got), b.checkShares(got)); err != nil {
+		return fmt.Errorf("%s's booking: %w", b.holder, err)
+	}
+	return nil
+}
+
+func (b *buyer) compareTickets(tickets []engine.Ticket) error {
+	details := func(t engine.Ticket) string {
+		return fmt.Sprint(t.TicketID, " ", placeOf(t), " ", t.TicketType, " ", t.Price)
+	}
+	if got, want := describe(tickets, details), describe(b.tickets(), details); !slices.Equal(got, want) {
+		return fmt.Errorf("%s has the tickets %q, and not %q", b.holder, want, got)
+	}
+	return nil
+}
+
+// checkShares checks that each event of a booking has the money of its own tickets.
+func (b *buyer) checkShares(got engine.Booking) error {
+	for _, item := range got.Items {
+		want := b.cost(eventByID(item.EventID).filter(b.paidFor())...)
+		if share := got.Ledger.OfEvent(item.EventID).Net; share != want {
+			return fmt.Errorf("its tickets for %s cost %d, but that event has %d of %+v", item.EventID, want, share, *got.Ledger)
+		}
+	}
+	return nil
+}
+
+func (b *buyer) checkSignedTickets(ctx context.Context, e *engine.Engine) error {
+	if b.parts == nil {
+		return nil
+	}
+	list, err := e.SignedTickets(ctx, b.booking.BookingID)
+	if err != nil {
+		return err
+	}
+	var tickets []engine.Ticket
+	for _, t := range list {
+		tickets = append(tickets, t.Ticket)
+	}
+	return b.compareTickets(tickets)
+}
+
+// checkList checks that the event's list of bookings has every buyer with a ticket for the event.
+func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
+	page, err := e.Bookings(ctx, engine.BookingQuery{EventID: ev.id, Status: engine.BookingBooked, Limit: 1000})
+	if err != nil {
+		return err
+	}
+	listed := map[string]engine.Booking{}
+	for _, b := range page.Items {
+		listed[b.BookingID] = b
+	}
+	for _, b := range customers() {
+		got, found := listed[b.booking.BookingID]
+		if !found && len(ev.filter(b.tickets())) == 0 {
+			continue
+		}
+		if err := b.compare(got); err != nil {
+			return fmt.Errorf("in the list: %w", err)
+		}
+		delete(listed, got.BookingID)
+	}
+	if len(listed) > 0 {
+		return fmt.Errorf("the list has bookings of no buyer: %v", slices.Sorted(maps.Keys(listed)))
+	}
+	return nil
+}
+
+func (ev *event) checkReport(ctx context.Context, e *engine.Engine) error {
+	got, err := e.Reports().Event(ctx, report.EventQuery{EventID: ev.id})
+	if err != nil {
+		return err
+	}
+	var tickets int
+	var net int64
+	for _, b := range customers() {
+		tickets += len(ev.filter(b.tickets()))
+		net += b.cost(ev.filter(b.paidFor())...)
+	}
+	if got.Total.Tickets != tickets || got.Total.Net.Amount != net {
+		return fmt.Errorf("buyers have %d tickets and have paid %d, but the report says %+v", tickets, net, got.Total)
+	}
+	return nil
+}
+
+// filter returns the tickets that are for the event.
+func (ev *event) filter(tickets []engine.Ticket) []engine.Ticket {
+	return slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != ev.id })
+}
+
+// describe returns a text for each ticket, sorted.
+func describe(tickets []engine.Ticket, text func(engine.Ticket) string) (texts []string) {
+	for _, t := range tickets {
+		texts = append(texts, text(t))
+	}
+	slices.Sort(texts)
+	return texts
+}
+
+// placeOf names a ticket's event, and its seat or area.
+func placeOf(t engine.Ticket) string { return t.EventID + "/" + t.SeatID + t.AreaID }
+
+// placeNames names each seat and standing place as placeOf does, sorted.
+func placeNames(parts []engine.HoldItem) (names []string) {
+	for _, p := range parts {
+		if p.Status != "" { // the night has ended
+			continue
+		}
+		for _, id := range p.SeatIDs {
+			names = append(names, p.EventID+"/"+id)
+		}
+		for _, a := range p.Areas {
+			names = append(names, slices.Repeat([]string{p.EventID + "/" + a.AreaID}, a.Quantity)...)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

@@ -1,0 +1,121 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// maxParties bounds the parties that wait at once. An offer's time is known only roughly, which slows the linearizability check.
+const maxParties = 3
+
+// party is a buyer on the waiting list for the front seats.
+type party struct {
+	*buyer
+	wanted engine.WaitRequest
+	entry  engine.WaitlistEntry // the latest
+	joined span
+}
+
+var (
+	parties        []*party
+	waitingParties int
+)
+
+// waitForSeats joins an event's waiting list for a few seconds, and uses the offer if there is one.
+func waitForSeats(ev *event) {
+	if waitingParties == maxParties {
+		return
+	}
+	p := &party{buyer: newBuyer()}
+	p.wanted = engine.WaitRequest{EventID: ev.id, HolderID: p.holder, Quantity: 1 + rand.N(2), Category: "front", IdempotencyKey: p.holder}
+	parties = append(parties, p)
+	waitingParties++
+	offered := p.wait()
+	waitingParties--
+	if offered {
+		count("waiting party served")
+		p.proceed()
+	}
+}
+
+// wait reports whether the party has an offer. Otherwise it has left the list.
+func (p *party) wait() bool {
+	if !p.join() {
+		if p.joined.unsure {
+			p.resolve = func() {
+				if p.join() {
+					p.leave()
+				}
+			}
+		}
+		return false
+	}
+	for range 3 {
+		time.Sleep(kernel.Between(time.Second/2, time.Second))
+		p.poll()
+		if p.entry.Status == engine.WaitOffered {
+			p.recordOffer()
+			return true
+		}
+	}
+	p.leave()
+	return false
+}
+
+// join returns false if there are enough free seats.
+func (p *party) join() bool {
+	entry, s, err := call(p.holder+" joins the waiting list", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
+		return e.JoinWaitlist(ctx, p.wanted)
+	})
+	expect(p.holder+"'s entry", err, engine.ErrSeatsLeft)
+	s.start = cmp.Or(p.joined.start, s.start)
+	p.entry = entry
+	p.joined = s
+	return err == nil
+}
+
+func (p *party) poll() {
+	p.entry = read(p.holder+" reads the entry", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
+		return e.WaitlistEntry(ctx, p.entry.EntryID)
+	})
+}
+
+// leave also ends an offer that was made after the last poll.
+func (p *party) leave() {
+	_, s := mustCall(p.holder+" leaves the waiting list", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.LeaveWaitlist(ctx, p.entry.EntryID)
+	})
+	p.poll()
+	if p.entry.HoldID != "" {
+		p.recordOffer()
+		p.recordOp(free, s.start, s.end)
+	}
+	count("waiting party left")
+}
+
+// recordOffer checks that the offer fits the party, and that no party of the same size has overtaken another.
+func (p *party) recordOffer() {
+	p.hold = p.readHold(p.entry.HoldID)
+	p.got(p.hold, p.joined.start, kernel.Now())
+	if len(p.hold.SeatIDs) != p.wanted.Quantity || slices.ContainsFunc(p.hold.SeatIDs, func(id string) bool { return seatNumber(id) >= hotSeats }) {
+		fail("waiting list", "%s waits for %d front seats, and is offered %v", p.holder, p.wanted.Quantity, p.hold.SeatIDs)
+	}
+	for _, other := range parties {
+		competes := other.hold.EventID == p.hold.EventID && other.wanted.Quantity == p.wanted.Quantity
+		if competes && (p.overtook(other) || other.overtook(p)) {
+			fail("waiting list", "%s and %s were served out of order", p.holder, other.holder)
+		}
+	}
+}
+
+func (p *party) overtook(other *party) bool {
+	return other.joined.end < p.joined.start && p.hold.FencingToken < other.hold.FencingToken
+}
