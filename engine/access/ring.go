@@ -102,7 +102,7 @@ func (a *service) catchUpTogether() error {
 		return a.lastSyncErr
 	}
 	startedAt := time.Now()
-	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Leader)
+	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Linearizable)
 	if a.lastSync = startedAt; a.lastSyncErr != nil {
 		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either
 	}

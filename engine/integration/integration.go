@@ -60,7 +60,7 @@ func withLeaderRead(ctx context.Context) context.Context {
 	if ctx == nil {
 		return nil // read rejects it
 	}
-	return replicas.WithLevel(ctx, replicas.Leader)
+	return replicas.WithLevel(ctx, replicas.Linearizable)
 }
 
 func checkVenue(field, id string) error {

@@ -135,7 +135,7 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 // findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered.
 func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p dispute.Payment, err error) {
-	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader)
+	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
 	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 			e := st.Event(ref.No)

@@ -160,7 +160,7 @@ func (m *Manager) Reconcile(ctx context.Context, group int) error {
 		return err
 	}
 	// A replica that is behind the directory may have an earlier event under an id.
-	if err := m.Replicas.CatchUp(ctx, group, replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
 		return err
 	}
 	now := m.Replicas.Reader(0).Now()

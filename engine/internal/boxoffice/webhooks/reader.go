@@ -155,7 +155,7 @@ func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error
 	}
 	limited, cancel := context.WithTimeout(ctx, max(wait, replicas.StaleWait))
 	defer cancel()
-	if err := r.replicas.CatchUp(limited, group, replicas.Leader); err != nil {
+	if err := r.replicas.CatchUp(limited, group, replicas.Linearizable); err != nil {
 		if (errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, context.DeadlineExceeded)) && ctx.Err() == nil {
 			return nil
 		}

@@ -51,7 +51,7 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 // ChartForEvent is VisibleChart for a chart that the caller wants to put an event on, since an event shows its chart. It asks the
 // leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
-	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, hexSum)
+	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Linearizable), chartID, hexSum)
 	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // only then must all events be searched
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}

@@ -69,7 +69,7 @@ func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err err
 	read := func(d *directory.Directory) { version = d.ClusterVersion() }
 	err = s.Reader(0).ViewDirectory(read)
 	if err == nil && version < want {
-		if err = s.CatchUp(ctx, 0, Leader); err == nil {
+		if err = s.CatchUp(ctx, 0, Linearizable); err == nil {
 			err = s.Reader(0).ViewDirectory(read)
 		}
 	}
