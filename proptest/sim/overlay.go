@@ -85,6 +85,11 @@ var patches = []patch{
 	{"internal/runtime/maps/runtime_fast64.go", "", `typ\.Hasher\(`, "simHash(typ, "},
 	{"internal/runtime/maps/table.go", "", `typ\.Hasher\(`, "simHash(typ, "},
 
+	// These only save time. A run is short, so page faults and growing stacks would take much of it.
+	{"runtime/mem_linux.go", "sysMapOS", `setVMAName\(p, n, vmaName\)`, "$0; sysHugePageOS(v, n)"},
+	{"runtime/stack.go", "", `var startingStackSize uint32 = fixedStack`, "var startingStackSize uint32 = 16 << 10"},
+	{"runtime/runtime1.go", "", `debug.adaptivestackstart = 1`, "debug.gcshrinkstackoff = 1"},
+
 	// The network. No socket is ever opened.
 	declare("net/dial.go", "var SimDial func(context.Context, string) (Conn, error); var SimListen func(string) (Listener, error)"),
 	first("net/dial.go", "(d *Dialer) DialContext", "if SimDial != nil { return SimDial(ctx, address) }"),

@@ -107,7 +107,7 @@ func Draw(seed uint64) Plan {
 		SyncTime: oneOf(r, ms/10, ms, 5*ms, 20*ms), Latency: oneOf(r, 0, 0, ms, 10*ms), SocketKiB: oneOf(r, 4, 1024),
 		DriftPPM:   oneOf(r, 0, 100, 45_000), // two clocks may differ in speed by less than a tenth
 		YieldEvery: oneOf(r, 4, 16, 64), StallEvery: oneOf(r, 0, 1000, 10_000),
-		Length: 30 * time.Second, Buyers: oneOf(r, 4, 8, 12), Timeout: oneOf(r, time.Second, 3*time.Second, 20*time.Second),
+		Length: 30 * time.Second, Buyers: oneOf(r, 3, 5, 9), Timeout: oneOf(r, time.Second, 3*time.Second, 20*time.Second),
 		CloseDelay: oneOf(r, 0, 0, 3*time.Second), EarlyFaults: r.IntN(8) == 0,
 	}
 	if p.Nodes == 5 {
