@@ -10,7 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -244,4 +246,13 @@ func (eng *Engine) StallReplica(group int) (resume func()) {
 	}()
 	<-locked
 	return func() { close(done) }
+}
+
+// DuringMailReads calls f between the reads of each message about a booking. No mail may be in flight.
+func (eng *Engine) DuringMailReads(f func()) {
+	e := instanceOf(eng)
+	e.mail.Order = func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error) {
+		f()
+		return e.mailOrder(ctx, b, signed)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -142,6 +143,19 @@ func TestMailFollowsAnOrder(t *testing.T) {
 	if o := r.want("ada event_cancelled 0")[0].Orders[0]; o.Refunded.Amount != 21000 || o.Events[0].CancelReason != "storm" {
 		t.Errorf("%+v", o)
 	}
+}
+
+func TestMailShowsAnOrderAtOneMoment(t *testing.T) {
+	r := newMailroom(t)
+	b := r.sell("ada", "A-1", "A-2")
+	r.want("ada tickets 2")
+	r.e.DuringMailReads(sync.OnceFunc(func() {
+		if _, err := r.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
+			t.Error(err)
+		}
+	}))
+	must(r.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	r.want("ada order_cancelled 0")
 }
 
 func TestMailAboutResale(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -74,20 +75,39 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 			return nil, err
 		}
 	}
-	parts, err := readParts(ctx, ref)
-	if err == nil {
-		b.order, err = s.Order(ctx, ref, signed)
-	}
+	err = s.readOrder(ctx, b, signed)
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	b.addParts(parts)
 	b.order.Sequence, b.content = int(b.log.Accepted), contentOf(&b.order, b.stored.Email, b.log.Resends)
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
 	return b, nil
+}
+
+// readOrder sets the order of a booking. That takes several reads, so it begins again if a resale, an exchange or a cancellation
+// has come between them. The message would otherwise describe a state that the booking never had.
+func (s *Service) readOrder(ctx context.Context, b *booking, signed bool) error {
+	for {
+		before, err := readParts(ctx, b.Ref)
+		if err != nil {
+			return err
+		}
+		b.order, err = s.Order(ctx, b.Ref, signed)
+		if err != nil {
+			return err
+		}
+		after, err := readParts(ctx, b.Ref)
+		if err != nil {
+			return err
+		}
+		if maps.Equal(before, after) {
+			b.addParts(after)
+			return nil
+		}
+	}
 }
 
 // firstKind returns the kind of the first message about booking n. Nothing says what the buyer of an imported booking was told,

@@ -23,6 +23,7 @@ type part struct {
 	forResale                            int
 	resold, exchanged, endsAll, inSeries bool
 	stamp                                uint32
+	change                               uint64 // the position of its last change in the feed
 }
 
 // readParts returns the parts of a booking by event id.
@@ -31,6 +32,7 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 	return parts, records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
 		bundle, end := v.Seats().BundleOf(v.No, n), v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
+		p.change = v.Inventory().Booking(n).Seq
 		for _, r := range v.Office.Resales(v.No, n) {
 			if r.Status == boxoffice.ResaleOpen && !v.Office.IsCancelled(v.No) {
 				p.forResale++
