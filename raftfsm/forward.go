@@ -33,7 +33,7 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
 	leader := g.Leader()
-	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) {
+	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) || !n.mayForward() {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	if !r.Prepare() {
@@ -73,7 +73,7 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 		return
 	}
 	leader := g.Leader()
-	if leader == "" || leader == n.cfg.NodeID {
+	if leader == "" || leader == n.cfg.NodeID || !n.mayForward() {
 		b.Refuse(b.Requests, outcome.ErrNotLeader)
 		return
 	}

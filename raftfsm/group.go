@@ -73,13 +73,14 @@ type Group struct {
 	skipping   sync.Mutex      // held during skip
 
 	ready             atomic.Bool
-	inherited         uint32        // see Inherited; not changed once ready is set
-	settled           atomic.Bool   // this replica leads, and the group is as the directory wants it
-	wasLeader         bool          // as of maintain's last tick
-	leaderChanges     leaderChanges // only for maintain's goroutine
-	lag               atomic.Uint64 // committed entries that are not applied yet
-	lastSnapshotCheck atomic.Int64  // the period of appliedCheck in which WaitApplied last checked the snapshots
-	installedUpTo     atomic.Uint64 // last entry of the newest snapshot received from a leader: see noteInstall
+	inherited         uint32                // see Inherited; not changed once ready is set
+	settled           atomic.Bool           // this replica leads, and the group is as the directory wants it
+	wasLeader         bool                  // as of maintain's last tick
+	leaderChanges     leaderChanges         // only for maintain's goroutine
+	lag               atomic.Uint64         // committed entries that are not applied yet
+	lastSnapshotCheck atomic.Int64          // the period of appliedCheck in which WaitApplied last checked the snapshots
+	installedUpTo     atomic.Uint64         // last entry of the newest snapshot received from a leader: see noteInstall
+	snapshotResult    atomic.Pointer[error] // of writing the last snapshot
 	opened            time.Time
 	ctx               context.Context // ends with stop
 	cancel            context.CancelFunc
@@ -129,6 +130,7 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 		return nil, err
 	}
 	return store.OpenSnapshots(dir, g.raftLogger(".snapshot"), func(err error) {
+		g.snapshotResult.Store(&err)
 		g.node.disk.NoteWrite(fmt.Sprintf("the snapshot of group %d", g.no), err, snapshotFailureStays)
 	})
 }
@@ -181,7 +183,7 @@ func (g *Group) open(dir string) error {
 		return err
 	}
 	g.fsm = machine.NewFSM(fc)
-	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.fail)
+	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.failInstalls)
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: g.checkEntry,
 		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },

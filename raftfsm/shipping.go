@@ -68,6 +68,17 @@ func (g *Group) enableCauses() {
 	})
 }
 
+// mayForward reports whether the node knows if its commands need a vector clock. A new node hears from a leader before it has any
+// data, and a command without a vector clock would leave a gap in the backup.
+func (n *Node) mayForward() bool {
+	if n.cfg.Causes.Enabled() {
+		return true
+	}
+	knowsVersion := n.Group(0).ready.Load()
+	n.Group(0).enableCauses()
+	return knowsVersion || n.cfg.Causes.Enabled()
+}
+
 // checkEntry verifies an entry from the log's files or from a leader. An entry with a vector clock proves that all nodes can read
 // vector clocks, so checkEntry enables them. After a restart, enableCauses may have to wait until the directory has a leader, and
 // each entry that is written without a vector clock meanwhile would be a gap in the backup.

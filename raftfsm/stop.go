@@ -66,6 +66,15 @@ func (n *Node) fail(err error) {
 // fail stops the node, because this replica cannot go on.
 func (g *Group) fail(err error) { g.node.fail(fmt.Errorf("group %d: %w", g.no, err)) }
 
+// failInstalls stops a node that receives snapshots without progress. If it could not write the last one, the operator needs
+// that cause, and not the advice to replace the node.
+func (g *Group) failInstalls(err error) {
+	if result := g.snapshotResult.Load(); result != nil && *result != nil {
+		err = fmt.Errorf("the leader's snapshot cannot be stored: %w", *result)
+	}
+	g.fail(err)
+}
+
 // fence stops everything that this replica sends, serves or reads, and then the node. The stores call it on raft's own
 // goroutine when stored data is corrupt or cannot be written: from then on nothing from this replica can be trusted. It
 // must not read the log.

@@ -26,8 +26,8 @@ import (
 )
 
 const (
-	// recoveryLimit is how long after the last fault every node must sell every event again. Raft's backoff for a follower that
-	// was unreachable grows to 10 s.
+	// recoveryLimit is how long after the last fault every node must sell every event again. It allows for the timeouts of
+	// calls and writes that began during the fault.
 	recoveryLimit = 15 * time.Second
 	// purgeTime is added with erasures. A node that starts purges before it is ready: that takes a second, some fsyncs for each
 	// group, and up to 5 s for the backup.

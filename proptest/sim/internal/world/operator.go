@@ -68,9 +68,12 @@ func join(f plan.Fault) {
 	announce(f, n.Name)
 	go func() {
 		until(n.Name+" has joined", func() bool { return n.running() != nil })
-		operate("add "+n.Name, func(ctx context.Context, e *engine.Engine) error {
+		add := func(ctx context.Context, e *engine.Engine) error {
 			return e.AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
-		})
+		}
+		if inspect(n, add) != nil { // the operator begins on the new machine, which has no data yet
+			operate("add "+n.Name, add)
+		}
 		finishChange(n, "node joined")
 	}()
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -66,9 +67,23 @@ func (ev *event) sold(to *buyer, seatIDs ...string) {
 		}
 		seller.forSale = nil
 		if seller != to {
-			count("ticket resold")
+			seller.awaitResale()
 		}
 	}
+}
+
+// awaitResale waits until the seller's listing has ended. If the next buyer cancelled before the capture, it would be on sale again.
+func (b *buyer) awaitResale() {
+	eventually("resale", func() error {
+		resale := read(b.holder+"'s resale", func(ctx context.Context, e *engine.Engine) (engine.Resale, error) {
+			return e.Resale(ctx, b.booking.BookingID)
+		})
+		if resale.Items[0].Status == engine.ResaleOnSale {
+			return fmt.Errorf("%s's seat was bought, but is still on sale", b.holder)
+		}
+		return nil
+	})
+	count("ticket resold")
 }
 
 // paidFor returns the tickets whose price the organizer keeps: the valid tickets, and those that wait for another buyer.
