@@ -34,11 +34,11 @@ paths:
               schema: {$ref: '#/components/schemas/ClusterView'}
               example:
                 cluster: 5ec8f953102a9a69e6a7082aadc68b35
-                version: 17
+                version: 18
                 voters_per_group: 1
                 seen_by: n1
                 nodes:
-                - {node_id: n1, state: active, health: ready, raft_addr: '10.0.0.1:7000', version: 17, leads: 9, votes: 9, since: '2026-12-24T09:00:00Z', gateways: [{address: '10.0.1.5:41234', key_name: edge, since: '2026-12-24T09:05:00Z'}]}
+                - {node_id: n1, state: active, health: ready, raft_addr: '10.0.0.1:7000', version: 18, leads: 9, votes: 9, since: '2026-12-24T09:00:00Z', gateways: [{address: '10.0.1.5:41234', key_name: edge, since: '2026-12-24T09:05:00Z'}]}
                 groups:
                 - {group: 0, leader: n1, term: 2, voters: [n1], commit: 13, lag: {n1: 0}, selling: false, quorum: true}
       x-errors: []
