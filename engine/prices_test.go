@@ -1,15 +1,19 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // parts writes a price as people would.
@@ -216,4 +220,39 @@ func TestUnknownCategoryIsHelped(t *testing.T) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
+}
+
+// countingBank counts the payments that it is asked to authorize.
+type countingBank struct {
+	payment.Provider
+	asked atomic.Int32
+}
+
+func (b *countingBank) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	b.asked.Add(1)
+	return b.Provider.Authorize(ctx, c)
+}
+
+func TestRetryOfAKeptDeclineAsksTheBankOnce(t *testing.T) {
+	t.Parallel()
+	bank := &countingBank{Provider: payment.NewSandbox(0)}
+	e := start(t, engine.Config{Payments: map[string]payment.Provider{"sandbox": bank}})
+	ev := family(t, e, func(s *engine.EventSpec) { s.KeepAfterDecline = true })
+	pay := bookRequest(hold(t, e, ev.EventID, "A-1"), `{"method":"sandbox","outcome":"decline"}`)
+	pay.IdempotencyKey = "order-1"
+	pay.Email = "ada@example.org"
+	for range 3 {
+		_, err := e.Book(t.Context(), pay)
+		if declined, ok := errors.AsType[*engine.PaymentDeclinedError](err); !ok || !declined.StillHeld {
+			t.Fatal(err)
+		}
+	}
+	if n := bank.asked.Load(); n != 1 {
+		t.Errorf("the bank was asked %d times", n)
+	}
+	noError(t, enginetest.Check(e))
+
+	// Another card may use the same key.
+	pay.PaymentOptions = nil
+	must(e.Book(t.Context(), pay))(t)
 }

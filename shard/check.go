@@ -317,7 +317,7 @@ func (s *State) checkCheckouts() error {
 		if r.state.busy() {
 			busy++
 		}
-		if r.pending == nil || r.pending.key.IsZero() {
+		if !r.usesKey() {
 			continue
 		}
 		if keyed++; t.keys[r.pending.key.Hash] != n {
@@ -369,7 +369,7 @@ func (r *checkout) problem(e *inventory.Event) string {
 		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
 	case r.taken && r.state != CheckoutUnwinding:
 		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
-	case isPending != (r.pending != nil):
+	case isPending != (r.pending != nil) && !r.isKeptDecline():
 		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
 	case sold && r.booking == 0 || isPending && r.booking != 0:
 		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)

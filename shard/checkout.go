@@ -96,7 +96,7 @@ type checkout struct {
 	payment   string
 	reason    string
 	seller    string          // as in Pay; the box office stores it with the booking
-	pending   *pendingPayment // set while the seats may still be sold; some providers find a payment only by its options
+	pending   *pendingPayment // set while the seats may still be sold; some providers find a payment only by its options. A kept decline has only its key
 }
 
 // refundable returns how much of the amount can still be refunded.
@@ -202,10 +202,21 @@ func (s *State) nextTry(r *checkout, n uint32) uint32 {
 	return 0
 }
 
+// usesKey reports whether the checkout has an idempotency key that no other payment may use. The key of a failed checkout is free,
+// so that the buyer can try another card with it.
+func (r *checkout) usesKey() bool {
+	return r.pending != nil && !r.pending.key.IsZero() && r.state != CheckoutFailed
+}
+
+// isKeptDecline reports whether the payment was declined, and its hold has stayed held.
+func (r *checkout) isKeptDecline() bool {
+	return r.state == CheckoutFailed && strings.HasPrefix(r.reason, KeptDecline)
+}
+
 // putCheckout replaces checkout n and updates the indexes.
 func (s *State) putCheckout(n uint32, r checkout) {
 	was := s.checkouts.Get(n)
-	if was.pending != nil {
+	if was.usesKey() {
 		delete(s.checkouts.keys, was.pending.key.Hash)
 	}
 	if was.state.busy() {
@@ -229,7 +240,7 @@ func (t *checkouts) indexState(n uint32, r *checkout) {
 	if t.index == nil {
 		t.index, t.tries, t.keys = make(map[holdRef]uint32), make(map[uint32]adjacentTries), make(map[[16]byte]uint32)
 	}
-	if r.pending != nil && !r.pending.key.IsZero() {
+	if r.usesKey() {
 		t.keys[r.pending.key.Hash] = n
 	}
 	if r.state.busy() {
@@ -383,7 +394,7 @@ func (x *failureIndex) count(r *checkout, by int) {
 	}
 	at := eventMinute{r.event, r.endedAt / minuteMS}
 	f := (*x)[at]
-	if r.state == CheckoutDeclined || r.state == CheckoutFailed && strings.HasPrefix(r.reason, KeptDecline) {
+	if r.state == CheckoutDeclined || r.isKeptDecline() {
 		f.Declined += by
 	} else {
 		f.Failed += by

@@ -82,6 +82,9 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		linked := *c
 		linked.Key, c = key, &linked
 	}
+	if s.replayKeptDecline(e, c, out) {
+		return
+	}
 	if out.Err = s.checkPayable(now, e, c, out); out.Err != nil || out.Replayed {
 		return
 	}
@@ -229,4 +232,22 @@ func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 		}
 		s.putCheckout(n, r)
 	}
+}
+
+// replayKeptDecline reports whether c retries its hold's latest payment, which was declined. It then writes that checkout to out.
+// Otherwise a client that has missed the response would ask the bank again with every retry.
+func (s *State) replayKeptDecline(e *inventory.Event, c *Pay, out *Result) bool {
+	n := s.checkouts.index[holdRef{e.No(), c.Hold}]
+	r := s.checkouts.Get(n)
+	if r == nil || r.pending == nil || !r.isKeptDecline() {
+		return false
+	}
+	hold, found := e.Hold(c.Hold)
+	isRetry := r.pending.key.Hash == c.Key.Hash && r.pending.key.SameRequest(&c.Key)
+	if !found || !isRetry || hold.State() != inventory.HoldHeld {
+		return false
+	}
+	s.writePayResult(e, n, out)
+	out.Replayed = true
+	return true
 }

@@ -308,9 +308,12 @@ func (t *step) noteRefusal() {
 
 // keepHold restores the hold's old expiry after a payment has failed.
 func (s *State) keepHold(t *step) {
-	ends := t.r.pending.ends
+	key, ends := t.r.pending.key, t.r.pending.ends
 	t.noteRefusal()
 	t.r.finish(t.now, CheckoutFailed)
+	if s.version >= KeptDeclineVersion && t.r.isKeptDecline() && !key.IsZero() {
+		t.r.pending = &pendingPayment{key: key} // for replayKeptDecline
+	}
 	s.putCheckout(t.n, t.r)
 	s.restoreExpiry(t.now, s.own(t.r.event), t.r.hold, ends)
 }

@@ -40,6 +40,9 @@ const CapturedResaleVersion = 18
 // reports tickets that another group has reissued.
 const AcrossGroupsVersion = 18
 
+// KeptDeclineVersion is the cluster version in which a decline that keeps its hold is replayed to a retry.
+const KeptDeclineVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
