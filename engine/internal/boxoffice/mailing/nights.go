@@ -33,11 +33,13 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 		bundle, end := v.Seats().BundleOf(v.No, n), v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
 		p.change = v.Inventory().Booking(n).Seq
+		// A cancellation leaves the records of its listings open.
+		booked := end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
 		for _, r := range v.Office.Resales(v.No, n) {
-			if r.Status == boxoffice.ResaleOpen && !v.Office.IsCancelled(v.No) {
+			if r.Status == boxoffice.ResaleOpen && booked && !v.Office.IsCancelled(v.No) {
 				p.forResale++
 			}
-			p.resold = p.resold || r.Status == boxoffice.ResaleSold && end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
+			p.resold = p.resold || r.Status == boxoffice.ResaleSold && booked
 		}
 		parts[v.ID] = p
 		return nil

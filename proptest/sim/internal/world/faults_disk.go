@@ -78,6 +78,9 @@ func (n *node) flipAnyBit() {
 	if n.running() != nil {
 		archives = n.process.Unlinked()
 	}
+	if len(archives) > 0 && kernel.OneIn(3) { // few runs have an archive
+		files = nil
+	}
 	files = append(files, archives...)
 	for _, i := range rand.Perm(len(files)) {
 		data, err := os.ReadFile(files[i])

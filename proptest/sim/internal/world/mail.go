@@ -142,8 +142,11 @@ func checkMail() error {
 		}
 		want := letter{tickets: describe(b.tickets(), idAndPrice), postponed: len(nights[len(nights)-1].filter(b.tickets())) > 0}
 		got := mailboxes[b.email()]
-		if !slices.ContainsFunc(got, func(l *letter) bool { return l.postponed == want.postponed && slices.Equal(l.tickets, want.tickets) }) {
-			return fmt.Errorf("none of the %d messages to %s has the tickets %v (postponed: %t)", len(got), b.holder, want.tickets, want.postponed)
+		isLatest := func(l *letter) bool {
+			return l.postponed == want.postponed && l.forResale == len(b.forSale) && slices.Equal(l.tickets, want.tickets)
+		}
+		if !slices.ContainsFunc(got, isLatest) {
+			return fmt.Errorf("none of the %d messages to %s has the tickets %v (postponed: %t, for resale: %d)", len(got), b.holder, want.tickets, want.postponed, len(b.forSale))
 		}
 	}
 	return nil
