@@ -7,11 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
@@ -100,4 +103,34 @@ func TestFlippedBitInEachFile(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The first erasure reads the oldest event from the directory's archive, outside the replica's lock.
+func TestFlippedBitInTheArchiveStopsTheNode(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux can open an unlinked file")
+	}
+	t.Parallel()
+	clock := enginetest.NewClock(time.Now())
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock}
+	e, _ := open(t, cfg)
+	noError(t, e.Close())
+	clock.Advance(40 * 24 * time.Hour)
+	e = must(engine.Open(t.Context(), cfg))(t)
+	defer e.Close()
+	enginetest.Drain(t, e)
+	for _, link := range must(filepath.Glob("/proc/self/fd/*"))(t) {
+		if target, _ := os.Readlink(link); strings.HasPrefix(target, filepath.Join(cfg.Dir, "groups", "00", "archive")) {
+			data := must(os.ReadFile(link))(t)
+			data[len(data)/2] ^= 1
+			noError(t, os.WriteFile(link, data, 0o600))
+		}
+	}
+	erase := engine.EraseRequest{Email: "ada@example.org"}
+	if _, err := e.Erase(t.Context(), erase); !errors.Is(err, engine.ErrHalted) {
+		t.Fatalf("the erasure got: %v", err)
+	}
+	<-e.Done()
+	_ = e.Close() // it may report the corruption again
+	must(start(t, cfg).Erase(t.Context(), erase))(t)
 }

@@ -184,8 +184,12 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 	}
 	if len(events) == 0 {
 		rand.Read(k[:])
-	} else if k, err = keyOfEvent(events[0]); err != nil {
-		return k, err
+	} else {
+		oldest, err := s.Replicas.Placement(events[0])
+		if err != nil {
+			return k, err
+		}
+		k = keyOfEvent(oldest)
 	}
 	if err := s.commit(ctx, 0, &directory.SetErasureKey{Key: k}); err != nil {
 		return k, err

@@ -154,8 +154,8 @@ func findKey(d *directory.Directory, id [8]byte) (key, bool) {
 		return k, k.id() == id
 	}
 	for _, l := range d.Events() {
-		if k, err := keyOfEvent(l); err == nil && k.id() == id {
-			return k, true
+		if p, err := l.Placement(); err == nil && keyOfEvent(p).id() == id {
+			return keyOfEvent(p), true
 		}
 	}
 	return key{}, false

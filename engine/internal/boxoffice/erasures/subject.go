@@ -28,13 +28,7 @@ func (k key) id() [8]byte {
 
 // keyOfEvent derives a key from the secret of an event. A cluster takes that of its oldest event, so that a backup from before
 // its first erasure has the key too.
-func keyOfEvent(l *directory.Listed) (key, error) {
-	p, err := l.Placement()
-	if err != nil {
-		return key{}, err
-	}
-	return key(p.Create.Secret).sum("erasure key"), nil
-}
+func keyOfEvent(p *directory.Placement) key { return key(p.Create.Secret).sum("erasure key") }
 
 // subject recognizes the person of one erasure, by a keyed hash. Use it from one goroutine.
 type subject struct {

@@ -100,7 +100,11 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 		if p.ID == set.EventID() {
 			continue
 		}
-		other, err := settings.Initial(p)
+		created, err := m.Replicas.Placement(p)
+		if err != nil {
+			return err
+		}
+		other, err := settings.Read(p.ID, created.Create.Meta)
 		switch {
 		case err != nil:
 			return err

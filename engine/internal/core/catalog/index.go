@@ -90,7 +90,7 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 		return nil, err
 	}
 	if meta == nil {
-		p, err := l.Placement()
+		p, err := c.Replicas.Placement(l.Listed)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
@@ -143,4 +144,15 @@ func (s *Set) backOff(ctx context.Context) bool {
 	case <-s.owner.Done():
 	}
 	return false
+}
+
+// Placement returns an event's placement, which it may read from the directory's archive without a lock. A corrupt archive halts
+// the replica, as in any other read, so that callers retry elsewhere and a restart rebuilds the archive.
+func (s *Set) Placement(l *directory.Listed) (*directory.Placement, error) {
+	p, corrupt := l.Placement()
+	if corrupt != nil {
+		// A view reports a frame.ArchiveError by panicking with it.
+		return nil, s.Reader(0).ViewDirectory(func(*directory.Directory) { panic(corrupt) })
+	}
+	return p, nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -117,15 +116,6 @@ func Read(eventID string, meta []byte) (s Settings, err error) {
 	}
 	s.correctStart()
 	return s, nil
-}
-
-// Initial returns the settings that an event was created with.
-func Initial(l *directory.Listed) (Settings, error) {
-	p, err := l.Placement()
-	if err != nil {
-		return Settings{}, fmt.Errorf("%w: %w", disk.ErrDamaged, err)
-	}
-	return Read(l.ID, p.Create.Meta)
 }
 
 // EventID returns the id of an event that is created with these settings.
