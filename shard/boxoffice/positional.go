@@ -200,7 +200,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrSeatsUnavailable
 			return
 		}
-		if out.Err = o.read(c.Event).resale.refuseAwaiting(open, out); out.Err != nil {
+		out.Err = o.read(c.Event).resale.refuseAwaiting(open, out)
+		if out.Err != nil {
 			return
 		}
 		f := o.write(c.Event)

@@ -96,7 +96,7 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 		o.resell(now, f, n) // the place is the organizer's again
 	case inArea:
 		if len(others) >= int(e.UnsoldPlaces(area)) && len(e.Lots()) == 0 { // blocked places are not sold
-			o.resell(now, f, n)
+			o.sellTo(now, f, n, o.uncapturedIn(f.event, r.Seat))
 		}
 	case e.Status(r.Seat) == inventory.Booked:
 		hold, _ := e.HoldInfo(e.Owner(r.Seat))
@@ -104,6 +104,18 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	case len(others) > 0: // the seat was bought, and given back once more
 		o.sellTo(now, f, n, f.resale.get(others[0]).Booking)
 	}
+}
+
+// uncapturedIn returns the newest booking record with a standing place whose payment may still fail; 0 if there is none.
+func (o *Office) uncapturedIn(event, place uint32) uint32 {
+	e := o.seats.Event(event)
+	isPlace := func(code uint32) bool { return TicketPlace(code) == place }
+	for record := e.Bookings(); record > 0; record-- {
+		if o.isBooked(event, record) && slices.ContainsFunc(e.BookingSeats(record), isPlace) && o.mayBeUncaptured(event, record) {
+			return record
+		}
+	}
+	return 0
 }
 
 // refuseAwaiting rejects the withdrawal of listings if one of them awaits a payment.

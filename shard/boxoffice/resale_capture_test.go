@@ -18,10 +18,10 @@ func (w *world) onSeats(c shard.Command) (number uint32) {
 	return out.Number
 }
 
-// authorizeSeat books seat 0 without capturing its payment. report ends that payment.
-func (w *world) authorizeSeat(holder string) (booking uint32, report func(shard.Report)) {
+// authorize books a place without capturing its payment. report ends that payment.
+func (w *world) authorize(holder string, place uint32) (booking uint32, report func(shard.Report)) {
 	euro := [3]byte{'E', 'U', 'R'}
-	checkout := w.onSeats(&shard.Pay{Event: 1, Hold: w.claim(holder, 0), Amount: 1000, Currency: euro, Method: []byte("card")})
+	checkout := w.onSeats(&shard.Pay{Event: 1, Hold: w.claim(holder, place), Amount: 1000, Currency: euro, Method: []byte("card")})
 	report = func(word shard.Report) {
 		w.onSeats(&shard.Settle{Checkout: checkout, Word: word, Payment: []byte(holder), Amount: 1000, Currency: euro})
 	}
@@ -33,7 +33,7 @@ func TestEarlierVersionsResellBeforeTheCapture(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	w.onSeats(&shard.Upgrade{Version: shard.CapturedResaleVersion - 1})
 	w.giveBack(1, 0)
-	w.authorizeSeat("eve")
+	w.authorize("eve", 0)
 	if w.refunds(1) != 1000 {
 		t.Errorf("%d is refunded, want 1000", w.refunds(1))
 	}
@@ -46,12 +46,12 @@ func TestSeatIsResoldTwiceBeforeACapture(t *testing.T) {
 			w := newHall(t, inventory.Rules{})
 			w.onSeats(&shard.Upgrade{Version: shard.CapturedResaleVersion})
 			w.giveBack(1, 0)
-			first, reportFirst := w.authorizeSeat("eve")
+			first, reportFirst := w.authorize("eve", 0)
 			w.giveBack(first, 0)
 			if out := w.do(&TakeBack{Event: 1, Booking: 1}); !errors.Is(out.Err, inventory.ErrSeatsUnavailable) {
 				t.Fatalf("the seller takes back a seat that its buyer has listed: %v", out.Err)
 			}
-			second, reportSecond := w.authorizeSeat("fay")
+			second, reportSecond := w.authorize("fay", 0)
 			if listsAgain {
 				w.giveBack(second, 0)
 			}
@@ -64,6 +64,25 @@ func TestSeatIsResoldTwiceBeforeACapture(t *testing.T) {
 			if w.refunds(1) != want || w.refunds(first) != 0 || w.o.Resells(1, 1) != (want == 0) {
 				t.Errorf("after report %d, the seller has %+v, and the first buyer %+v", last, w.o.Resales(1, 1), w.o.Resales(1, first))
 			}
+		}
+	}
+}
+
+// TestPlaceIsResoldTwiceBeforeACapture: a standing place is freed by a buyer who never pays, and bought by another.
+func TestPlaceIsResoldTwiceBeforeACapture(t *testing.T) {
+	place := inventory.AreaCode(0, 1)
+	for last, want := range map[shard.Report]int64{shard.ReportCaptured: 1000, shard.ReportUncollected: 0} {
+		w := newHall(t, inventory.Rules{})
+		w.onSeats(&shard.Upgrade{Version: shard.CapturedResaleVersion})
+		seller := w.book(w.claim("ada", inventory.AreaCode(0, 3)))
+		w.giveBack(seller, place)
+		first, reportFirst := w.authorize("eve", place)
+		w.giveBack(first, place)
+		_, reportSecond := w.authorize("fay", place)
+		reportFirst(shard.ReportUncollected)
+		reportSecond(last)
+		if w.refunds(seller) != want {
+			t.Errorf("after report %d, the seller has %+v", last, w.o.Resales(1, seller))
 		}
 	}
 }
