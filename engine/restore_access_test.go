@@ -177,3 +177,19 @@ func TestRestoreReportsUnreadableDecisions(t *testing.T) {
 		t.Errorf("%+v", report)
 	}
 }
+
+func TestRestoreKeepsADemotionThatASuccessorLacks(t *testing.T) {
+	r := newAccessRig(t)
+	r.flush()
+	first, older := r.store, r.store.Clone()
+	must(r.e.Access().ChangeStaff(t.Context(), access.StaffChange{StaffID: r.staff[0], Role: new(access.Viewer)}))(t)
+	r.flush()
+	r.restore(engine.BackupSource{Store: older})
+	must(r.e.Access().ChangeStaff(t.Context(), access.StaffChange{StaffID: r.staff[0], Name: new("Ada")}))(t)
+	r.flush()
+	r.restore(engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{r.store}})
+	staff := must(r.e.Access().Staff(t.Context()))(t)
+	if !slices.ContainsFunc(staff, func(p access.Staff) bool { return p.Name == "Ada" && p.Role == access.Viewer }) {
+		t.Errorf("%+v", staff)
+	}
+}

@@ -48,7 +48,7 @@ func (a *aftermath) print(t *cli.Term) {
 		t.Line("These API keys were revoked after the cut, and are revoked again: %s.", strings.Join(a.revokedKeys, ", "))
 	}
 	if len(a.access.Repeated) > 0 {
-		t.Printf("These changes of access after the cut are repeated:\n")
+		t.Printf("These changes of access after the cut are repeated. After a break-in, check that each was yours:\n")
 	}
 	for _, change := range a.access.Repeated {
 		t.Line("  - %s", change)

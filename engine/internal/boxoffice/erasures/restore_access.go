@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -120,12 +121,31 @@ func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find fun
 		m.noteRepeated(l.name+" was removed", l.removal)
 		return nil
 	case revision > min(ownRevision, revisionBefore):
-		m.noteRepeated(l.name+" was changed", l.change)
-		return after
+		base := own
+		if before != nil && revisionBefore <= ownRevision {
+			base = before // the other cluster may lack a decision that the restored state has
+		}
+		merged, fields := applyChanges(own, base, after)
+		m.noteRepeated(fmt.Sprintf("%s was changed (%s)", l.name, strings.Join(fields, ", ")), l.change)
+		return merged
 	}
 	// The other cluster may have been restored from an earlier moment, or have made a change that its backup no longer shows.
 	m.unknown = append(m.unknown, l.name+" is different or missing in another cluster's backup, which does not show why: check it")
 	return own
+}
+
+// applyChanges returns a copy of the struct own with the fields that differ between before and after, and the names of these fields.
+// So a corrected name in one cluster does not undo a demotion in another.
+func applyChanges[T any](own, before, after *T) (merged *T, names []string) {
+	merged = new(*own)
+	for field, value := range reflect.ValueOf(after).Elem().Fields() {
+		old := reflect.ValueOf(before).Elem().FieldByIndex(field.Index)
+		if !reflect.DeepEqual(old.Interface(), value.Interface()) {
+			reflect.ValueOf(merged).Elem().FieldByIndex(field.Index).Set(value)
+			names = append(names, field.Name)
+		}
+	}
+	return merged, names
 }
 
 func (m *accessMerge) noteRepeated(what, call string) {
