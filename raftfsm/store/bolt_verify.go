@@ -66,8 +66,14 @@ func verifyBolt(path string, schema boltSchema) error {
 	})
 }
 
-// verifyBoltMeta is verifyBolt for the meta pages only.
-func verifyBoltMeta(path string) error { return readBolt(path, func(*boltFile) error { return nil }) }
+// verifyBoltMeta verifies the meta pages of a database that is in use. It reports only corruption: a process that is briefly out of
+// file descriptors can still write to its open database.
+func verifyBoltMeta(path string) error {
+	if err := readBolt(path, func(*boltFile) error { return nil }); errors.Is(err, disk.ErrDamaged) {
+		return err
+	}
+	return nil
+}
 
 func readBolt(path string, verify func(*boltFile) error) error {
 	file, err := os.Open(path)

@@ -38,7 +38,7 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 		return nil, err
 	}
 	for i, dir := range dirs {
-		switch err := adoptSnapshot(dir); {
+		switch err := adoptSnapshot(dir, i == 0); {
 		case err == nil:
 		case i > 0:
 			logger.Warn("an older snapshot cannot be used", "error", err)
@@ -51,10 +51,11 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	return s, nil
 }
 
-// adoptSnapshot verifies a snapshot, and adds the checksum to the meta.json of an earlier release.
-func adoptSnapshot(dir string) error {
+// adoptSnapshot verifies a snapshot, and adds the checksum to the meta.json of an earlier release. It reads the state of an older
+// snapshot only for that, because a start does not use it.
+func adoptSnapshot(dir string, isNewest bool) error {
 	snapshot, err := ReadSnapshot(dir)
-	if err != nil {
+	if err != nil || snapshot.hasChecksum && !isNewest {
 		return err
 	}
 	if err := snapshot.VerifyState(); err != nil || snapshot.hasChecksum {
