@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -53,8 +54,10 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 		other := engine.ItemRequest{EventID: oneOf(onSale()).id, Areas: []engine.AreaRequest{{AreaID: "terrace", Quantity: 1}}}
 		r.Items = slices.Insert(r.Items, rand.N(2), other)
 	}
-	h, _, err := b.send(r)
-	if b.isTooLate(err) {
+	h, s, err := b.send(r)
+	// An attempt that was given up may still hold its seat in one group when the retry arrives there.
+	metOwnAttempt := len(r.Items) > 1 && s.lastAttempt > s.start && errors.Is(err, engine.ErrSeatsUnavailable)
+	if metOwnAttempt || b.isTooLate(err) {
 		return
 	}
 	b.hold = h
