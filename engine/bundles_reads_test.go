@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/shard"
 )
@@ -94,6 +95,21 @@ func TestFeedPassesADeletedPart(t *testing.T) {
 	if len(feed) != 1 || feed[0].Booking.Items[1].EventID != other.ID {
 		t.Errorf("the feed has %+v", feed)
 	}
+}
+
+func TestMailPassesADeletedPart(t *testing.T) {
+	t.Parallel()
+	box := new(enginetest.Mailbox)
+	e, refs := openNights(t, engine.Config{Mail: box})
+	home, other := refs[0], refs[1]
+	claim(t, e, engine.HoldRequest{Items: items(eventIDs(refs), "A-1")})
+	commit(t, e, other.Group, &shard.Resolve{Txn: shard.Txn{Home: uint16(home.Group), Bundle: 1}, State: shard.BundleCancelled})
+	commit(t, e, home.Group, &shard.Book{Event: home.No, Hold: 1})
+	must(e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: home.BookingID(1), Email: new("ada@example.org")}))(t)
+	commit(t, e, home.Group, &shard.CancelSeats{Event: home.No, Booking: 1})
+	noError(t, e.DeleteEvent(t.Context(), engine.EventDeletion{EventID: other.ID}))
+	must(change(t, e, home.ID, func(s *engine.EventSpec) { s.MailTo = engine.MailToEveryone }))(t)
+	must(e.MailLog(t.Context(), home.BookingID(1)))(t)
 }
 
 func TestFeedHasTicketsThatAnotherGroupReissued(t *testing.T) {

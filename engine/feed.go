@@ -74,7 +74,7 @@ type FeedPage struct {
 	Items []FeedItem `json:"items"`
 	Next  string     `json:"next"` // for the next query; also set if Items is empty
 	More  bool       `json:"more"` // more changes are available now
-	// Incomplete means that changes are held back, because a group has halted. None is lost: they follow Next once it has resumed.
+	// Incomplete means that changes are held back, because a group has halted or has no leader. None is lost: they follow Next once it has resumed.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -143,7 +143,8 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			continue
 		}
 		item, err := e.feedItem(read, f, q.Scope)
-		if errors.Is(err, ErrHalted) { // e.g. a booking that has a part in a halted group
+		// A booking with a part in a group that has halted, or has no leader, holds back only the changes of its own group.
+		if errors.Is(err, ErrHalted) || errors.Is(err, ErrNoQuorum) && ctx.Err() == nil {
 			r.Stall(f)
 			stalled = true
 			continue

@@ -165,6 +165,9 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	}
 	for _, id := range slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
 		event, err := e.catalog.Event(ctx, id)
+		if errors.Is(err, ErrUnknownEvent) && id != ref.Event.ID && b.Status == BookingCancelled {
+			continue // its part was never booked, so the event could be deleted
+		}
 		if err != nil {
 			return o, err
 		}

@@ -86,6 +86,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, op)
 		switch {
 		case err != nil && i > 0:
+			// The earlier parts are reissued. This announcement has no key, so that it does not replace that of a retry.
+			_ = announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
 			return 0, err
@@ -94,7 +96,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		}
 	}
 	if slices.ContainsFunc(parts, func(p tickets.Part) bool { return p.Event.Group != first.Group }) {
-		return version, replicas.Applied(announceReissue(ctx, first, booking, r.IdempotencyKey))
+		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}
 	return version, nil
 }

@@ -164,7 +164,7 @@ components:
       properties:
         items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}]}}
         next: {type: string, description: 'The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.'}
-        incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/panics). None is lost: they follow `next` once the group has resumed.'}
+        incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/panics) or has no leader. None is lost: they follow `next` once the group has resumed.'}
         more: {type: boolean, description: 'More changes are available, so continue without waiting.'}
     FeedItem:
       type: object

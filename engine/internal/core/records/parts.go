@@ -53,7 +53,7 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
-		if err != nil && b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local {
+		if err != nil && b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local && !isForgotten(home, b, p) {
 			return nil, errPartBehind // at this level, txn.Read has not caught up
 		}
 	}

@@ -25,19 +25,22 @@ func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) 
 		if p.Group == 0 {
 			continue
 		}
-		if err := awaitGroup(ctx, home, b, int(p.Group)); err != nil {
+		if err := awaitGroup(ctx, home, b, p); err != nil {
 			return nil, err
 		}
 	}
 	return Parts(ctx, home, b)
 }
 
-// awaitGroup waits until this node's replica of a group has the state that a bundle has in its home.
-func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, group int) error {
-	set := home.Replicas
+// awaitGroup waits until this node's replica of a part's group has the state that a bundle has in its home.
+func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) error {
+	set, group := home.Replicas, int(p.Group)
 	state, err := stateIn(home, b, group)
 	if err != nil || state == b.State {
 		return err
+	}
+	if state == 0 && isForgotten(home, b, p) {
+		return nil
 	}
 	if !set.Alone() && replicas.LevelOf(ctx) == replicas.Local {
 		return errPartBehind
@@ -69,6 +72,20 @@ func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, g
 		return set.CatchUp(ctx, home.Group, replicas.Linearizable)
 	}
 	return nil
+}
+
+// isForgotten reports whether this node's replica once had a part of a cancelled bundle, and has dropped its records. That happens
+// to a part that was never booked, and no wait brings it back.
+func isForgotten(home *catalog.Event, b *shard.BundleInfo, p shard.Part) (forgotten bool) {
+	if b.State != shard.BundleCancelled || p.Group == 0 {
+		return false
+	}
+	_ = txn.Group(home.Replicas, int(p.Group), func(s *shard.State) { // the caller's next read reports a halted replica
+		_, known := s.JoinedBundle(shard.Txn{Home: uint16(home.Group), Bundle: b.Number})
+		event := s.Event(p.Event)
+		forgotten = !known && event != nil && (event.Deleted() || event.LastHold() >= p.Hold)
+	})
+	return forgotten
 }
 
 // stateIn returns the state of a bundle in this node's replica of one of its other groups; 0 if the replica does not have it.

@@ -35,6 +35,9 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return n
 }
 
+// waiting returns the context for reading a booking. Its other groups may lag, and a local read would fail instead of waiting.
+func (n *Names) waiting() context.Context { return engine.WithConsistency(n.ctx, engine.Stale) }
+
 // found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.
 func (n *Names) found(err error) bool {
 	if !errors.Is(err, engine.ErrUnknownEvent) && !errors.Is(err, engine.ErrUnknownBooking) {
@@ -139,7 +142,7 @@ type namedOrder struct{ code, buyer string }
 
 func (n *Names) order(bookingID string) namedOrder {
 	return remember(n.orders, bookingID, func() namedOrder {
-		b, err := n.backend.Engine.BookingByID(n.ctx, bookingID)
+		b, err := n.backend.Engine.BookingByID(n.waiting(), bookingID)
 		n.found(err)
 		return namedOrder{b.Code, b.BuyerName}
 	})
@@ -150,7 +153,7 @@ func (n *Names) feesOf(b *engine.Booking) map[string]int64 {
 	if n.fees == nil || b.Ledger == nil {
 		return nil
 	}
-	fees, err := n.fees(n.ctx, b.BookingID)
+	fees, err := n.fees(n.waiting(), b.BookingID)
 	n.found(err)
 	return fees
 }
