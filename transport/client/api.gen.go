@@ -3409,7 +3409,7 @@ type FeePer string
 
 // FeedPage defines model for FeedPage.
 type FeedPage struct {
-	// Incomplete Present if changes are held back because a group has halted. None is lost: they follow `next` once the group has resumed.
+	// Incomplete Present if changes are held back because a group has halted or has no leader. None is lost: they follow `next` once the group has resumed.
 	Incomplete bool     `json:"incomplete,omitzero"`
 	Items      []Change `json:"items"`
 

@@ -3696,7 +3696,7 @@ export interface components {
 			items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"] | components["schemas"]["AdmissionItem"])[];
 			/** The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque. */
 			next: string;
-			/** Present if changes are held back because a group has halted. None is lost: they follow `next` once the group has resumed. */
+			/** Present if changes are held back because a group has halted or has no leader. None is lost: they follow `next` once the group has resumed. */
 			incomplete?: boolean;
 			/** More changes are available, so continue without waiting. */
 			more: boolean;
