@@ -25,6 +25,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -273,7 +274,8 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 		return err
 	}
 	if g.raft, err = raft.NewRaft(c, g.fsm, cache, stable, snaps, g.trans); err != nil {
-		return asDamaged(err)
+		// A replica that could not save its term has halted. Raft then says only that no snapshot could be restored.
+		return asDamaged(cmp.Or(g.fsm.HaltedErr(), err))
 	}
 	return nil
 }
@@ -297,8 +299,9 @@ func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
 	return false, g.stores.Stable.SetUint64(currentTerm, 0)
 }
 
+// asDamaged marks an error of the stores as corruption. A full disk is none, and must not make an operator discard good data.
 func asDamaged(err error) error {
-	if errors.Is(err, disk.ErrDamaged) {
+	if errors.Is(err, disk.ErrDamaged) || syserr.DiskFull(err) || syserr.OverQuota(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %w", disk.ErrDamaged, err)

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
@@ -79,7 +78,7 @@ func (g *Group) failInstalls(err error) {
 // goroutine when stored data is corrupt or cannot be written: from then on nothing from this replica can be trusted. It
 // must not read the log.
 func (g *Group) fence(err error) {
-	fault := &outcome.Fault{Cause: fmt.Errorf("%w: %w: %w", outcome.ErrHalted, disk.ErrDamaged, err)}
+	fault := &outcome.Fault{Cause: fmt.Errorf("%w: %w", outcome.ErrHalted, asDamaged(err))}
 	if g.fsm != nil {
 		g.fsm.Halt(fault)
 	}
