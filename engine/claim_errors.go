@@ -325,17 +325,17 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	return queue.AdmissionError(res.Err)
 }
 
-// saleOver says why the log found the sale over at now, in unix ms.
+// saleOver says why the log found the sale over at now, in unix ms. If this replica cannot tell yet, the error is retryable.
 func saleOver(ref *catalog.Event, now int64) error {
 	c, err := ref.Cancellation()
 	if unexplained := c.At == 0 && (ref.Offsale == 0 || ref.Offsale > now); err == nil && unexplained { // this replica is behind
 		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
 		defer cancel()
-		if ref.Catalog.ChangedAtLeader(ctx, ref) {
-			if newer, err := ref.Catalog.Event(ctx, ref.ID); err == nil {
-				ref = newer
-			}
+		newer, behind := ref.Catalog.Current(ctx, ref)
+		if behind != nil {
+			return replicas.NotApplied(behind)
 		}
+		ref = newer
 		c, err = ref.Cancellation()
 	}
 	if err == nil && c.At != 0 {

@@ -336,15 +336,3 @@ func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32
 	}
 	return c.Charts.Find(ctx, chartID, hexSum)
 }
-
-// ChangedAtLeader reports whether the leader has newer settings of an event. The catalog then has them too. If no leader
-// responds within replicas.StaleWait, the settings count as unchanged.
-func (c *Catalog) ChangedAtLeader(ctx context.Context, ref *Event) bool {
-	if c.Replicas.Alone() {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, replicas.StaleWait)
-	defer cancel()
-	now, err := c.Current(ctx, ref)
-	return err == nil && now != ref
-}
