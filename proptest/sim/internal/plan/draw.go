@@ -133,8 +133,9 @@ func Draw(seed uint64) Plan {
 	}
 	slices.SortStableFunc(p.Faults, byTime)
 	if p.Backup {
-		if p.Disaster = oneOf(r, "", Rehearsal, MeetAtNodes, MeetAtGateway); p.Disaster == MeetAtGateway && !p.Gateway {
-			p.Disaster = ""
+		p.Disaster = oneOf(r, "", Rehearsal, MeetAtNodes)
+		if p.Gateway && r.IntN(2) == 0 { // few plans have both
+			p.Disaster = MeetAtGateway
 		}
 	}
 	return p
