@@ -127,3 +127,25 @@ func TestFeedHasTicketsThatAnotherGroupReissued(t *testing.T) {
 		t.Errorf("a retry has put %v into the feed", again)
 	}
 }
+
+func TestFeedHasTicketsOfAReissueThatFailedHalfway(t *testing.T) {
+	t.Parallel()
+	e, refs := openNights(t, engine.Config{})
+	id := bookOnlyAtHome(t, e, refs)
+
+	// The last event rejects the second request, because the first has used its key there.
+	r := engine.ReissueRequest{BookingID: id, EventIDs: eventIDs(refs[2:]), IdempotencyKey: "lost"}
+	before := must(e.ReissueTickets(t.Context(), r))(t)
+	_, page := readFeed(t, e, "")
+	r.EventIDs = eventIDs(refs[1:])
+	wantErr(t, "the reissue", errOf(e.ReissueTickets(t.Context(), r)), engine.ErrIdempotencyMismatch, engine.OutcomeApplied)
+
+	current := must(e.BookingByID(t.Context(), id))(t).Tickets[1].TicketID
+	if current == before.Tickets[1].TicketID {
+		t.Fatal("the second event's ticket was not reissued")
+	}
+	page = must(e.Feed(t.Context(), engine.FeedQuery{After: page.Next}))(t)
+	if len(page.Items) != 1 || page.Items[0].Booking.Tickets[1].TicketID != current {
+		t.Errorf("the feed has %+v, want the ticket %s", page.Items, current)
+	}
+}
