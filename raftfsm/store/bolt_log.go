@@ -65,7 +65,7 @@ func (l *boltLog) change(transaction func() error) error {
 	if err := l.failed.get(); err != nil {
 		return err
 	}
-	if err := verifyBoltMeta(l.path); err != nil { // the transaction would overwrite a corrupt meta page, and hide the loss
+	if err := onlyCorruption(verifyBoltMeta(l.path)); err != nil { // the transaction would overwrite a corrupt meta page, and hide the loss
 		return err
 	}
 	return l.failed.set(transaction())

@@ -66,10 +66,13 @@ func verifyBolt(path string, schema boltSchema) error {
 	})
 }
 
-// verifyBoltMeta verifies the meta pages of a database that is in use. It reports only corruption: a process that is briefly out of
-// file descriptors can still write to its open database.
-func verifyBoltMeta(path string) error {
-	if err := readBolt(path, func(*boltFile) error { return nil }); errors.Is(err, disk.ErrDamaged) {
+// verifyBoltMeta is verifyBolt for the meta pages only.
+func verifyBoltMeta(path string) error { return readBolt(path, func(*boltFile) error { return nil }) }
+
+// onlyCorruption filters the result of verifying a database that is in use. Verifying opens the file again, and a process that is
+// briefly out of file descriptors can still write to its open database.
+func onlyCorruption(err error) error {
+	if errors.Is(err, disk.ErrDamaged) {
 		return err
 	}
 	return nil

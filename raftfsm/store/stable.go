@@ -31,14 +31,14 @@ type stableFile struct {
 }
 
 func (f stableFile) Get(key []byte) ([]byte, error) {
-	if err := verifyBolt(f.path, stableSchema); err != nil {
+	if err := onlyCorruption(verifyBolt(f.path, stableSchema)); err != nil {
 		return nil, err
 	}
 	return f.StableStore.Get(key)
 }
 
 func (f stableFile) Set(key, val []byte) error {
-	if err := verifyBolt(f.path, stableSchema); err != nil {
+	if err := onlyCorruption(verifyBolt(f.path, stableSchema)); err != nil {
 		return err
 	}
 	return f.StableStore.Set(key, val)

@@ -200,7 +200,7 @@ func (m *walMeta) CommitState(state types.PersistentState) error {
 	if err := m.failed.get(); err != nil { // raft-wal's list may differ from the stored one since then
 		return err
 	}
-	if err := verifyBolt(m.db.Path(), walMetaSchema); err != nil {
+	if err := onlyCorruption(verifyBolt(m.db.Path(), walMetaSchema)); err != nil {
 		return m.failed.set(err)
 	}
 	raw, err := disk.EncodeJSON(state)
