@@ -104,7 +104,7 @@ func (f File) downtime(c Clock) time.Duration {
 
 // Keeper writes a group's time beside its log about once a second.
 //
-// It does not fsync the file each time. If a power loss brings back an older file, nothing is lost: the older
+// It does not fsync the file each time. If a power loss brings back a file of some minutes ago, nothing is lost: the older
 // pair of logical and wall time has the same difference, and the older Index is still a lower bound. A
 // half-written file fails its checksum.
 type Keeper struct {
@@ -157,15 +157,20 @@ func (k *Keeper) run() {
 	}
 }
 
-// refresh writes the file, and first its spare copy if that is due.
+// refresh writes the file. If its spare copy is due, refresh writes both durably. A power loss could otherwise bring back the file
+// from before the start, whose age may be beyond maxDowntime.
 func (k *Keeper) refresh() error {
-	if time.Now().After(k.spareDue) {
-		if err := k.write(k.path+SpareSuffix, true); err != nil {
-			return err
-		}
-		k.spareDue = time.Now().Add(spareEvery)
+	if time.Now().Before(k.spareDue) {
+		return k.write(k.path, false)
 	}
-	return k.write(k.path, false)
+	if err := k.write(k.path+SpareSuffix, true); err != nil {
+		return err
+	}
+	if err := k.write(k.path, true); err != nil {
+		return err
+	}
+	k.spareDue = time.Now().Add(spareEvery)
+	return nil
 }
 
 func (k *Keeper) write(path string, durable bool) error {
