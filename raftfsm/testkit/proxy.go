@@ -1,23 +1,31 @@
 package testkit
 
 import (
-	"io"
+	"bytes"
 	"net"
 	"sync"
 	"sync/atomic"
 	"testing"
 )
 
-// Proxy sits between two nodes. A test can cut its connections, or make it drop responses. Its methods are safe for
-// concurrent use.
+// Proxy sits between two nodes. A test can cut or stall its connections, or make it drop responses. Its methods are safe
+// for concurrent use.
 type Proxy struct {
 	ln   net.Listener
 	to   atomic.Value // string: where connections go; empty: nowhere
 	mute atomic.Bool
 
+	stall atomic.Pointer[stall]
+
 	mu    sync.Mutex
 	conns []net.Conn
 	wg    sync.WaitGroup
+}
+
+// stall holds back the requests of the connections that began with prefix, until ended is closed.
+type stall struct {
+	prefix []byte
+	ended  chan struct{}
 }
 
 // Listen listens on a free port of this machine.
@@ -53,6 +61,13 @@ func (p *Proxy) Lead(to string) { p.to.Store(to) }
 // Mute drops all responses from now on.
 func (p *Proxy) Mute() { p.mute.Store(true) }
 
+// Stall holds back the requests of all connections whose first bytes are prefix. resume must be called before Close.
+func (p *Proxy) Stall(prefix []byte) (resume func()) {
+	s := &stall{prefix, make(chan struct{})}
+	p.stall.Store(s)
+	return sync.OnceFunc(func() { close(s.ended) })
+}
+
 // Addr returns the address at which the proxy accepts connections.
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
@@ -71,7 +86,7 @@ func (p *Proxy) carry(in net.Conn) {
 	p.conns = append(p.conns, in, out)
 	p.mu.Unlock()
 	p.wg.Go(func() {
-		_, _ = io.Copy(out, in) // ends with either connection
+		p.carryRequests(out, in)
 		out.Close()
 	})
 	buf := make([]byte, 32<<10)
@@ -84,6 +99,27 @@ func (p *Proxy) carry(in net.Conn) {
 			continue
 		}
 		if _, err := in.Write(buf[:n]); err != nil {
+			return
+		}
+	}
+}
+
+// carryRequests returns when either connection has ended.
+func (p *Proxy) carryRequests(out, in net.Conn) {
+	var first []byte
+	buf := make([]byte, 32<<10)
+	for {
+		n, err := in.Read(buf)
+		if err != nil {
+			return
+		}
+		if first == nil {
+			first = bytes.Clone(buf[:n])
+		}
+		if s := p.stall.Load(); s != nil && bytes.HasPrefix(first, s.prefix) {
+			<-s.ended
+		}
+		if _, err := out.Write(buf[:n]); err != nil {
 			return
 		}
 	}

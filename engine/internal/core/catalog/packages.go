@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -32,7 +33,59 @@ type Season struct {
 }
 
 // Season returns the series of an event that the caller may see.
+//
+// The list of nights comes from the directory, and the packages from the series' group. If this node's directory lags behind that
+// group, Season waits for it at any consistency level. A package would otherwise be sold without its newest nights.
 func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
+	var confirmed []string // the directory's leader does not list these nights either
+	for {
+		s, err := c.readSeason(ctx, eventID)
+		if err != nil {
+			return nil, err
+		}
+		unlisted, err := s.unlistedNights()
+		if err != nil {
+			return nil, err
+		}
+		if len(unlisted) == 0 || slices.Equal(unlisted, confirmed) {
+			return s, nil
+		}
+		if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+			return nil, err
+		}
+		confirmed = unlisted
+	}
+}
+
+// unlistedNights returns the sorted ids of the packages' nights that exist in the group, but are not in s.Listings. Either the
+// directory lags, or a night was deleted and an event of another series has its id now.
+func (s *Season) unlistedNights() ([]string, error) {
+	unlisted := make(map[string]bool)
+	for _, p := range s.Packages {
+		for _, id := range p.EventIDs {
+			unlisted[id] = true
+		}
+	}
+	for _, l := range s.Listings {
+		delete(unlisted, l.ID)
+	}
+	if len(unlisted) == 0 {
+		return nil, nil
+	}
+	var existing []string
+	err := s.catalog.Replicas.Reader(s.Group).View(func(state *shard.State) {
+		for id := range unlisted {
+			if _, found := state.Find(id); found {
+				existing = append(existing, id)
+			}
+		}
+	})
+	slices.Sort(existing)
+	return existing, err
+}
+
+// readSeason returns a series as this node's replicas have it.
+func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, error) {
 	var named *directory.Listed
 	if err := c.Ready(); err != nil {
 		return nil, err
