@@ -325,7 +325,7 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	return queue.AdmissionError(res.Err)
 }
 
-// saleOver says why the log found the sale over at now, in unix ms. If this replica cannot tell yet, the error is retryable.
+// saleOver says why the log found the sale over at now, in unix ms. If this replica cannot tell, the error is retryable.
 func saleOver(ref *catalog.Event, now int64) error {
 	c, err := ref.Cancellation()
 	if unexplained := c.At == 0 && (ref.Offsale == 0 || ref.Offsale > now); err == nil && unexplained { // this replica is behind
@@ -338,7 +338,10 @@ func saleOver(ref *catalog.Event, now int64) error {
 		ref = newer
 		c, err = ref.Cancellation()
 	}
-	if err == nil && c.At != 0 {
+	if err != nil { // this replica has stopped
+		return replicas.NotApplied(err)
+	}
+	if c.At != 0 {
 		return &EventCancelledError{EventID: ref.ID, Reason: c.Reason}
 	}
 	return &SaleOverError{EventID: ref.ID, OffsaleAt: ref.Settings.Local(unixMilli(ref.Offsale))}

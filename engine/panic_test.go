@@ -151,3 +151,14 @@ func TestHaltedGroupKeepsItsChartPrivate(t *testing.T) {
 		wantIs(t, chart, err, want)
 	}
 }
+
+// TestHaltedReplicaDoesNotGuessWhyASaleIsOver: a replica can stop between a claim's rejection and its response.
+func TestHaltedReplicaDoesNotGuessWhyASaleIsOver(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 2})
+	must(e.CancelEvent(t.Context(), engine.EventCancellation{EventID: id, Reason: "Storm"}))(t)
+	ref := refOf(t, e, id)
+	wantIs(t, "a running replica", engine.SaleOver(ref), engine.ErrEventCancelled)
+	haltGroupOf(t, e, id)
+	wantErr(t, "a halted replica", engine.SaleOver(ref), engine.ErrHalted, engine.OutcomeNotApplied)
+}
