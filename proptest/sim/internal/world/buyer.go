@@ -164,6 +164,9 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		count("voucher used up")
 		return false
 	}
+	if errors.Is(err, engine.ErrAdmissionExpired) && timeMayJump() {
+		return false
+	}
 	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); ok {
 		b.rejected(taken, s)
 		return false
