@@ -124,10 +124,19 @@ func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
 	return p.item.Seats
 }
 
+// findEvent loads an evicted event, here and at the leader. Its sale is over, but rejecting the claim must not stop other sales.
+func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
+	ref, err := c.e.catalog.Event(ctx, id)
+	if err == nil && ref.Evicted {
+		c.e.replicas.Preload(ctx, ref.Group, ref.No)
+	}
+	return ref, err
+}
+
 // findEvents makes a part for each event of the request, and finds the seats of a request without items.
 func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	if len(r.Items) == 0 {
-		ref, err := c.e.catalog.Event(ctx, r.EventID)
+		ref, err := c.findEvent(ctx, r.EventID)
 		if err != nil {
 			return err
 		}
@@ -138,7 +147,7 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 		return err
 	}
 	for i := range r.Items {
-		ref, err := c.e.catalog.Event(ctx, r.Items[i].EventID)
+		ref, err := c.findEvent(ctx, r.Items[i].EventID)
 		if err != nil {
 			return err
 		}

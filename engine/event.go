@@ -197,7 +197,10 @@ func (eng *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
-	if err := reader.View(ctx, ref, func(v txn.View) error {
+	if withChannels || ref.OverridesVouchers { // the head has neither
+		defer e.replicas.Reader(ref.Group).Pin(ref.No)()
+	}
+	if err := reader.ViewHead(ctx, ref, func(v txn.View) error {
 		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
 		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
@@ -225,7 +228,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 
 // eventOf returns an event's settings and counts. The caller gets copies, since the settings are shared.
 func eventOf(v txn.View, now time.Time) Event {
-	s, seats := &v.Settings, v.Inventory()
+	s, seats := &v.Settings, v.Head()
 	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,

@@ -157,7 +157,7 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			continue
 		}
 		// If the booking has changed again since r.Next, there is more to read. The next read reports a halted replica.
-		_ = txn.Group(e.replicas, f.Group, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
+		_ = txn.Event(e.replicas, f.Group, f.Event, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
 	}
 	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
 		return e.feedPage(ctx, r, q)
@@ -182,7 +182,7 @@ func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *acces
 	check := func(s *shard.State) {
 		isLatest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
-	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal { // that is only for mail
+	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal { // that is only for mail
 		return nil, err
 	}
 	item, err := describeChange(ctx, e, f)
@@ -191,7 +191,7 @@ func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *acces
 	}
 	// Replicas never go back. So if the entry is the last change now, it also was when the data was read. If it is not, an error may
 	// come from the deletion of its event.
-	if err := txn.Group(e.replicas, f.Group, check); err != nil || !isLatest {
+	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest {
 		return nil, err
 	}
 	return item, err

@@ -203,7 +203,7 @@ func (s *claimSlab) release() {
 func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
 	ref := call.e.catalog.Cached(rs[0].EventID)
-	if ref == nil || ref.Settings.Unpublished {
+	if ref == nil || ref.Settings.Unpublished || ref.Evicted {
 		for i := range rs {
 			call.alone(first + i)
 		}

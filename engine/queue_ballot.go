@@ -44,7 +44,8 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	now := g.Now()
 	if err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		var ok bool
-		if pass, ok = rs.Announced(ref.No, about); ok {
+		pass, ok = rs.Announced(ref.No, about)
+		if _, archived := rs.Archived(pass.Room); ok && !archived { // nobody is admitted in an evicted room
 			contact = rs.Room(pass.Room).Contact(pass.Ticket)
 			t, _ = rs.Room(pass.Room).Ticket(pass.Ticket, now)
 		}

@@ -194,7 +194,7 @@ func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, si
 }
 
 // areaCounts returns the current counts of all areas.
-func areaCounts(ref *catalog.Event, ev *inventory.Event) []AreaCount {
+func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	if ev.Areas() == 0 {
 		return nil
 	}

@@ -35,8 +35,11 @@ type TicketTypeState struct {
 
 // typeStates returns the states of those limited types that are in visible; nil: there are none.
 func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[string]TicketTypeState) {
+	if len(visible) == 0 {
+		return nil
+	}
 	issued := v.Office.TicketsIssued(v.No)
-	for i, limit := range v.Inventory().TypeLimits() {
+	for i, limit := range v.Head().TypeLimits() {
 		if _, ok := visible[limit.Name]; !ok {
 			continue
 		}

@@ -88,8 +88,8 @@ func (w *eventWatcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	deleted := false
 	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
-		ev := s.Event(w.ref.No)
-		epoch, c.Version, deleted = ev.Epoch(), ev.Version(), ev.Deleted()
+		facts := s.Facts(w.ref.No)
+		epoch, c.Version, deleted = facts.Epoch, facts.Version, facts.Deleted
 	})
 	if deleted {
 		return c, fmt.Errorf("%w: %s was deleted", ErrUnknownEvent, w.ref.ID)

@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -21,7 +22,11 @@ func (g *Group) newMachine(dir string) machine.Machine {
 	if g.node.cfg.InMemory {
 		dir = ""
 	}
-	m.SetArchiving(machine.Archiving{Dir: dir, After: g.node.cfg.ArchiveAfter})
+	archiving := machine.Archiving{Dir: dir, After: g.node.cfg.ArchiveAfter}
+	if g.no > 0 {
+		archiving.OnParse = g.metrics.parsed
+	}
+	m.SetArchiving(archiving)
 	return m
 }
 
@@ -41,4 +46,38 @@ func (g *Group) archiveEnded() time.Duration {
 		g.node.cfg.Logger.Debug("usher: evicted ended events from memory", "group", g.no, "events", n)
 	}
 	return jobs.Never // nothing is due before the next regular run: see jobs.Runner.Poll
+}
+
+// Pin parses what is evicted of an event without the group's lock, and keeps it in memory until release. Call it before a View that
+// reads more of the event than its head: the View would otherwise parse it, and stop the group's sales meanwhile. For an event in
+// memory it costs a few nanoseconds.
+func (g *Group) Pin(event uint32) (release func()) { return g.fsm.Pin(event) }
+
+// PinRoom is Pin for a waiting room.
+func (g *Group) PinRoom(room uint32) (release func()) { return g.fsm.PinRoom(room) }
+
+// Preload is Pin for several reads that follow at once. The event stays in memory until a few other ones have been loaded.
+func (g *Group) Preload(event uint32) { g.Pin(event)() }
+
+// loadCall is the body of callLoad.
+type loadCall struct {
+	Group int    `json:"group"`
+	Event uint32 `json:"event"`
+}
+
+// PreloadAtLeader has a group's leader, if that is another node, load an evicted event. Forwarded commands share their batches, so the
+// leader cannot wait for that when one arrives.
+func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
+	if leader := n.Group(group).Leader(); leader != "" && leader != n.cfg.NodeID {
+		// After an error the leader parses the event under its lock. Earlier releases do not know the call.
+		_ = n.ask(ctx, leader, callLoad, loadCall{group, event}, nil)
+	}
+}
+
+func (n *Node) serveLoad(_ context.Context, _ string, c loadCall) (any, error) {
+	g, err := n.groupByNumber(c.Group)
+	if err == nil {
+		g.Preload(c.Event)
+	}
+	return nil, err
 }

@@ -23,6 +23,7 @@ const (
 	callHealth     = 23 // a health check; see health.go
 	callLeader     = 24
 	callFailover   = 25
+	callLoad       = 41 // see PreloadAtLeader
 )
 
 // ask calls a node with a request and decodes its response, both as JSON. With a nil request the body is empty; with a

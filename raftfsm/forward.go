@@ -40,6 +40,10 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}
+	if event, ok := g.fsm.EvictedEventOf(r.Cmd); ok {
+		g.Preload(event) // this replica applies the command too
+		n.PreloadAtLeader(ctx, group, event)
+	}
 	if n.cfg.Tracer.Sampled(ctx) {
 		return n.forwardTraced(ctx, leader, group, r)
 	}
@@ -162,6 +166,7 @@ func (n *Node) handleForwards() {
 	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
 	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))
 	n.calls.Handle(forward.CallReadIndex, false, n.serveReadIndex)
+	n.calls.Handle(callLoad, false, jsonHandler(n.serveLoad))
 }
 
 // localLeader returns this node's replica of a group for a forwarded call. It fails if this replica does not lead,

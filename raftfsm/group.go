@@ -37,7 +37,8 @@ const (
 	// catches up from the log. It is generous, because installing a snapshot has bugs of its own (hashicorp/raft
 	// #697).
 	trailingLogs = 4096
-	// snapshotEntries and snapshotBytes: a snapshot is made when the log has grown by more than either.
+	// snapshotEntries and snapshotBytes: a snapshot is made when the log has grown by more than either. A large snapshot waits
+	// for more entries: see snapshotThreshold.
 	snapshotEntries = 16384
 	snapshotBytes   = 256 << 20
 	// snapshotInterval is how often raft compares the log with snapshotEntries, plus a random time of up to as much again.
@@ -197,7 +198,8 @@ func (g *Group) open(dir string) error {
 			return installs.Follow(req, body)
 		},
 	})
-	if err := g.startRaft(snaps); err != nil {
+	mayKeep := func() bool { return raftnet.LeadsOthers(running.Load()) && g.node.disk.Status().Problem == "" }
+	if err := g.startRaft(g.trans.CatchUps.Keep(g.aheadLog, mayKeep), snaps); err != nil {
 		return err
 	}
 	running.Store(g.raft)
@@ -241,7 +243,7 @@ func (g *Group) checkLength(timePath string) error {
 	return nil
 }
 
-func (g *Group) startRaft(snaps raft.SnapshotStore) error {
+func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	cfg := &g.node.cfg
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(cfg.NodeID)
@@ -269,7 +271,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 			return err
 		}
 	}
-	cache, err := raft.NewLogCache(logCache, g.aheadLog)
+	cache, err := raft.NewLogCache(logCache, log)
 	if err != nil {
 		return err
 	}
@@ -377,6 +379,9 @@ func (g *Group) Propose(ctx context.Context, r *propose.Request) (err error) {
 	if t := g.node.cfg.Tracer; t.Sampled(ctx) {
 		span := t.Propose(ctx, g.node.cfg.NodeID, g.No(), r.Cmd)
 		defer func() { telemetry.EndSpan(span, err) }()
+	}
+	if event, ok := g.fsm.EvictedEventOf(r.Cmd); ok {
+		defer g.Pin(event)()
 	}
 	err = g.proposer.Propose(ctx, r)
 	if err != nil {

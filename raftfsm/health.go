@@ -25,7 +25,17 @@ func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, er
 	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
 		return nil, directory.ErrNodeRemoved
 	}
-	return json.Marshal(healthReport{Certificate: n.certificate()})
+	return json.Marshal(healthReport{Certificate: n.certificate(), Leads: n.ledGroups()})
+}
+
+// ledGroups returns the groups that this node leads.
+func (n *Node) ledGroups() (groups []int) {
+	for _, g := range n.groups {
+		if g.IsLeader() {
+			groups = append(groups, g.no)
+		}
+	}
+	return groups
 }
 
 // clusterHealth is what a node knows of its cluster's nodes. It is safe for concurrent use.

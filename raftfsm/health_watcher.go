@@ -33,6 +33,7 @@ type NodeHealth struct {
 // healthReport is a node's response to a health check.
 type healthReport struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
+	Leads       []int        `json:"leads,omitempty"` // groups; earlier releases name none
 }
 
 // healthResponse is the result of a health check.
@@ -62,7 +63,7 @@ func newHealthWatcher(log *slog.Logger) *healthWatcher {
 	return &healthWatcher{log: log, nodes: map[string]*watchedNode{}}
 }
 
-// Update takes the results of one round, in which all nodes were asked, and the groups without a leader. It
+// Update takes the results of one round, in which all nodes were asked, and the groups whose leader this node does not know. It
 // returns the health of all nodes, sorted by id.
 func (w *healthWatcher) Update(now time.Time, responses map[string]healthResponse, leaderless []int) []NodeHealth {
 	var all []NodeHealth
@@ -77,6 +78,8 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 			w.nodes[id] = n
 		}
 		w.updateNode(now, n, responses[id])
+		// A replica hears of no leader while it installs a snapshot, but its group sells.
+		leaderless = slices.DeleteFunc(slices.Clone(leaderless), func(group int) bool { return slices.Contains(responses[id].Report.Leads, group) })
 		confirmed = confirmed && (n.missed == 0 || n.missed >= confirmRounds)
 		all = append(all, n.NodeHealth)
 	}

@@ -18,6 +18,13 @@ const (
 	maintainEvery = 250 * time.Millisecond
 	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
+
+	// A snapshot waits for as many times snapshotEntries as the last one had times snapshotUnit bytes, up to maxSnapshotPace times.
+	// So each entry pays for about a kilobyte of snapshots, and a start replays at most 262,144 entries or snapshotBytes.
+	snapshotUnit    = 16 << 20
+	maxSnapshotPace = 16
+	// paceEvery is shorter than snapshotInterval.
+	paceEvery = 10 * time.Second
 )
 
 // maintain follows the replica's state, at each change of leader and every maintainEvery. It makes the replica ready,
@@ -34,6 +41,8 @@ func (g *Group) maintain() {
 	defer g.leadership.Set(0)
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
+	pace := time.NewTicker(paceEvery)
+	defer pace.Stop()
 	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
 	var snapshotFrom time.Time                 // the earliest time of the next snapshot
 	for mayStart := true; ; {                  // false for one round after an attempt to catch up, as a backoff
@@ -62,8 +71,28 @@ func (g *Group) maintain() {
 			}
 		case <-elected:
 		case <-tick.C:
+		case <-pace.C:
+			g.paceSnapshots()
 		}
 	}
+}
+
+// paceSnapshots makes snapshots rarer as they become larger. The purge after an erasure takes its snapshot in any case.
+func (g *Group) paceSnapshots() {
+	snapshots, err := g.snapshots.List()
+	if err != nil || len(snapshots) == 0 {
+		return // after an error the pace stays as it is
+	}
+	c := g.raft.ReloadableConfig()
+	if threshold := snapshotThreshold(g.node.cfg.SnapshotEntries, snapshots[0].Size); threshold != c.SnapshotThreshold {
+		c.SnapshotThreshold = threshold
+		_ = g.raft.ReloadConfig(c) // it rejects only invalid timeouts
+	}
+}
+
+// snapshotThreshold returns after how many entries a snapshot follows one of size bytes.
+func snapshotThreshold(least uint64, size int64) uint64 {
+	return least * uint64(min(max(size/snapshotUnit, 1), maxSnapshotPace))
 }
 
 // inBackground calls f on a goroutine that close waits for, and returns a channel for its result.

@@ -13,6 +13,7 @@ import (
 type Metrics struct {
 	commands, entries, refusals, bytes, failures *prometheus.CounterVec
 	changes, earlyElections, installs, checksums *prometheus.CounterVec
+	loads                                        *prometheus.CounterVec
 	commit, store, size, snapshots               *prometheus.HistogramVec
 	leader, snapshotBytes                        *prometheus.GaugeVec
 	forwards                                     *forward.Metrics
@@ -41,6 +42,8 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 		installs:       counter("snapshot_installs_total", "Snapshots received from other nodes."),
 		checksums: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "usher", Name: "checksum_comparisons_total", Help: "Comparisons of a group's replicas that this node made as its leader, by result."}, []string{"group", "result"}),
+		loads: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Namespace: "usher", Name: "evicted_loads_total", Help: "Evicted events, their box office records and waiting rooms that were parsed, by whether the group's lock was free or held."}, []string{"group", "lock"}),
 		size: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "usher", Name: "log_entry_bytes", Help: "Size of the log entries proposed.", Buckets: prometheus.ExponentialBuckets(64, 4, 8)}, group),
 		snapshots: prometheus.NewHistogramVec(prometheus.HistogramOpts{
@@ -56,7 +59,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 		return m, nil
 	}
 	for _, c := range append(m.forwards.Collectors(), m.commands, m.entries, m.refusals, m.bytes, m.failures, m.commit, m.store, m.leader,
-		m.changes, m.earlyElections, m.installs, m.checksums, m.size, m.snapshots, m.snapshotBytes, m.replicas) {
+		m.changes, m.earlyElections, m.installs, m.checksums, m.loads, m.size, m.snapshots, m.snapshotBytes, m.replicas) {
 		if err := reg.Register(c); err != nil {
 			return nil, err
 		}
@@ -68,6 +71,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 type groupMetrics struct {
 	commands, entries, refusals, bytes, failures prometheus.Counter
 	changes, earlyElections, installs            prometheus.Counter
+	loadsUnlocked, loadsLocked                   prometheus.Counter
 	commit, store, size, snapshots               prometheus.Observer
 	leads, snapshotBytes                         prometheus.Gauge
 	checksums                                    map[string]prometheus.Counter // by result
@@ -82,6 +86,7 @@ func (m *Metrics) group(no int) *groupMetrics {
 		store: m.store.WithLabelValues(l), leads: m.leader.WithLabelValues(l),
 		changes: m.changes.WithLabelValues(l), earlyElections: m.earlyElections.WithLabelValues(l), installs: m.installs.WithLabelValues(l), size: m.size.WithLabelValues(l),
 		snapshots: m.snapshots.WithLabelValues(l), snapshotBytes: m.snapshotBytes.WithLabelValues(l),
+		loadsUnlocked: m.loads.WithLabelValues(l, "free"), loadsLocked: m.loads.WithLabelValues(l, "held"),
 		checksums: make(map[string]prometheus.Counter),
 	}
 	for _, result := range checksumResults {
@@ -115,3 +120,12 @@ func (g *groupMetrics) Answered(d time.Duration, err error) {
 }
 
 func (g *groupMetrics) stored(d time.Duration, _, _ int) { g.store.Observe(d.Seconds()) }
+
+// parsed is machine.Archiving.OnParse.
+func (g *groupMetrics) parsed(pinned bool) {
+	if pinned {
+		g.loadsUnlocked.Inc()
+	} else {
+		g.loadsLocked.Inc()
+	}
+}

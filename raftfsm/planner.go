@@ -55,7 +55,7 @@ type view struct {
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	v := &view{groups: n.Groups()}
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		v.members, v.voters, v.votersPerGroup, v.version, v.events = d.Members(), d.Membership().Voters, d.VotersWanted(), d.ClusterVersion(), len(d.Events())
+		v.members, v.voters, v.votersPerGroup, v.version, v.events = d.Members(), d.Membership().Voters, d.VotersWanted(), d.ClusterVersion(), d.Len()
 	})
 	if err != nil {
 		return nil, err

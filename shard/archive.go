@@ -2,9 +2,7 @@ package shard
 
 import (
 	"bytes"
-	"cmp"
-	"iter"
-	"math"
+	"io"
 	"slices"
 	"unique"
 
@@ -13,24 +11,68 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Events that no longer change are evicted: their frames, as in a snapshot, go to an Archive, and an archivedEvent of a
+// Events that no longer change are evicted: their frames go to an Archive in compressed blocks, and an archivedEvent of a
 // few hundred bytes stays. Reads load the event from there, and the first command that changes it reloads it
-// permanently. So no result, digest or snapshot depends on what is archived, and each replica decides for itself.
+// permanently. So no result or digest depends on what is archived, and each replica decides for itself.
+//
+// archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back.
 
-// archiveVersion is the version of the frames in an archive. A state with archived events is written in it, too: its feed has
-// begun, and some of its sales have an end.
+// archiveVersion is the snapshot version of the frames in an archive. A state with archived events is written in it or a later one:
+// its feed has begun, and some of its sales have an end.
 const archiveVersion = 7
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
+	eventSummary
+	head    frame.Stored // see inventory.Head
+	body    frame.Stored
+	holders frame.Stored // a frame.Index of its bookings' holders, see HolderHash; nil: it has no bookings
+}
+
+// eventSummary is what an archivedEvent says about its event.
+type eventSummary struct {
 	EventFacts
 	charts      unique.Handle[[2][32]byte] // the hashes of its chart and plan, interned because many events share them
 	digest      uint64
-	stored      frame.Stored
-	meta        frame.Stored // its Meta once more, for lists of events
-	first, last uint64       // the lowest and highest feed position of its bookings; 0: it has none
-	linked      bool         // see frame.Linked
+	first, last uint64 // the lowest and highest feed position of its bookings; 0: it has none
+	cancelled   uint32 // how many of its bookings are cancelled
+	linked      bool   // see frame.Linked
 }
+
+func summarize(e *inventory.Event) eventSummary {
+	a := eventSummary{EventFacts: factsOf(e), charts: unique.Make(chartsOf(e)), digest: e.Digest(), cancelled: countCancelled(e), linked: e.IsLinked()}
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		seq := e.Booking(n).Seq
+		a.last = max(a.last, seq)
+		if a.first == 0 || seq < a.first {
+			a.first = seq
+		}
+	}
+	return a
+}
+
+func countCancelled(e *inventory.Event) (count uint32) {
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		if e.Booking(n).State == inventory.BookingCancelled {
+			count++
+		}
+	}
+	return count
+}
+
+// HolderHash returns the hash of a holder in the result of HolderIndex. It is in snapshots, and never changes.
+func HolderHash(holder []byte) uint32 { return uint32(frame.MixBytes(0, holder)) }
+
+func indexHolders(e *inventory.Event) frame.Index {
+	hashes := make([]uint32, e.Bookings())
+	for n := range e.Bookings() {
+		hashes[n] = HolderHash(e.BookingHolder(n + 1))
+	}
+	return frame.NewIndex(hashes)
+}
+
+// HolderIndex returns the frame.Index of the holders of an archived event's bookings; nil if it has no bookings.
+func (s *State) HolderIndex(no uint32) frame.Stored { return s.archive.get(no).holders }
 
 // EventFacts are in memory for all events.
 type EventFacts struct {
@@ -71,13 +113,24 @@ func (s *State) DigestOf(no uint32) uint64 {
 	return s.events[no].Digest()
 }
 
-// Meta returns the Meta of event no, which must exist. It does not read the rest of an archived event.
-func (s *State) Meta(no uint32) []byte {
+// CancelledBookings counts the cancelled bookings of event no, which must exist, without reading the archive.
+func (s *State) CancelledBookings(no uint32) uint32 {
 	if a := s.archive.get(no); a != nil {
-		return frame.Load(a.meta, a.ID)
+		return a.cancelled
 	}
-	return s.events[no].Meta()
+	return countCancelled(s.events[no])
 }
+
+// Head returns the settings and totals of event no, which must exist. Of an archived event it reads about a kilobyte.
+func (s *State) Head(no uint32) inventory.Head {
+	if e := s.events[no]; e != nil {
+		return e
+	}
+	return s.loadHead(no)
+}
+
+// Meta returns the Meta of event no, which must exist, from its Head.
+func (s *State) Meta(no uint32) []byte { return s.Head(no).Meta() }
 
 // Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing is scheduled for
 // it.
@@ -103,7 +156,8 @@ type archive struct {
 
 	watched map[uint32]struct{} // events for which WatchFreed was called, archived or not
 
-	restoring bool // set by Restore
+	changes  uint64 // counts the events that were evicted or reloaded
+	reloaded uint64 // see ReloadedBookings
 }
 
 func (a *archive) get(no uint32) *archivedEvent {
@@ -129,13 +183,23 @@ func (s *State) at(no uint32) *inventory.Event {
 // load returns archived event no for reading.
 func (s *State) load(no uint32) *inventory.Event {
 	from := s.archive.get(no)
-	return frame.Parsed(from.stored, from.ID, s.parser(no, from))
+	return frame.Parsed(from.body, from.ID, s.parser(no, from))
 }
 
-// Preload returns a function that parses event no for the reads that follow, and needs no lock; nil if the event is in memory. Read-only.
-func (s *State) Preload(no uint32) func() {
+// loadHead returns the result of inventory.ReadHead for archived event no. The caller owns it.
+func (s *State) loadHead(no uint32) *inventory.Event {
+	from := s.archive.get(no)
+	f := archiveReader(bytes.NewReader(frame.Load(from.head, from.ID)))
+	head := inventory.ReadHead(f, no, s.planOf(from))
+	from.wantDigest(f, head)
+	frame.Must(f.Err, from.ID)
+	return head
+}
+
+// Loader returns the loader of event no; nil if the event is in memory. Read-only.
+func (s *State) Loader(no uint32) frame.Loader {
 	if from := s.archive.get(no); from != nil {
-		return frame.Preload(from.stored, s.parser(no, from))
+		return frame.NewLoader(from.body, s.parser(no, from))
 	}
 	return nil
 }
@@ -143,48 +207,40 @@ func (s *State) Preload(no uint32) func() {
 // IsLinked reports whether event no is archived, and has multi-event bookings.
 func (s *State) IsLinked(no uint32) bool { return s.Archived(no) && s.archive.get(no).linked }
 
+// parser returns the function that parses the body of an archived event. That function does not read the state.
 func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.Event, error) {
-	plan := s.plans[from.charts.Value()[1]]
-	return func(data []byte) (*inventory.Event, error) {
-		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
-		f.Version = archiveVersion
+	plan := s.planOf(from)
+	return func(body []byte) (*inventory.Event, error) {
+		head, err := from.head.Load()
+		if err != nil {
+			return nil, err
+		}
+		f := archiveReader(io.MultiReader(bytes.NewReader(frame.First(head)), bytes.NewReader(body)))
 		if f.Read() != inventory.FrameEvent {
 			f.Fail("it does not begin with an event")
 		}
 		// Generation 0 is below that of any state, so that a command copies what it changes.
-		e, _ := inventory.Read(f, no, 0, func([32]byte, uint32) (*seating.Plan, error) { return plan, nil })
-		if f.Err == nil && e.Digest() != from.digest {
-			f.Fail("the digest is %016x, recomputed %016x", from.digest, e.Digest())
-		}
+		e, _ := inventory.Read(f, no, 0, plan)
+		from.wantDigest(f, e)
 		return e, f.Err
 	}
 }
 
-// all returns all events for a check. While a state is restored, archived ones are left out:
-// they were checked when they were read.
-func (s *State) all() iter.Seq2[uint32, *inventory.Event] {
-	return func(yield func(uint32, *inventory.Event) bool) {
-		for no, e := range s.events {
-			if e == nil && s.archive.restoring {
-				continue
-			}
-			if e == nil {
-				e = s.load(uint32(no))
-			}
-			if !yield(uint32(no), e) {
-				return
-			}
-		}
-	}
+func archiveReader(r io.Reader) *frame.Reader {
+	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
+	f.Version = archiveVersion
+	return f
 }
 
-// feedToCheck returns the first changes of the events that all returns.
-func (s *State) feedToCheck(limit int) []inventory.FeedEntry {
-	if s.archive.restoring {
-		defer func(last uint64) { s.archive.last = last }(s.archive.last)
-		s.archive.last = 0
+func (s *State) planOf(a *archivedEvent) inventory.PlanFinder {
+	plan := s.plans[a.charts.Value()[1]]
+	return func([32]byte, uint32) (*seating.Plan, error) { return plan, nil }
+}
+
+func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
+	if f.Err == nil && e.Digest() != a.digest {
+		f.Fail("the digest is %016x, recomputed %016x", a.digest, e.Digest())
 	}
-	return s.Feed(0, limit, nil)
 }
 
 // reload makes an archived event one in memory again, for a command that changes it.
@@ -198,15 +254,28 @@ func (s *State) reload(no uint32) *inventory.Event {
 	s.archive.events = slices.Clone(s.archive.events) // a Frozen may still read them
 	s.archive.events[no] = nil
 	s.archive.count--
-	var places []feedPlace
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		places = append(places, feedPlace{e.Booking(n).Seq, no, n})
-	}
-	if len(places) > 0 {
-		s.feed.order = append(s.feed.order, places...)
-		slices.SortFunc(s.feed.order, func(x, y feedPlace) int { return cmp.Compare(x.seq, y.seq) })
-	}
+	s.archive.changes++
+	s.archive.reloaded += uint64(e.Bookings())
+	s.feed.insertPlaces(e)
 	return e
+}
+
+// ReloadedBookings counts the bookings that commands have brought back from the archive, on this replica.
+func (s *State) ReloadedBookings() uint64 { return s.archive.reloaded }
+
+// changeHead changes the head of archived event no. No Frozen may share s.archive.events.
+func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
+	head := s.loadHead(no)
+	change(head)
+	data := encodeFrames(head.WriteHead)
+	stored, err := s.archive.to.Store(data)
+	if err != nil {
+		stored, _ = s.archive.to.InMemory().Store(data)
+	}
+	next := *s.archive.events[no]
+	next.EventFacts, next.digest, next.head = factsOf(head), head.Digest(), stored
+	s.archive.events[no] = &next
+	s.archive.to.ForgetParsed() // the cache may have the event with its old head
 }
 
 // watchFreed is Event.WatchFreed for an event that may be archived, now or later.
@@ -226,133 +295,11 @@ func (s *State) SetArchive(to frame.Archive) { s.archive.to = to }
 // ArchiveTo returns what SetArchive has set.
 func (s *State) ArchiveTo() frame.Archive { return s.archive.to }
 
-// Eviction is an event that may be archived, as it was when EvictableEvents returned it.
-type Eviction struct {
-	was  *inventory.Event
-	into *archivedEvent
-}
-
-// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is
-// left to do. It counts as a write. Store them, which may run concurrently with commands, and then call Evict.
-func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) {
-	if s.archive.to == nil || !s.feed.begun {
-		return nil
-	}
-	endedBefore = min(endedBefore, s.now) // commands must find the sale over, and the replica's clock may be ahead of the log
-	for _, e := range s.events {
-		if len(list) == limit {
-			break
-		}
-		if e != nil && evictable(e, endedBefore) {
-			list = append(list, Eviction{was: e})
-		}
-	}
-	if len(list) > 0 {
-		s.gen++ // so that commands copy what they change of these events
-	}
-	return list
-}
-
-// evictable reports whether nothing is scheduled or pending for an event.
-func evictable(e *inventory.Event, endedBefore int64) bool {
-	if at := e.OffsaleAt(); at == 0 || at > endedBefore || e.Due() != never || e.ActiveHolds() > 0 {
-		return false
-	}
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		if m := e.Booking(n).Money; m == inventory.MoneyReserved || m == inventory.MoneyReturning {
-			return false
-		}
-	}
-	return true
-}
-
-// Store writes the event to an archive.
-func (l *Eviction) Store(to frame.Archive) error {
-	stored, err := frame.StoreFrames(to, frameTrailer, func(f *frame.Writer) {
-		f.Version = archiveVersion
-		l.was.Write(f)
-	})
-	if err != nil {
-		return err
-	}
-	meta, err := to.Store(l.was.Meta())
-	if err != nil {
-		return err
-	}
-	l.into = &archivedEvent{EventFacts: factsOf(l.was), charts: unique.Make(chartsOf(l.was)), digest: l.was.Digest(), stored: stored, meta: meta, linked: l.was.IsLinked()}
-	for n := uint32(1); n <= l.was.Bookings(); n++ {
-		seq := l.was.Booking(n).Seq
-		l.into.last = max(l.into.last, seq)
-		if l.into.first == 0 || seq < l.into.first {
-			l.into.first = seq
-		}
-	}
-	return nil
-}
-
-// Evict removes stored events from memory, except for those that have changed since EvictableEvents returned them. It returns how many
-// it removed.
-func (s *State) Evict(list []Eviction) (done int) {
-	a := &s.archive
-	a.events = slices.Clone(a.events) // a Frozen may still read them
-	a.grow(len(s.events))
-	for _, l := range list {
-		if no := l.was.No(); l.into != nil && int(no) < len(s.events) && s.events[no] == l.was {
-			s.evict(no, l.into)
-			done++
-		}
-	}
-	if done > 0 {
-		s.feed.notifications.list = slices.Clone(slices.Collect(s.feed.notifications.live(s.feed.notifications.list))) // without room to spare
-		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPlace) bool { return s.events[p.event] == nil }))
-	}
-	return done
-}
-
-// evict replaces an event in memory by what stays of it.
-func (s *State) evict(no uint32, into *archivedEvent) {
-	s.archive.events[no], s.events[no] = into, nil
-	s.archive.count++
-	s.archive.last = max(s.archive.last, into.last)
-}
-
-// archivedEntries returns the first changes after seq of archived bookings, at most limit, in order.
-func (s *State) archivedEntries(events EventSet, seq uint64, limit int) (found []inventory.FeedEntry) {
-	if seq >= s.archive.last || s.archive.count == 0 || limit <= 0 {
-		return nil
-	}
-	var from []uint32
-	for no, a := range s.archive.events {
-		if a != nil && a.last > seq && events.has(uint32(no)) {
-			from = append(from, uint32(no))
-		}
-	}
-	slices.SortFunc(from, func(x, y uint32) int { return cmp.Compare(s.archive.events[x].first, s.archive.events[y].first) })
-	for _, no := range from {
-		if len(found) == limit && s.archive.events[no].first > found[limit-1].Seq {
-			break // all changes of this event and the next ones come later
-		}
-		before := uint64(math.MaxUint64)
-		if len(found) == limit {
-			before = found[limit-1].Seq
-		}
-		e := s.load(no)
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			if b := e.Booking(n); b.Seq > seq && b.Seq < before {
-				found = append(found, b.Entry(no, n))
-			}
-		}
-		slices.SortFunc(found, func(x, y inventory.FeedEntry) int { return cmp.Compare(x.Seq, y.Seq) })
-		found = found[:min(len(found), limit)]
-	}
-	return found
-}
-
-// AppendStored appends what the state still needs of its archive. Read-only.
+// AppendStored appends what the state still needs of its archive. Some elements may be nil. Read-only.
 func (s *State) AppendStored(list []frame.Stored) []frame.Stored {
 	for _, a := range s.archive.events {
 		if a != nil {
-			list = append(list, a.stored, a.meta)
+			list = append(list, a.head, a.body, a.holders)
 		}
 	}
 	return list

@@ -8,40 +8,9 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/frame/frametest"
 	"github.com/usherhq/usher/shard/inventory"
 )
-
-// shelf is an Archive in memory.
-type shelf struct{ fails bool }
-
-type onShelf struct {
-	in   *shelf
-	data []byte
-}
-
-var errShelf = errors.New("the shelf has fallen")
-
-func (s *shelf) Store(data []byte) (frame.Stored, error) {
-	if s.fails {
-		return nil, errShelf
-	}
-	return &onShelf{s, bytes.Clone(data)}, nil
-}
-
-func (o *onShelf) Load() ([]byte, error) {
-	if o.in.fails {
-		return nil, errShelf
-	}
-	return o.data, nil
-}
-
-func (o *onShelf) Parsed(parse func([]byte) (any, error)) (any, error) {
-	data, err := o.Load()
-	if err != nil {
-		return nil, err
-	}
-	return parse(data)
-}
 
 // archiveEnded archives all events that may leave, and returns how many.
 func archiveEnded(tb testing.TB, s *State) int {
@@ -78,7 +47,7 @@ func TestNobodySeesWhatIsArchived(t *testing.T) { compareWithArchive(t, 1) }
 func compareWithArchive(t *testing.T, seeds uint64) {
 	for seed := range seeds {
 		a, b := season(t, seed), season(t, seed)
-		b.s.SetArchive(&shelf{})
+		b.s.SetArchive(&frametest.Archive{})
 		archived, back := 0, 0
 		for i := range 8_000 {
 			before := b.s.archive.count
@@ -126,14 +95,14 @@ func TestRestoreArchivesAtOnce(t *testing.T) {
 	now := w.s.Advance(w.s.Now() + 600_000 + 2*inventory.Retention)
 	w.s.Apply(now, &Expire{Limit: 1 << 20}, &w.out)
 	raw := snapshotOf(t, w.s)
-	s, err := Restore(bytes.NewReader(raw), &shelf{}, inventory.Retention)
+	s, err := Restore(bytes.NewReader(raw), &frametest.Archive{}, inventory.Retention)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if s.archive.count != 12 || len(s.feed.order) != 0 || !bytes.Equal(snapshotOf(t, s), raw) || s.Check() != nil {
 		t.Errorf("%d of 12 events are archived, %d places are in memory, Check: %v", s.archive.count, len(s.feed.order), s.Check())
 	}
-	if s, err = Restore(bytes.NewReader(raw), &shelf{fails: true}, 0); err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
+	if s, err = Restore(bytes.NewReader(raw), &frametest.Archive{Fails: true}, 0); err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
 		t.Errorf("events that cannot be archived: %v, %d archived", err, s.archive.count)
 	}
 }
@@ -142,7 +111,7 @@ func TestRestoreArchivesAtOnce(t *testing.T) {
 func TestArchiveThatCannotBeRead(t *testing.T) {
 	w := season(t, 4)
 	w.run(3_000)
-	to := &shelf{}
+	to := &frametest.Archive{}
 	w.s.SetArchive(to)
 	now := w.s.Advance(w.s.Now() + 600_000 + 2*inventory.Retention)
 	w.s.Apply(now, &Expire{Limit: 1 << 20}, &w.out)
@@ -150,15 +119,15 @@ func TestArchiveThatCannotBeRead(t *testing.T) {
 	if n := archiveEnded(t, w.s); n != 12 || !w.s.Archived(2) {
 		t.Fatalf("%d of 12 events are archived", n)
 	}
-	to.fails = true
+	to.Fails = true
 	if got := w.s.Facts(2); got != want || got.Version == 0 {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if _, err := w.s.Freeze().WriteTo(&bytes.Buffer{}); !errors.Is(err, errShelf) {
+	if _, err := w.s.Freeze().WriteTo(&bytes.Buffer{}); !errors.Is(err, frametest.ErrFails) {
 		t.Errorf("the snapshot: %v", err)
 	}
 	defer func() {
-		if err, _ := recover().(*frame.ArchiveError); !errors.Is(err, errShelf) {
+		if err, _ := recover().(*frame.ArchiveError); !errors.Is(err, frametest.ErrFails) {
 			t.Errorf("the read ended with %v", err)
 		}
 	}()

@@ -1,67 +1,158 @@
 package shard
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/table"
 )
 
-// Check verifies every invariant of the whole state and returns the first violation. It reads everything, so
-// it is for tests, for `usher check`, and for use after a restore.
+// Check verifies every invariant of the whole state and returns the first violation. It reads everything, so it is for tests, for
+// `usher check`, and for the verification of a backup. It parses the archived events one after the other.
 func (s *State) Check() error {
+	c := &checker{State: s, deferred: make(map[uint32][]func() error)}
+	return c.check()
+}
+
+// CheckLive is Check without the archived events, and without what other records say about them.
+func (s *State) CheckLive() error { return (&checker{State: s}).check() }
+
+// checker is one run of Check or CheckLive.
+type checker struct {
+	*State
+	deferred map[uint32][]func() error // by archived event: see about; nil in CheckLive
+	places   placeSet                  // of the bookings and notifications that were checked
+}
+
+// skips reports whether an event is left out.
+func (c *checker) skips(event uint32) bool { return c.deferred == nil && c.Archived(event) }
+
+// about runs a check that reads an event. If the event is archived, the check waits until checkEvents has parsed it. Records of
+// different events alternate, so each of them would otherwise parse its event again.
+func (c *checker) about(event uint32, check func() error) error {
+	if !c.Archived(event) {
+		return check()
+	}
+	if !c.skips(event) {
+		c.deferred[event] = append(c.deferred[event], check)
+	}
+	return nil
+}
+
+func (c *checker) check() error {
+	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed}
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkIDs verifies the index of event ids. It also checks each event in memory by itself, before other records are compared with it.
+func (c *checker) checkIDs() error {
 	live := 0
-	for no := range uint32(len(s.events)) {
-		if !s.Deleted(no) {
+	for no := range uint32(len(c.events)) {
+		if !c.Deleted(no) {
 			live++
 		}
 	}
-	if len(s.byID) != live {
-		return fmt.Errorf("%d event ids for %d events", len(s.byID), live)
+	if len(c.byID) != live {
+		return fmt.Errorf("%d event ids for %d events", len(c.byID), live)
 	}
-	for no, e := range s.all() {
-		if e.Deleted() {
-			if err := s.checkTombstone(e); err != nil {
-				return err
-			}
+	for no, e := range c.events {
+		if e == nil {
 			continue
 		}
-		if at, ok := s.byID[e.ID()]; !ok || at != e.No() || e.No() != no {
-			return fmt.Errorf("event %d has number %d, and its id %q is indexed as event %d (found: %v)", no, e.No(), e.ID(), at, ok)
-		}
-		if ch := s.Charts.Get(e.Chart()); ch == nil || !ch.Complete() || ch.Seats != e.SeatsInChart() {
-			return fmt.Errorf("event %s: its chart is missing or does not have %d seats", e.ID(), e.SeatsInChart())
-		}
-		if err := e.Check(); err != nil {
-			return fmt.Errorf("event %s: %w", e.ID(), err)
-		}
-		if p := s.plans[e.PlanSum()]; e.PlanSum() != [32]byte{} && (p == nil || p != e.Plan()) {
-			return fmt.Errorf("event %s: its plan is not the one that other events share with it", e.ID())
+		if err := c.checkEvent(uint32(no), e); err != nil {
+			return err
 		}
 	}
-	if err := s.scratch.Check(s.events); err != nil {
+	return c.scratch.Check(c.events)
+}
+
+func (s *State) checkEvent(no uint32, e *inventory.Event) error {
+	if e.Deleted() {
+		return s.checkTombstone(e)
+	}
+	if at, ok := s.byID[e.ID()]; !ok || at != e.No() || e.No() != no {
+		return fmt.Errorf("event %d has number %d, and its id %q is indexed as event %d (found: %v)", no, e.No(), e.ID(), at, ok)
+	}
+	if ch := s.Charts.Get(e.Chart()); ch == nil || !ch.Complete() || ch.Seats != e.SeatsInChart() {
+		return fmt.Errorf("event %s: its chart is missing or does not have %d seats", e.ID(), e.SeatsInChart())
+	}
+	if err := e.Check(); err != nil {
+		return fmt.Errorf("event %s: %w", e.ID(), err)
+	}
+	if p := s.plans[e.PlanSum()]; e.PlanSum() != [32]byte{} && (p == nil || p != e.Plan()) {
+		return fmt.Errorf("event %s: its plan is not the one that other events share with it", e.ID())
+	}
+	return nil
+}
+
+// checkEvents verifies what the holds and bookings of each event refer to.
+func (c *checker) checkEvents() error {
+	for no := range uint32(len(c.events)) {
+		if c.skips(no) {
+			continue
+		}
+		e := c.at(no)
+		if err := c.checkArchived(no, e); err != nil {
+			return err
+		}
+		if err := cmp.Or(c.checkLinks(e), c.checkPaying(e), c.checkPlaces(e)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkArchived verifies an event that was parsed, compares it with what is stored beside it, and runs the checks that have waited
+// for it. It does nothing for an event in memory.
+func (c *checker) checkArchived(no uint32, e *inventory.Event) error {
+	a := c.archive.get(no)
+	if a == nil {
+		return nil
+	}
+	if err := c.checkEvent(no, e); err != nil {
 		return err
 	}
-	if err := s.checkBundles(); err != nil {
-		return err
+	switch {
+	case !evictable(e, c.now):
+		return fmt.Errorf("event %s is evicted, but something is pending for it", a.ID)
+	case a.eventSummary != summarize(e):
+		return fmt.Errorf("evicted event %s has the summary %+v, recomputed %+v", a.ID, a.eventSummary, summarize(e))
+	case !bytes.Equal(frame.Load(a.head, a.ID), encodeFrames(e.WriteHead)):
+		return fmt.Errorf("the head of evicted event %s does not match its seats", a.ID)
+	case !indexHolders(e).IsIn(a.holders, a.ID):
+		return fmt.Errorf("the index of holders of evicted event %s does not match its bookings", a.ID)
 	}
-	if err := s.checkCheckouts(); err != nil {
-		return err
+	for _, check := range c.deferred[no] {
+		if err := check(); err != nil {
+			return err
+		}
 	}
-	if err := s.disputes.Check(s.hasPayment); err != nil {
-		return err
-	}
-	return s.checkEndings()
+	return nil
+}
+
+func (c *checker) checkDisputes() error {
+	return c.disputes.Check(func(p dispute.Payment) bool { return c.skips(p.Event) || c.hasPayment(p) })
 }
 
 // checkBundles verifies that bundles (reservations over several events, see bundle.go) and their holds refer to each other.
-func (s *State) checkBundles() error {
-	keyed := 0
+func (c *checker) checkBundles() error {
+	s, keyed := c.State, 0
 	for n, r := range s.bundles.All() {
-		if err := s.checkBundle(n, r); err != nil {
+		if err := c.checkBundle(n, r); err != nil {
 			return fmt.Errorf("bundle %d: %w", n, err)
+		}
+		if err := c.checkParts(n, r); err != nil {
+			return err
 		}
 		if !r.key.IsZero() {
 			keyed++
@@ -73,7 +164,7 @@ func (s *State) checkBundles() error {
 	if err := table.Check(&s.bundles.bundleTable); err != nil {
 		return fmt.Errorf("bundles: %w", err)
 	}
-	return s.checkLinks()
+	return nil
 }
 
 func (s *State) checkBundle(n uint32, r *bundle) error {
@@ -96,13 +187,29 @@ func (s *State) checkBundle(n uint32, r *bundle) error {
 		if p.Group != 0 { // the hold is in another group
 			continue
 		}
-		if err := s.checkPart(n, r, k); err != nil {
-			return fmt.Errorf("hold %d of event %d: %w", p.Hold, p.Event, err)
-		}
 		for _, q := range r.parts[:k] {
 			if q.Group == 0 && q.Event == p.Event {
 				return fmt.Errorf("it has two holds of event %d", p.Event)
 			}
+		}
+	}
+	return nil
+}
+
+// checkParts verifies the holds that a bundle has in this group.
+func (c *checker) checkParts(n uint32, r *bundle) error {
+	for k, p := range r.parts {
+		if p.Group != 0 {
+			continue
+		}
+		err := c.about(p.Event, func() error {
+			if err := c.checkPart(n, r, k); err != nil {
+				return fmt.Errorf("bundle %d: hold %d of event %d: %w", n, p.Hold, p.Event, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -166,18 +273,16 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	return nil
 }
 
-// checkLinks verifies that every bundle that a hold or booking names also has it as a part.
-func (s *State) checkLinks() error {
-	for _, e := range s.all() {
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			if b := e.Booking(n).Bundle; b != 0 && s.bundles.Get(b) == nil {
-				return fmt.Errorf("event %s: booking %d names bundle %d, which does not exist", e.ID(), n, b)
-			}
+// checkLinks verifies that every bundle that a hold or booking of an event names also has it as a part.
+func (s *State) checkLinks(e *inventory.Event) error {
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		if b := e.Booking(n).Bundle; b != 0 && s.bundles.Get(b) == nil {
+			return fmt.Errorf("event %s: booking %d names bundle %d, which does not exist", e.ID(), n, b)
 		}
-		for n, h := range e.Holds() {
-			if err := s.checkLink(e, n, h.Bundle(), h.State()); err != nil {
-				return err
-			}
+	}
+	for n, h := range e.Holds() {
+		if err := s.checkLink(e, n, h.Bundle(), h.State()); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -199,217 +304,4 @@ func (s *State) checkLink(e *inventory.Event, hold, bundle uint32, st inventory.
 		}
 	}
 	return fmt.Errorf("event %s: hold %d names bundle %d, which does not list the hold", e.ID(), hold, bundle)
-}
-
-// moneyStates lists, for each state of a checkout, the money states that its bookings may have.
-var moneyStates = [CheckoutUncollected + 1][]inventory.MoneyState{
-	CheckoutBooked: {inventory.MoneyReserved}, CheckoutCaptured: {inventory.MoneyTaken, inventory.MoneyReturned}, CheckoutUnwinding: {inventory.MoneyReturning},
-	CheckoutVoided: {inventory.MoneyReturned}, CheckoutRefunding: {inventory.MoneyReturning}, CheckoutRefunded: {inventory.MoneyReturned},
-	CheckoutUncollected: {inventory.MoneyUncollected},
-}
-
-// bookedStates lists the states of a checkout whose booking may be in state BookingBooked.
-var bookedStates = []CheckoutState{CheckoutBooked, CheckoutCaptured, CheckoutRefunding}
-
-// checkPaying verifies that each hold that is being paid has a checkout that is paying, and that the money state of
-// each booking matches its checkout.
-func (s *State) checkPaying() error {
-	for _, e := range s.all() {
-		for n, h := range e.Holds() {
-			if !h.Paying() {
-				continue
-			}
-			if r := s.checkouts.Get(s.checkouts.index[holdRef{e.No(), n}]); r == nil || r.state != CheckoutPaying {
-				return fmt.Errorf("event %s: hold %d is marked as being paid, but no checkout pays it", e.ID(), n)
-			}
-		}
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			if err := s.checkMoney(e, n, e.Booking(n)); err != nil {
-				return fmt.Errorf("event %s: booking %d: %w", e.ID(), n, err)
-			}
-		}
-	}
-	return nil
-}
-
-func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
-	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || b.Refunded < 0 || b.Refunded > b.Amount {
-		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
-	}
-	r := s.checkouts.Get(b.Checkout)
-	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) { // a later night does not follow the payment
-		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
-			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
-		}
-		return nil
-	}
-	paidBooking := s.at(r.event).Booking(max(r.booking, 1))
-	if r.booking == 0 || (r.event != e.No() || r.booking != n) && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
-		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
-	}
-	if !slices.Contains(moneyStates[r.state], b.Money) {
-		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
-	}
-	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
-	if isBooked := b.State == inventory.BookingBooked; isBooked != slices.Contains(bookedStates, r.state) && (isBooked || r.state != CheckoutRefunding && !mayKeep) {
-		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
-	}
-	return nil
-}
-
-// checkFeed verifies that every booking has its own place in the feed, and that no subscriber is ahead of the
-// feed.
-func (s *State) checkFeed() error {
-	f, seen := &s.feed, make(map[uint64]bool)
-	for _, e := range s.all() {
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			seq := e.Booking(n).Seq
-			if (seq != 0) != f.begun || seq > f.seq || seq != 0 && seen[seq] {
-				return fmt.Errorf("event %s: booking %d has place %d of %d in the feed (begun: %v)", e.ID(), n, seq, f.seq, f.begun)
-			}
-			seen[seq] = true
-		}
-	}
-	if !f.begun && (f.seq != 0 || f.era != 0 || len(f.subscribers) > 0 || s.checkouts.Last > 0) {
-		return fmt.Errorf("the feed has not begun, but is at %d", f.seq)
-	}
-	if err := s.checkNotifications(seen); err != nil {
-		return err
-	}
-	delete(seen, 0)
-	last := uint64(0)
-	for _, p := range s.feedToCheck(len(seen) + 1) {
-		if p.Seq <= last || !seen[p.Seq] {
-			return fmt.Errorf("the feed has place %d after %d", p.Seq, last)
-		}
-		last = p.Seq
-		delete(seen, p.Seq)
-	}
-	if len(seen) > 0 {
-		return fmt.Errorf("the feed lacks %d bookings", len(seen))
-	}
-	for i, h := range f.subscribers {
-		if h.id == [16]byte{} || h.seq > f.seq || slices.ContainsFunc(f.subscribers[:i], func(o subscriber) bool { return o.id == h.id }) {
-			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", h.id, h.seq, f.seq)
-		}
-		if err := s.checkDeadLetters(&h); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// checkCheckouts verifies that checkouts, holds, bookings and the feed refer to each other.
-func (s *State) checkCheckouts() error {
-	t := &s.checkouts
-	busy, keyed, newest := 0, 0, make(map[holdRef]uint32)
-	var failures failureIndex
-	for n, r := range t.All() {
-		failures.count(r, 1)
-		if err := s.checkCheckout(n, r); err != nil {
-			return fmt.Errorf("checkout %d: %w", n, err)
-		}
-		k := holdRef{r.event, r.hold}
-		if b, older := t.tries[n], newest[k]; b.older != older || older != 0 && t.tries[older].newer != n {
-			return fmt.Errorf("checkout %d follows checkout %d of its hold, but its links are %+v", n, older, b)
-		}
-		newest[k] = n
-		if r.state.busy() {
-			busy++
-		}
-		if !r.usesKey() {
-			continue
-		}
-		if keyed++; t.keys[r.pending.key.Hash] != n {
-			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
-		}
-	}
-	if err := table.Check(&t.checkoutTable); err != nil {
-		return fmt.Errorf("checkouts: %w", err)
-	}
-	if busy != t.busy || keyed != len(t.keys) || len(newest) != len(t.index) {
-		return fmt.Errorf("checkouts: %d of %d open, %d of %d keys, %d of %d holds are indexed", t.busy, busy, len(t.keys), keyed, len(t.index), len(newest))
-	}
-	if !maps.Equal(failures, t.failures) {
-		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", t.failures, failures)
-	}
-	for k, n := range newest {
-		if t.index[k] != n || t.tries[n].newer != 0 {
-			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", k.hold, k.event, n, t.index[k], t.tries[n].newer)
-		}
-	}
-	for n, b := range t.tries {
-		if t.Get(n) == nil || b == (adjacentTries{}) {
-			return fmt.Errorf("checkout %d has the links %+v, but does not exist or is the only one of its hold", n, b)
-		}
-	}
-	if err := s.checkPaying(); err != nil {
-		return err
-	}
-	return s.checkFeed()
-}
-
-// problem describes what is wrong with a record; "" means that its values are in range.
-func (r *checkout) problem(e *inventory.Event) string {
-	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
-	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
-	switch {
-	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
-		return fmt.Sprintf("state %d", r.state)
-	case e.Deleted() && !r.state.busy() && r.booking == 0:
-		return "" // it stays until its page is forgotten
-	case int(r.channel) > e.Channels():
-		return fmt.Sprintf("channel %d of %d", r.channel, e.Channels())
-	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
-		return fmt.Sprintf("hold %d of %d, booking %d of %d", r.hold, e.LastHold(), r.booking, e.Bookings())
-	case r.amount < 0 || r.returned < 0 || r.refunding < 0 || r.next < 0 || r.returned > r.amount ||
-		r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding:
-		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
-	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && r.state != CheckoutRefunding && r.state != CheckoutBooked:
-		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
-	case r.taken && r.state != CheckoutUnwinding:
-		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
-	case isPending != (r.pending != nil) && !r.isKeptDecline():
-		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
-	case sold && r.booking == 0 || isPending && r.booking != 0:
-		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
-	case r.state.busy() != (r.endedAt == 0) || r.endedAt < 0 || r.endedAt > maxStamp:
-		return fmt.Sprintf("it ended at %d, but is in state %d", r.endedAt, r.state)
-	case r.began < 0 || r.until < 0 || r.until > maxStamp+inventory.MaxLongTTL+inventory.MaxTTL:
-		return fmt.Sprintf("it lasts from %d until %d", r.began, r.until)
-	}
-	return r.pending.problem(r)
-}
-
-func (p *pendingPayment) problem(r *checkout) string {
-	if p == nil {
-		return ""
-	}
-	if p.ends < 0 || p.ends > r.until || slices.ContainsFunc(p.parts, func(part int64) bool { return part < 0 || part > r.amount }) {
-		return fmt.Sprintf("its hold expires at %d without the payment and at %d with it, and its parts cost %v", p.ends, r.until, p.parts)
-	}
-	return ""
-}
-
-func (s *State) checkCheckout(n uint32, r *checkout) error {
-	if int(r.event) >= len(s.events) {
-		return ErrUnknownEvent
-	}
-	e := s.at(r.event)
-	if what := r.problem(e); what != "" {
-		return fmt.Errorf("%s", what)
-	}
-	if r.state == CheckoutPaying {
-		h, ok := e.Hold(r.hold)
-		if !ok || h.State() != inventory.HoldHeld || !h.Paying() || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
-			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
-		}
-	}
-	if r.booking == 0 {
-		return nil
-	}
-	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
-		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
-	}
-	return nil
 }

@@ -225,13 +225,13 @@ func (h *subscriber) readDeadLetters(f *frame.Reader) {
 }
 
 // checkDeadLetters verifies that a subscriber's list has only changes before its position, each once and in order.
-func (s *State) checkDeadLetters(h *subscriber) error {
+func (h *subscriber) checkDeadLetters(isNewestChange func(seq uint64) bool) error {
 	if len(h.aside) > MaxAside {
 		return fmt.Errorf("subscriber %x has %d dead letters", h.id, len(h.aside))
 	}
 	last := uint64(0)
 	for _, a := range h.aside {
-		if a.seq <= last || a.seq > h.seq || a.at < 0 || a.at > maxStamp || !s.isNewestChange(a.seq) {
+		if a.seq <= last || a.seq > h.seq || a.at < 0 || a.at > maxStamp || !isNewestChange(a.seq) {
 			return fmt.Errorf("subscriber %x has received %d changes, but has the dead letter %d after change %d, at %d", h.id, h.seq, a.seq, last, a.at)
 		}
 		last = a.seq

@@ -144,7 +144,7 @@ func TestSetAsideIsBounded(t *testing.T) {
 // Only snapshots with dead letters need version 5, so that older releases can read the others.
 func TestSnapshotVersionFollowsWhatIsSetAside(t *testing.T) {
 	w := soldSeats(t, 2)
-	version := func() uint16 { return versionFor(w.s.events, &w.s.feed) }
+	version := func() uint16 { return versionFor(w.s.events, &w.s.feed, false) }
 	if v := version(); v != 4 {
 		t.Errorf("version %d without dead letters, want 4", v)
 	}

@@ -87,8 +87,11 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 func (s *State) Disputes() *dispute.Table { return &s.disputes }
 
 func (s *State) hasPayment(p dispute.Payment) bool {
-	e := s.Live(p.Event)
-	return e != nil && p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
+	if int(p.Event) >= len(s.events) || s.Deleted(p.Event) {
+		return false
+	}
+	e := s.Head(p.Event)
+	return p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
 // shownBooking returns the booking that a payment is for; 0: it has none.

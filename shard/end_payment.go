@@ -170,7 +170,9 @@ func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	s.endings.Last = f.U32()
 	f.Done()
 	return table.Read(&s.endings, f, frameEndings, s.gen, func(_ uint32, r *ending) {
-		r.read(f)
+		if r.read(f); s.Archived(r.event) {
+			return // left to Check
+		}
 		if what := s.endingProblem(r); f.Err == nil && what != "" {
 			f.Fail("%s", what)
 		}
@@ -207,14 +209,20 @@ func (s *State) endingProblem(r *ending) string {
 	return fmt.Sprintf("event %s: a manually ended payment has state %d", e.ID(), r.state)
 }
 
-func (s *State) checkEndings() error {
-	next := uint32(1)
+func (c *checker) checkEndings() error {
+	s, next := c.State, uint32(1)
 	for n, r := range s.endings.All() {
 		if n != next {
 			break
 		}
-		if what := s.endingProblem(r); what != "" {
-			return fmt.Errorf("ending %d: %s", n, what)
+		err := c.about(r.event, func() error {
+			if what := s.endingProblem(r); what != "" {
+				return fmt.Errorf("ending %d: %s", n, what)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 		next++
 	}

@@ -3,6 +3,7 @@ package shard
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -94,7 +95,7 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if no, ok := s.byID[c.ID]; ok {
-		e := s.at(no)
+		e := s.Head(no)
 		out.Event, out.Version = no, e.Version()
 		if e.Chart() != c.Chart || !bytes.Equal(e.Meta(), c.Meta) {
 			out.Err = ErrEventExists
@@ -170,20 +171,30 @@ func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
 
 // BeginEra begins a new era of every event, with a new epoch. Call it on a state from a backup, before its
 // first use. seed must be random and new for each restore; at is the current time in unix milliseconds. On an
-// error (inventory.ErrNoEras) nothing has changed.
+// error (inventory.ErrNoEras) nothing has changed. Archived events stay archived: an era changes only their heads.
 func (s *State) BeginEra(seed [32]byte, at int64) error {
 	bases := make([]uint64, len(s.events))
-	for no, e := range s.all() {
+	for no, e := range s.events {
+		if e == nil {
+			e = s.loadHead(uint32(no))
+		}
 		var err error
 		if bases[no], err = e.NextEraBase(at); err != nil {
 			return fmt.Errorf("event %s: %w", e.ID(), err)
 		}
 	}
-	for no, base := range bases {
-		if !s.Deleted(uint32(no)) {
-			e := s.own(uint32(no))
-			e.BeginEra(seed, base)
+	s.archive.events = slices.Clone(s.archive.events) // a Frozen may still read them
+	for no := range uint32(len(bases)) {
+		begin := func(e *inventory.Event) {
+			e.BeginEra(seed, bases[no])
 			e.DateEra(at)
+		}
+		switch {
+		case s.Deleted(no):
+		case s.Archived(no):
+			s.changeHead(no, begin)
+		default:
+			begin(s.own(no))
 		}
 	}
 	if s.feed.begun {

@@ -122,8 +122,13 @@ func (x EventSet) has(no uint32) bool { return x == nil || int(no) < len(x) && x
 // FeedOf is Feed for the changes of some events. It reads nothing of the others, in memory or in the archive: each of their
 // changes costs one comparison.
 func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
+	return s.FeedWith(new(PastChanges), events, seq, limit, buf)
+}
+
+// FeedWith is FeedOf for a reader that may have loaded the changes of archived events beforehand.
+func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
-	notifications, archived := s.feed.notifications.after(seq), s.archivedEntries(events, seq, limit)
+	notifications, archived := s.feed.notifications.after(seq), past.entries(s, events, seq, limit)
 	// mergeUpTo appends the notifications, and the changes of archived events, before a place.
 	mergeUpTo := func(place uint64) {
 		for len(buf) < end {
@@ -140,7 +145,7 @@ func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.F
 			}
 		}
 	}
-	for _, p := range s.feed.placesAfter(seq) {
+	for _, p := range placesAfter(s.feed.order, seq) {
 		if len(buf) >= end {
 			return buf
 		}
@@ -259,15 +264,15 @@ func (s *State) orderFeed() {
 	s.feed.order = order
 }
 
-// placesAfter returns the places after seq, in order.
-func (f *feed) placesAfter(seq uint64) []feedPlace {
-	at, _ := slices.BinarySearchFunc(f.order, seq, func(p feedPlace, seq uint64) int {
+// placesAfter returns the places of an ascending list that are after seq.
+func placesAfter(order []feedPlace, seq uint64) []feedPlace {
+	at, _ := slices.BinarySearchFunc(order, seq, func(p feedPlace, seq uint64) int {
 		if p.seq <= seq {
 			return -1
 		}
 		return 1
 	})
-	return f.order[at:]
+	return order[at:]
 }
 
 // apply records what a subscriber has received; its position never moves back. The error is ErrBadRequest

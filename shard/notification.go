@@ -159,15 +159,15 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 }
 
 // checkNotifications verifies that the notifications are in the order of the feed, and adds their places to seen.
-func (s *State) checkNotifications(seen map[uint64]bool) error {
+func (s *State) checkNotifications(seen *placeSet) error {
 	w := &s.feed.notifications
 	last, sum, found := uint64(0), uint64(0), 0
 	for f := range w.live(w.list) {
-		if f.Seq <= last || f.Seq > s.feed.seq || seen[f.Seq] || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
+		if f.Seq <= last || f.Seq > s.feed.seq || seen.has(f.Seq) || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
 			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
 		}
 		last, sum, found = f.Seq, sum+notificationSum(&f), found+1
-		seen[f.Seq] = true
+		seen.add(f.Seq)
 	}
 	if found != len(w.newest) || sum != w.sum {
 		return fmt.Errorf("%d notifications, %d are indexed; their digest is %x, recomputed %x", found, len(w.newest), w.sum, sum)

@@ -9,12 +9,13 @@ import (
 )
 
 // Restore reads a snapshot. It verifies each frame's checksum and order and the range of every number, compares the
-// digest with the recomputed one, and calls Check on the whole state. Checksums alone are not enough: they detect
+// digest with the recomputed one, and calls CheckLive. Checksums alone are not enough: they detect
 // corruption, but a bug writes valid ones. Restore returns the state that was frozen, or an error that wraps
 // ErrBadSnapshot and says where the fault is.
 //
 // Events whose sales ended endedFor ms before the state's time go to the archive one by one, so that they are never in memory
-// together. With a nil archive all events stay in memory.
+// together. Those that the snapshot has as blocks are only copied. With a negative endedFor all events stay in memory. So they do
+// with a nil archive, but then the snapshot must have no blocks.
 func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
@@ -32,9 +33,7 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 		f.Fail("%d charts, %d events", charts, events)
 	}
 	s.readCharts(f, charts)
-	kind := f.Read()
-	for ; f.Err == nil && kind == inventory.FrameEvent; kind = s.readEvent(f, s.now-endedFor) {
-	}
+	kind, hasBlocks := s.readEvents(f, endedFor)
 	if f.Err == nil && kind == frameBundles {
 		kind = s.readBundles(f)
 	}
@@ -69,16 +68,17 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if f.Err == nil && len(s.events) != int(events) {
 		f.Fail("%d events of %d", len(s.events), events)
 	}
-	if f.Err == nil && f.Version > 2 && versionFor(s.events, &s.feed) != f.Version {
-		f.Fail("version %d, but nothing in it needs a version above %d", f.Version, versionFor(s.events, &s.feed))
+	if needed := versionFor(s.events, &s.feed, hasBlocks); f.Err == nil && f.Version > 2 && needed != f.Version {
+		f.Fail("version %d, but its content needs version %d", f.Version, needed)
+	}
+	if f.Err == nil && hasBlocks && !s.CopiesHistory() {
+		f.Fail("it has blocks in cluster version %d", s.version)
 	}
 	if f.Err == nil && s.Digest() != want {
 		f.Fail("the digest is %016x, recomputed %016x", want, s.Digest())
 	}
 	if f.Err == nil {
-		s.archive.restoring = true
-		err := s.Check()
-		if s.archive.restoring = false; err != nil {
+		if err := s.CheckLive(); err != nil {
 			f.Fail("%v", err)
 		}
 	}
@@ -110,6 +110,25 @@ func (s *State) readCharts(f *frame.Reader, n uint32) {
 	}
 }
 
+// readEvents reads all events, and returns the kind of the frame after them. endedFor is as for Restore.
+func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, hasBlocks bool) {
+	endedBefore := s.now - endedFor
+	if endedFor < 0 || s.archive.to == nil {
+		endedBefore = 0
+	}
+	for kind = f.Read(); f.Err == nil; {
+		switch kind {
+		case inventory.FrameEvent:
+			kind = s.readEvent(f, endedBefore)
+		case frameEvicted:
+			kind, hasBlocks = s.readEvicted(f, endedBefore), true
+		default:
+			return kind, hasBlocks
+		}
+	}
+	return 0, hasBlocks
+}
+
 // readEvent reads an event whose first frame has already been read, and returns the kind of the frame after
 // it.
 func (s *State) readEvent(f *frame.Reader, endedBefore int64) frame.Kind {
@@ -117,15 +136,18 @@ func (s *State) readEvent(f *frame.Reader, endedBefore int64) frame.Kind {
 	if f.Err != nil {
 		return 0
 	}
-	if _, twice := s.byID[e.ID()]; twice && !e.Deleted() {
-		f.Fail("event %s twice", e.ID())
-		return 0
-	}
-	s.addEvent(e)
-	if s.archive.to != nil && f.Version == archiveVersion && evictable(e, endedBefore) {
+	s.addRestored(f, e)
+	if f.Err == nil && f.Version >= archiveVersion && evictable(e, endedBefore) {
 		s.archiveRead(f, e)
 	}
 	return kind
+}
+
+func (s *State) addRestored(f *frame.Reader, e *inventory.Event) {
+	if _, twice := s.byID[e.ID()]; twice && !e.Deleted() {
+		f.Fail("event %s twice", e.ID())
+	}
+	s.addEvent(e)
 }
 
 // archiveRead archives an event that was just read. It checks the event first, because Restore does so only for those in memory.

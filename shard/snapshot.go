@@ -19,8 +19,9 @@ import (
 //	4  also the feed and checkouts
 //	5  also dead letters
 //	6  as version 3, and events whose sale has an end
-//	7  everything
-const snapshotVersion = 7
+//	7  everything but blocks
+//	8  also evicted events as blocks, see archive_snapshot.go
+const snapshotVersion = 8
 
 // versionHasDeadLetters reports whether a version can hold dead letters.
 func versionHasDeadLetters(version uint16) bool { return version > 4 && version != 6 }
@@ -34,6 +35,7 @@ type Frozen struct {
 	events   []*inventory.Event // nil: it is in archived
 
 	archived  []*archivedEvent
+	archive   frame.Archive // nil: the snapshot has no blocks
 	bundles   bundleTable
 	checkouts checkoutTable
 	endings   endingTable
@@ -45,18 +47,22 @@ type Frozen struct {
 // before its next change.
 func (s *State) Freeze() *Frozen {
 	s.gen++
-	return &Frozen{
+	z := &Frozen{
 		now: s.now, version: s.version, removals: s.removals, charts: s.Charts.Freeze(), events: slices.Clone(s.events), archived: s.archive.events,
 		bundles: table.Freeze(&s.bundles.bundleTable), checkouts: table.Freeze(&s.checkouts.checkoutTable), endings: table.Freeze(&s.endings), disputes: s.disputes.Freeze(), feed: s.feed.freeze(),
 	}
+	if s.CopiesHistory() {
+		z.archive = s.archive.to
+	}
+	return z
 }
 
-// WriteTo writes the snapshot. Equal states produce the same bytes.
+// WriteTo writes the snapshot. Equal states produce the same bytes, unless they have evicted different events.
 func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	f := frame.NewWriter(w)
 	f.Begin(frameHeader)
 	f.Raw([]byte("USHERSNP"))
-	f.Version = versionFor(z.events, &z.feed)
+	f.Version = versionFor(z.events, &z.feed, z.hasBlocks())
 	f.U16(f.Version)
 	f.I64(z.now)
 	f.U32(uint32(len(z.charts)))
@@ -71,12 +77,8 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		f.Str(ch.Data)
 		f.End()
 	}
-	for no, e := range z.events {
-		if e == nil {
-			frame.CopyFrames(f, z.archived[no].stored, z.archived[no].ID)
-			continue
-		}
-		e.Write(f)
+	for no := range z.events {
+		z.writeEvent(f, no)
 	}
 	if z.bundles.Last > 0 {
 		f.Begin(frameBundles)
@@ -151,9 +153,11 @@ func (r *bundle) Write(f *frame.Writer) {
 }
 
 // versionFor returns the version in which a snapshot of these events and this feed is written. nil stands for an archived event.
-func versionFor(events []*inventory.Event, f *feed) uint16 {
+func versionFor(events []*inventory.Event, f *feed, hasBlocks bool) uint16 {
 	ends := slices.ContainsFunc(events, func(e *inventory.Event) bool { return e == nil || e.OffsaleAt() != 0 })
 	switch {
+	case hasBlocks:
+		return 8
 	case ends && f.begun:
 		return 7
 	case ends:
@@ -315,6 +319,9 @@ func (s *State) wantCheckout(f *frame.Reader, r *checkout) {
 		f.Fail("a checkout of event %d", r.event)
 		return
 	}
+	if s.Archived(r.event) {
+		return // left to Check
+	}
 	if what := r.problem(s.at(r.event)); what != "" {
 		f.Fail("a checkout of hold %d of event %d: %s", r.hold, r.event, what)
 	}
@@ -324,7 +331,7 @@ func (s *State) wantCheckout(f *frame.Reader, r *checkout) {
 const (
 	frameHeader frame.Kind = 1
 	frameChart  frame.Kind = 2
-	// Package inventory defines 3 to 7, 30, 180 and 181, the frames of an event.
+	// Package inventory defines 3 to 7, 30 and 180 to 182, the frames of an event. Package frame defines 250, those of a block.
 	frameTrailer       frame.Kind = 8
 	frameBundles       frame.Kind = 9
 	frameFeed          frame.Kind = 10 // since version 4
@@ -337,6 +344,7 @@ const (
 	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
 	frameRemovals      frame.Kind = 71 // only after a NoteRemoval
 	frameDisputes      frame.Kind = 65 // only if there are disputes
+	frameEvicted       frame.Kind = 72 // since version 8: the summary of an event, whose blocks follow
 )
 
 const maxFrame = MaxChartBytes + 1024

@@ -43,6 +43,9 @@ const AcrossGroupsVersion = 18
 // KeptDeclineVersion is the cluster version in which a decline that keeps its hold is replayed to a retry.
 const KeptDeclineVersion = 18
 
+// HistoryVersion is the cluster version in which snapshots have evicted events as compressed blocks.
+const HistoryVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

@@ -4,18 +4,8 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/frame/frametest"
 )
-
-// shelf is an archive in memory.
-type shelf struct{}
-
-type onShelf []byte
-
-func (shelf) Store(data []byte) (frame.Stored, error) { return onShelf(bytes.Clone(data)), nil }
-func (s onShelf) Load() ([]byte, error)               { return s, nil }
-
-func (s onShelf) Parsed(parse func([]byte) (any, error)) (any, error) { return parse(s) }
 
 // Two replicas get the same commands, and one of them archives its room. Nobody can tell them apart.
 func TestNobodySeesThatARoomIsArchived(t *testing.T) {
@@ -41,7 +31,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	if len(kept.EvictableRooms(func(event uint32) bool { return event != 2 }, 1)) != 0 {
 		t.Fatal("the room may leave while one of its events is in memory")
 	}
-	swapped, err := Restore(bytes.NewReader(freeze(t, kept)), inv, shelf{}, all)
+	swapped, err := Restore(bytes.NewReader(freeze(t, kept)), inv, new(frametest.Archive), all)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +60,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 		if changed {
 			change()
 		}
-		if err := list[0].Store(shelf{}); err != nil {
+		if err := list[0].Store(new(frametest.Archive)); err != nil {
 			t.Fatal(err)
 		}
 		swapped.Evict(list, all)

@@ -15,12 +15,23 @@ import (
 //   - A ticket is waiting if and only if the bit for its place is set, and has a deadline record if and only if it is admitted.
 //   - In an invitation-only room, everyone who has a place has used an invitation, and no two holders have used the same one.
 //   - No 60 s have more than new_per_minute admissions, and at most max_active are active after any admission.
-func (rs *Rooms) Check() error {
+func (rs *Rooms) Check() error { return rs.check(true) }
+
+// CheckLive is Check without the archived rooms.
+func (rs *Rooms) CheckLive() error { return rs.check(false) }
+
+func (rs *Rooms) check(withArchived bool) error {
 	if len(rs.byID) != len(rs.list) {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))
 	}
 	events := 0
 	for no := range uint32(len(rs.list)) {
+		if a := rs.archived[no]; a != nil && !withArchived {
+			if !a.ofChannel {
+				events += len(a.events)
+			}
+			continue
+		}
 		r := rs.Room(no)
 		if r.channel == "" {
 			events += len(r.events)
@@ -30,7 +41,7 @@ func (rs *Rooms) Check() error {
 				return fmt.Errorf("event %d is not found in room %s", e, r.id)
 			}
 		}
-		if err := r.check(); err != nil {
+		if err := cmp.Or(r.check(), rs.checkSummary(r)); err != nil {
 			return fmt.Errorf("room %s: %w", r.id, err)
 		}
 	}

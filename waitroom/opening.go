@@ -17,8 +17,12 @@ func (r *Room) moveOpening(now, opensAt int64) {
 
 // EventsWith returns the events that share the room of an event; nil: it has no room. Callers must not change them.
 func (rs *Rooms) EventsWith(event uint32) []uint32 {
-	if no, ok := rs.ForEvent(event); ok {
-		return rs.Room(no).events
+	switch no, ok := rs.ForEvent(event); {
+	case !ok:
+		return nil
+	case rs.archived[no] != nil:
+		return rs.archived[no].events
+	default:
+		return rs.list[no].events
 	}
-	return nil
 }

@@ -13,8 +13,8 @@ import (
 // and the digest, and every invariant. It returns either the rooms that were frozen or an error that wraps
 // ErrBadSnapshot and says where.
 //
-// Rooms whose events are all archived go to the archive one by one, so that they are never in memory together. With a nil archive
-// all rooms stay in memory, and archived is not called.
+// Rooms whose events are all archived go to the archive one by one, so that they are never in memory together. Those that the
+// snapshot has as blocks are only copied, and left to Check. With a nil archive all rooms stay in memory, and archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERRMS" {
@@ -24,18 +24,21 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 		f.Fail("version %d, this release reads %d", f.Version, snapshotVersion)
 	}
 	rs := New(inv)
+	rs.archive = to
 	count := f.U32()
 	f.Done()
 	kind := f.Read()
-	for f.Err == nil && kind == frameRoom {
+	for f.Err == nil && (kind == frameRoom || kind == frameEvicted) {
+		if kind == frameEvicted {
+			kind = rs.readEvicted(f, to, archived)
+			continue
+		}
 		var r *Room
 		if r, kind = rs.read(f, uint32(len(rs.list))); f.Err == nil {
 			rs.addRestored(f, r)
 		}
 		if f.Err == nil && to != nil && r.evictable(archived) {
-			if l := r.newEviction(); l.Store(to) == nil { // otherwise it stays in memory
-				rs.Evict([]Eviction{l}, archived)
-			}
+			rs.evictNow(r, to)
 		}
 	}
 	if f.Err == nil && kind != frameTrailer {
@@ -104,7 +107,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 
 // addRestored checks a room that was read, and adds it.
 func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
-	if rs.wantNew(f, r); f.Err != nil {
+	if rs.wantNew(f, r.keys()); f.Err != nil {
 		return
 	}
 	if err := r.check(); err != nil {
@@ -115,12 +118,12 @@ func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
 }
 
 // wantNew fails if the room exists already, or one of its events has another room.
-func (rs *Rooms) wantNew(f *frame.Reader, r *Room) {
+func (rs *Rooms) wantNew(f *frame.Reader, r roomKeys) {
 	if _, twice := rs.byID[r.id]; twice {
 		f.Fail("room %s twice", r.id)
 	}
 	for i, e := range r.events {
-		if _, twice := rs.byEvent[e]; twice && r.channel == "" {
+		if _, twice := rs.byEvent[e]; twice && !r.ofChannel {
 			f.Fail("event %d has two rooms", e)
 		}
 		for _, other := range r.events[:i] {
@@ -330,20 +333,30 @@ var ErrNoEras = errors.New("usher: the waiting room was restored too often")
 
 // BeginEra begins a new era of every room. Call it on a state that comes from a backup and may lack
 // tickets that were given after the backup. New tickets get the same numbers, but other ids, and all
-// tokens from before become invalid. seed is random, and the same for the whole restore.
+// tokens from before become invalid. seed is random, and the same for the whole restore. Archived rooms return to the archive one
+// by one.
 func (rs *Rooms) BeginEra(seed [32]byte) error {
-	for no := range uint32(len(rs.list)) {
-		if r := rs.own(no); len(r.eras) >= maxEras {
+	for no, a := range rs.archived {
+		if a != nil && a.eras >= maxEras || a == nil && len(rs.list[no].eras) >= maxEras {
 			return ErrNoEras
 		}
 	}
-	for _, r := range rs.list {
-		text := append(append(append([]byte("usher room era\x00"), seed[:]...), r.id...), r.epoch[:]...)
-		sum := sha256.Sum256(text)
-		era := Era{First: r.tickets + 1, Salt: [16]byte(sum[:16])}
-		r.epoch = [16]byte(sum[16:])
-		r.eras = append(r.eras[:len(r.eras):len(r.eras)], era)
-		r.version++
+	for no := range uint32(len(rs.list)) {
+		_, wasArchived := rs.Archived(no)
+		r := rs.own(no)
+		r.beginEra(seed)
+		if wasArchived && rs.archive != nil {
+			rs.evictNow(r, rs.archive)
+		}
 	}
 	return nil
+}
+
+func (r *Room) beginEra(seed [32]byte) {
+	text := append(append(append([]byte("usher room era\x00"), seed[:]...), r.id...), r.epoch[:]...)
+	sum := sha256.Sum256(text)
+	era := Era{First: r.tickets + 1, Salt: [16]byte(sum[:16])}
+	r.epoch = [16]byte(sum[16:])
+	r.eras = append(r.eras[:len(r.eras):len(r.eras)], era)
+	r.version++
 }

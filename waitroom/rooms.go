@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -15,6 +16,7 @@ type Rooms struct {
 	gen      uint64          // a Frozen may read pages of a lower generation: copy them before writing
 	list     []*Room         // nil: it is in archived
 	archived []*archivedRoom // like list
+	archive  frame.Archive   // where Restore has put rooms; may be nil
 	byID     map[string]uint32
 	byEvent  map[uint32]uint32   // event → general room
 	families map[uint32][]uint32 // by general room, see Family
@@ -122,15 +124,19 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 
 func (rs *Rooms) add(r *Room) {
 	rs.list, rs.archived = append(rs.list, r), append(rs.archived, nil)
-	rs.byID[r.id] = r.no
 	r.noteWrite()
-	if r.channel != "" {
-		rs.families[r.generalNo] = append(rs.families[r.generalNo], r.no)
+	rs.index(r.no, r.keys())
+}
+
+func (rs *Rooms) index(no uint32, k roomKeys) {
+	rs.byID[k.id] = no
+	if k.ofChannel {
+		rs.families[k.generalNo] = append(rs.families[k.generalNo], no)
 		return
 	}
-	rs.families[r.no] = []uint32{r.no}
-	for _, e := range r.events {
-		rs.byEvent[e] = r.no
+	rs.families[no] = []uint32{no}
+	for _, e := range k.events {
+		rs.byEvent[e] = no
 	}
 }
 

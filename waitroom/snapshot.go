@@ -20,6 +20,7 @@ const (
 	frameTrailer frame.Kind = 5
 	frameGuests  frame.Kind = 6 // only of a room with Config.Invited, which has at least one
 	frameMessage frame.Kind = 7 // directly after frameRoom, and only of a room with a message
+	frameEvicted frame.Kind = 8 // in place of a room's frames: its summary, which its block follows
 )
 
 const maxFrame = 1 << 20
@@ -35,6 +36,10 @@ const activeInFrame = 1024
 type Frozen struct {
 	rooms    []*frozenRoom // nil: it is in archived
 	archived []*archivedRoom
+
+	// Only FreezeWithBlocks sets these.
+	scratch frame.Archive
+	ended   map[int]*Eviction // by number: the rooms in memory that are written as blocks
 }
 
 type frozenRoom struct {
@@ -60,6 +65,19 @@ func (rs *Rooms) Freeze() *Frozen {
 	return z
 }
 
+// FreezeWithBlocks is Freeze for a snapshot that has archived rooms as compressed blocks. It also has those rooms as blocks that
+// could be archived if the events were for which isHistory is true. scratch compresses them, and must not fail.
+func (rs *Rooms) FreezeWithBlocks(scratch frame.Archive, isHistory func(event uint32) bool) *Frozen {
+	z := rs.Freeze()
+	z.scratch, z.ended = scratch, make(map[int]*Eviction)
+	for r := range rs.inMemory() {
+		if r.evictable(isHistory) {
+			z.ended[int(r.no)] = new(r.newEviction())
+		}
+	}
+	return z
+}
+
 func (r *Room) schedules() []schedule {
 	list := make([]schedule, len(r.lanes))
 	for i := range r.lanes {
@@ -68,7 +86,7 @@ func (r *Room) schedules() []schedule {
 	return list
 }
 
-// WriteTo writes the snapshot. Equal rooms give the same bytes, whatever commands made them.
+// WriteTo writes the snapshot. Equal rooms give the same bytes, whatever commands made them, unless they have different blocks.
 func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	f := frame.NewWriter(w)
 	f.Begin(frameHeader)
@@ -78,18 +96,32 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	f.U32(uint32(len(z.rooms)))
 	f.End()
 	sum := uint64(0)
-	for no, r := range z.rooms {
-		if a := z.archived[no]; a != nil {
-			frame.CopyFrames(f, a.stored, a.id)
-			sum += a.digest
-		} else {
-			sum += r.write(f)
-		}
+	for no := range z.rooms {
+		sum += z.writeRoom(f, no)
 	}
 	f.Begin(frameTrailer)
 	f.U64(sum)
 	f.End()
 	return f.Written(), f.Err
+}
+
+// writeRoom writes a room in the form that the snapshot needs, and returns its digest.
+func (z *Frozen) writeRoom(f *frame.Writer, no int) uint64 {
+	a := z.archived[no]
+	if ended := z.ended[no]; ended != nil {
+		l := *ended // a copy, so that the block is freed once it is written
+		_ = l.Store(z.scratch)
+		a = &l.into
+	}
+	switch {
+	case a == nil:
+		return z.rooms[no].write(f)
+	case z.scratch == nil:
+		frame.CopyFrames(f, a.stored, a.id)
+	default:
+		a.writeBlock(f)
+	}
+	return a.digest
 }
 
 // write writes a room, and returns its digest.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -30,7 +31,8 @@ type backupReport struct {
 	*engine.BackupReport
 }
 
-// Run writes a backup and verifies it while it arrives. The file gets its name only once it is complete.
+// Run downloads a backup, and then verifies it: that takes longer than a node waits for a slow reader. The file gets its name only
+// once it is verified.
 func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -48,7 +50,7 @@ func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	defer body.Close()
 	if c.Out == "-" {
-		rep, err := c.copy(t.Out, body)
+		rep, err := c.pipe(t.Out, body)
 		if err != nil {
 			return err
 		}
@@ -72,21 +74,35 @@ func (c *backupCmd) checkOverwrite() error {
 	return nil
 }
 
-// copy writes the backup to w and verifies it at the same time.
-func (c *backupCmd) copy(w io.Writer, body io.Reader) (*backupReport, error) {
-	n := &byteCount{}
-	rep, err := engine.VerifyBackup(io.TeeReader(body, io.MultiWriter(w, n)))
+// pipe writes the backup to w once it is verified.
+func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
+	f, err := system.ScratchFile("", "usher-backup-")
+	if err != nil {
+		return nil, fmt.Errorf("the backup needs a temporary file, whose directory TMPDIR sets: %w", err)
+	}
+	defer f.Close()
+	rep, err := c.download(f, body)
+	if err != nil {
+		return nil, err
+	}
+	_, err = io.Copy(w, io.NewSectionReader(f, 0, rep.Bytes))
+	return rep, err
+}
+
+// download copies the backup to an empty file, and verifies that.
+func (c *backupCmd) download(f *os.File, body io.Reader) (*backupReport, error) {
+	size, err := io.Copy(f, body)
+	if _, ofFile := errors.AsType[*fs.PathError](err); ofFile {
+		return nil, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the download from %s broke off after %d bytes: %w. Try again; the node's log may say why", c.Admin, size, err)
+	}
+	rep, err := engine.VerifyBackup(io.NewSectionReader(f, 0, size))
 	if err != nil {
 		return nil, fmt.Errorf("the backup from %s cannot be used: %w", c.Admin, err)
 	}
-	return &backupReport{File: c.Out, Bytes: n.n, BackupReport: rep}, nil
-}
-
-type byteCount struct{ n int64 }
-
-func (c *byteCount) Write(b []byte) (int, error) {
-	c.n += int64(len(b))
-	return len(b), nil
+	return &backupReport{File: c.Out, Bytes: size, BackupReport: rep}, nil
 }
 
 // save writes to a temporary file, syncs it, and renames it.
@@ -101,7 +117,7 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 			err = errors.Join(err, os.Remove(f.Name()))
 		}
 	}()
-	rep, err = c.copy(f, body)
+	rep, err = c.download(f, body)
 	if err == nil {
 		err = f.Sync()
 	}

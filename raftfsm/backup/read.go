@@ -215,8 +215,8 @@ func (b *reader) end() {
 	}
 }
 
-// readStates reads a whole backup. It verifies every checksum, and the invariants and the digest of
-// every group's state. It calls visit with each state in turn, and returns visit's
+// readStates reads a whole backup. It verifies every checksum, the digest of every group's state, and the invariants of what is not
+// evicted. It calls visit with each state in turn, and returns visit's
 // errors.
 func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) error) (Manifest, error) {
 	b := newReader(r)
@@ -226,7 +226,7 @@ func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) 
 			break
 		}
 		b.begin(g.Group)
-		state := machine.New(g.Group, len(m.Groups)-1)
+		state := machine.NewOffline(g.Group, len(m.Groups)-1)
 		if err := machine.CatchPanic(func() error { return b.state(&g, state) }); err != nil {
 			return m, b.fail("%w", err)
 		}
@@ -260,7 +260,7 @@ func (b *reader) state(g *machine.GroupManifest, m machine.Machine) error {
 	if d := machine.HexDigest(m.Digest()); d != g.Digest || m.Now() != g.Time {
 		return fmt.Errorf("the state has digest %s at %d, but the manifest says %s at %d", d, m.Now(), g.Digest, g.Time)
 	}
-	return m.Check()
+	return m.CheckLive()
 }
 
 // Report describes the content of a verified backup.
@@ -277,13 +277,18 @@ type GroupTotals struct {
 }
 
 // Verify reads a whole backup. It restores the state of every group, one at a time, and
-// checks its digest and all invariants. Errors in the backup wrap ErrBadBackup and say where
+// checks its digest and all invariants, also those of evicted events. Errors in the backup wrap ErrBadBackup and say where
 // they are. Errors of r are wrapped.
 func Verify(r io.Reader) (*Report, error) {
-	return verify(r, func(machine.Machine) error { return nil })
+	return verify(r, func(m machine.Machine) error {
+		if err := machine.CatchPanic(m.Check); err != nil {
+			return fmt.Errorf("%w: %w", ErrBadBackup, err)
+		}
+		return nil
+	})
 }
 
-// Load is like Verify, but returns the states of all groups, by number.
+// Load is like Verify, but only copies evicted events, and returns the states of all groups, by number.
 func Load(ctx context.Context, r io.Reader) (m Manifest, states []machine.Machine, err error) {
 	m, err = readStates(&ctxReader{ctx, r}, func(_ machine.GroupManifest, state machine.Machine) error {
 		states = append(states, state)
@@ -292,7 +297,7 @@ func Load(ctx context.Context, r io.Reader) (m Manifest, states []machine.Machin
 	return m, states, err
 }
 
-// verify is Verify. It also calls visit with each state, and returns its errors.
+// verify is Verify without evicted events. It calls visit with each state, and returns its errors.
 func verify(r io.Reader, visit func(machine.Machine) error) (*Report, error) {
 	rep := &Report{}
 	var err error

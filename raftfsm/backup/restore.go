@@ -47,8 +47,8 @@ type NewFolder struct {
 	Finish func(groups int, store store.Kind) error
 }
 
-// Restore creates a data directory from a backup, for a cluster of one node. It verifies the whole backup before it writes
-// anything. The restored state begins a new era, with new epochs, ids and fencing tokens: see shard.State.BeginEra. If the restore
+// Restore creates a data directory from a backup, for a cluster of one node. It verifies the backup before it writes
+// anything: every checksum, and the invariants of what is not evicted. The restored state begins a new era, with new epochs, ids and fencing tokens: see shard.State.BeginEra. If the restore
 // fails or the machine crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError,
 // ErrFolderInUse.
 func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
@@ -199,7 +199,7 @@ func (f *NewFolder) beginEra(m machine.Machine) error {
 	if err := m.BeginEra(f.Seed, f.At.UnixMilli()); err != nil {
 		return err
 	}
-	if err := m.Check(); err != nil {
+	if err := m.CheckLive(); err != nil {
 		return fmt.Errorf("in the new era: %w", err)
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken.
@@ -129,9 +130,10 @@ type Directory struct {
 	chartLists   chartLists
 
 	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.
-	totals    map[string]Amounts // by venue: the sum of its events' amounts
-	named     map[[32]byte]bool  // the sums in names
-	sharedLen atomic.Int64       // length of the prefix of events that may be read without the directory's lock: see Events
+	totals    map[string]Amounts     // by venue: the sum of its events' amounts
+	named     map[[32]byte]bool      // the sums in names
+	changes   *table.Changes[string] // see Changes
+	sharedLen atomic.Int64           // length of the prefix of events that may be read without the directory's lock: see Events
 }
 
 // New returns the empty directory of a cluster with so many shard groups.
@@ -140,7 +142,7 @@ func New(groups int) *Directory {
 		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
 		load: make([]int, groups+1), removed: make([]uint32, groups+1),
 		series: make(map[string][]string), byVenue: make(map[string][]string), quotas: make(map[string]Amounts),
-		totals: make(map[string]Amounts), named: make(map[[32]byte]bool),
+		totals: make(map[string]Amounts), named: make(map[[32]byte]bool), changes: new(table.Changes[string]),
 	}
 }
 
@@ -165,6 +167,15 @@ func (d *Directory) Events() []*Listed {
 	d.sharedLen.Store(int64(len(d.events)))
 	return slices.Clip(d.events)
 }
+
+// Len returns the number of events.
+func (d *Directory) Len() int { return len(d.events) }
+
+// EventsIn returns how many events a group has. placed also counts the deleted ones, as shard.MaxEvents does.
+func (d *Directory) EventsIn(group int) (events, placed int) { return d.load[group], d.placed(group) }
+
+// Changes lists the ids of the events whose entries were added, replaced or removed. It is for caches.
+func (d *Directory) Changes() *table.Changes[string] { return d.changes }
 
 // Venues returns the venues that have an event, in no order.
 func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
@@ -200,9 +211,9 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
 	p.Create.Meta, p.By, p.Avoid = bytes.Clone(c.Create.Meta), slices.Clone(c.By), 0
-	var series []*Listed
-	if series, p.SeriesNo = d.Series(c.Series, venueOf(c.Create.ID), c.By); len(series) > 0 {
-		p.Group = series[0].Group
+	var first *Listed
+	if first, p.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By); first != nil {
+		p.Group = first.Group
 	}
 	if d.removed[p.Group] > 0 && d.placed(int(p.Group)) >= shard.MaxEvents { // logs from before deletions have no such check
 		out.Err = ErrGroupFull
@@ -233,6 +244,8 @@ func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 }
 
 func (d *Directory) add(l *Listed) {
+	l.seal()
+	d.changes.Add(l.ID)
 	d.byID[l.ID] = len(d.events)
 	d.events = append(d.events, l)
 	d.load[l.Group]++
@@ -253,6 +266,8 @@ func (d *Directory) replace(changed ...*Listed) {
 		}
 		count(d.totals, d.events[at], -1)
 		count(d.totals, l, 1)
+		l.seal()
+		d.changes.Add(l.ID)
 		d.events[at] = l
 	}
 }

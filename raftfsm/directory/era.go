@@ -133,13 +133,13 @@ func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 }
 
 // CreatedFrom reports whether e was created from p: it has an epoch that follows from p, or a new one from a restore of its group.
-func (d *Directory) CreatedFrom(p *Placement, e *inventory.Event) bool {
+func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
 	return len(e.Eras()) > 1 || slices.Contains([][16]byte{p.Create.Epoch, c.Epoch, UniqueEpoch(&p.Create), UniqueEpoch(&c)}, e.Epoch())
 }
 
 // HasSecretOf reports whether e has the secret that p gives an event, which no other event with its id has. It does not
 // recognise an event that was created between two restores.
-func (d *Directory) HasSecretOf(p *Placement, e *inventory.Event) bool {
+func (d *Directory) HasSecretOf(p *Placement, e inventory.Head) bool {
 	return e.Secret() == p.Create.Secret || e.Secret() == d.CreationOf(p).Secret
 }

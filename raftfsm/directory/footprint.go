@@ -208,6 +208,7 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 	count(d.totals, l, -1)
 	l.Footprint, l.ReservedAt, l.measured = r.Footprint, r.ReservedAt, true // nobody else has l yet
 	l.Charts = d.chartLists.share(r.Charts)
+	l.seal()
 	count(d.totals, l, 1)
 	return true
 }

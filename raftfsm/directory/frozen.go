@@ -59,7 +59,7 @@ func (d *Directory) SetMembership(m Membership) { d.nodes = m }
 // PutPlacement adds an event from a snapshot, in the group that was chosen when it was created. It returns
 // false if there is no such group, or the event is there already.
 func (d *Directory) PutPlacement(p *Placement) bool {
-	if p.Group == 0 || int(p.Group) > d.groups || d.Placement(p.Create.ID) != nil {
+	if p.Group == 0 || int(p.Group) > d.groups || d.Listed(p.Create.ID) != nil {
 		return false
 	}
 	d.add(d.listed(p))

@@ -48,3 +48,23 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	}
 	return sameName[found], sameName[found][0].SeriesNo
 }
+
+// firstOfSeries is Series, but returns only the oldest event, or nil. A venue that adds to its series is nearly always among the first
+// events of the oldest series of that name, so the length of the series does not matter.
+func (d *Directory) firstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
+	ids := d.series[name]
+	for _, id := range ids {
+		if venueOf(id) != venue {
+			continue
+		}
+		if oldest := d.Listed(ids[0]); d.Listed(id).SeriesNo == oldest.SeriesNo {
+			return oldest, oldest.SeriesNo
+		}
+		break
+	}
+	events, no := d.Series(name, venue, by)
+	if len(events) == 0 {
+		return nil, no
+	}
+	return events[0], no
+}

@@ -157,7 +157,7 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 			return false
 		}
 		if no, ok := m.State.Find(p.Create.ID); ok { // on a replica that is behind, it may be an earlier event with the id
-			if e := m.State.Event(no); e.ChartHasChanged() || e.Chart() == p.Create.Chart && d.CreatedFrom(p, e) {
+			if e := m.State.Head(no); e.ChartHasChanged() || e.Chart() == p.Create.Chart && d.CreatedFrom(p, e) {
 				return false
 			}
 		}

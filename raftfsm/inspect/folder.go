@@ -85,11 +85,11 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 				continue
 			}
 			no, found := seats.State.Find(deletion.EventID)
-			if !found || seats.State.Event(no).CreatedAt() > deletion.At {
+			if !found || seats.State.Head(no).CreatedAt() > deletion.At {
 				continue
 			}
 			// The clocks of groups differ, so the time alone does not rule out the event that has the id now.
-			if p := m.Dir.Placement(deletion.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Event(no)) {
+			if p := m.Dir.Placement(deletion.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Head(no)) {
 				continue
 			}
 			var out command.Result

@@ -100,7 +100,8 @@ func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 type inspection struct {
 	report   *Report
 	replicas []*storedReplica
-	salvage  bool // a group that has halted because of a panic is read up to that entry
+	// salvage is for a recovery. A group that has halted because of a panic is read up to that entry, and evicted events are only copied.
+	salvage bool
 }
 
 // storedReplica is one data directory, locked.
@@ -228,7 +229,11 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 		return err
 	}
 	g.m = m
-	if err := machine.CatchPanic(m.Check); err != nil {
+	check := m.Check
+	if salvage {
+		check = m.CheckLive
+	}
+	if err := machine.CatchPanic(check); err != nil {
 		g.problem("an invariant is violated: %v", err)
 	}
 	g.report.Time, g.report.Digest = m.Now(), machine.HexDigest(m.Digest())

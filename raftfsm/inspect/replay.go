@@ -48,7 +48,7 @@ func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, err
 // restoreSnapshot restores the newest snapshot at or before limit. from is its last entry, 0 if there is none. If ok is false, it has
 // recorded a problem.
 func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uint64, ok bool) {
-	m = machine.New(g.no, g.groups)
+	m = machine.NewOffline(g.no, g.groups)
 	for _, s := range g.snaps {
 		if s.Index > limit {
 			continue

@@ -14,7 +14,7 @@ import (
 // storedSnapshot is a snapshot whose meta.json is intact.
 type storedSnapshot struct{ *store.Snapshot }
 
-// readSnapshots verifies all snapshots of the group completely, and lists the valid ones in g.snaps, newest first.
+// readSnapshots verifies that all snapshots of the group can be restored, and lists the valid ones in g.snaps, newest first.
 func (g *storedGroup) readSnapshots() {
 	dirs, err := store.SnapshotDirs(g.dir)
 	if err != nil {
@@ -22,7 +22,7 @@ func (g *storedGroup) readSnapshots() {
 		return
 	}
 	for _, dir := range dirs {
-		s, err := verifySnapshot(dir, machine.New(g.no, g.groups))
+		s, err := verifySnapshot(dir, machine.NewOffline(g.no, g.groups))
 		if err != nil {
 			g.problem("snapshot %s: %v", filepath.Base(dir), err)
 			continue

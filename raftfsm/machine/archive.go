@@ -2,7 +2,10 @@ package machine
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -14,7 +17,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file evicts ended events from memory. archive_disk.go stores them.
+// This file evicts ended events from memory. archive_disk.go stores them, and archive_pin.go loads them without the FSM's lock.
 
 // evictAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
 // written.
@@ -24,25 +27,46 @@ const evictAtOnce = 64
 type Archiving struct {
 	Dir   string        // the directory for the archive; empty: compressed, in memory
 	After time.Duration // how long after the end of its sale an event stays; negative: forever
+	// OnParse is called whenever an evicted event, its box office records or its waiting room are parsed for a read or a command. pinned
+	// means that this happens without the FSM's lock. It may be nil.
+	OnParse func(pinned bool)
+
+	shared bool // other processes use Dir too
 }
 
-// newArchive returns an empty archive, or nil if events stay.
+// NewOffline is New for a machine that no node runs: that of a check, a restore or the verification of a backup. It evicts every
+// event that has ended to a temporary file, so that its memory does not grow with the history.
+func NewOffline(number, groups int) Machine {
+	m := New(number, groups)
+	m.SetArchiving(Archiving{Dir: os.TempDir(), shared: true})
+	return m
+}
+
+// newArchive returns an empty archive.
 func (a *Archiving) newArchive() frame.Archive {
-	if a.After < 0 {
-		return nil
+	to := archiveIn(a.Dir)
+	if a.shared {
+		to.path = filepath.Join(a.Dir, "usher-archive-"+rand.Text())
 	}
-	return archiveIn(a.Dir)
+	to.recent.onParse = a.OnParse
+	return to
 }
 
-// forgetParsed frees what reads have left in memory of an archive's events.
-func forgetParsed(to frame.Archive) {
-	if a, ok := to.(*diskArchive); ok {
-		a.ForgetParsed()
+// endedFor returns After in ms, as shard.Restore wants it.
+func (a *Archiving) endedFor() int64 {
+	if a.After < 0 {
+		return -1
 	}
+	return a.After.Milliseconds()
 }
 
 // endedBefore returns until when a sale must have ended at the time now, both in unix ms.
-func (a *Archiving) endedBefore(now int64) int64 { return now - a.After.Milliseconds() }
+func (a *Archiving) endedBefore(now int64) int64 {
+	if a.After < 0 {
+		return 0
+	}
+	return now - a.endedFor()
+}
 
 // SetArchiving implements Machine.
 func (m *Seats) SetArchiving(a Archiving) {
@@ -130,7 +154,7 @@ type eviction[L any] interface {
 // many were removed.
 func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
 	var to frame.Archive
-	for removed := evictAtOnce; removed == evictAtOnce && err == nil; done += removed {
+	for removed := 1; removed > 0 && err == nil; done += removed {
 		var list []L
 		if err := changeArchived(f, func(m M) { to, list = m.archiveTo(), choose(m) }); err != nil || len(list) == 0 {
 			return done, err
@@ -144,6 +168,7 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 		err = changeArchived(f, func(m M) {
 			if m.archiveTo() == to { // otherwise a snapshot has replaced the state
 				removed = remove(m, list)
+				f.noteEvicted()
 			}
 		})
 	}
@@ -183,4 +208,19 @@ func (f *FSM) recoverArchive(err *error) {
 func (f *FSM) haltForArchive(err error) {
 	f.Halt(fmt.Errorf("%w: group %d: %w: %w", outcome.ErrHalted, f.group, disk.ErrDamaged, err))
 	f.signal.raise() // wakes the waiters, which then see that the replica has halted
+}
+
+// reloadedAtMost is how many bookings a replay brings back from the archive before it evicts their events again.
+const reloadedAtMost = 1 << 16
+
+// evictReloaded keeps a replay from collecting the old events that its entries change, as the erasure of a past year does. A
+// running replica has a job for that.
+func (f *FSM) evictReloaded() {
+	m, ok := f.machine.(*Seats)
+	if !ok || m.State.ReloadedBookings() < f.reloaded+reloadedAtMost {
+		return
+	}
+	f.reloaded = m.State.ReloadedBookings()
+	m.takeDirty(nil)
+	_, _ = f.ArchiveEnded(m.Now()) // what cannot be evicted stays in memory
 }

@@ -11,8 +11,6 @@ import (
 const (
 	// cacheBytes limits the data whose parsed form stays in memory after a read.
 	cacheBytes = 256 << 10
-	// restoringBytes is the initial limit, because a restore checks events against everything that refers to them.
-	restoringBytes = 64 << 20
 	// alwaysKept is how many values are cached regardless of size. One read needs an event and its box office records, and
 	// two readers must not evict each other's.
 	alwaysKept = 4
@@ -24,9 +22,10 @@ const (
 
 // parseCache is an LRU cache of decoded values from the archive, which has the ended events that were evicted from memory.
 type parseCache struct {
-	mu    sync.Mutex
-	list  []*parsed // the newest first
-	limit int       // bounds the sum of the sizes in list, in bytes
+	onParse func(pinned bool) // see Archiving.OnParse; may be nil
+
+	mu   sync.Mutex
+	list []*parsed // the newest first
 }
 
 type parsed struct {
@@ -39,13 +38,42 @@ type parsed struct {
 	size   int // of the data, in bytes
 	linked bool
 	used   bool // since forgetIdle
+	pins   int  // it stays while there are any
 }
 
 func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
-	p := r.touch(from)
+	p := r.touch(from, 0)
+	r.fill(p, parse, false)
+	return p.value, p.err
+}
+
+func (r *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (release func()) {
+	p := r.touch(from, 1)
+	// Nothing recovers for the caller of pin. After a panic, the read that follows parses the data again and reports it.
+	safely := func(data []byte) (value any, err error) {
+		err = CatchPanic(func() (err error) {
+			value, err = parse(data)
+			return err
+		})
+		return value, err
+	}
+	r.fill(p, safely, true)
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		p.pins--
+		r.shrink()
+	}
+}
+
+// fill parses an entry's data, unless that has been done. An entry with an error leaves the cache.
+func (r *parseCache) fill(p *parsed, parse func([]byte) (any, error), pinned bool) {
 	p.once.Do(func() {
+		if r.onParse != nil {
+			r.onParse(pinned)
+		}
 		var data []byte
-		if data, p.err = from.Load(); p.err == nil {
+		if data, p.err = p.from.Load(); p.err == nil {
 			p.value, p.err = parse(data)
 		}
 		value, ok := p.value.(frame.Linked)
@@ -57,11 +85,10 @@ func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (an
 		}
 		r.shrink()
 	})
-	return p.value, p.err
 }
 
-// touch makes an entry the newest. It adds one if there is none.
-func (r *parseCache) touch(from frame.Stored) *parsed {
+// touch makes an entry the newest, and adds to its pins. It adds an entry if there is none.
+func (r *parseCache) touch(from frame.Stored, pins int) *parsed {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := slices.IndexFunc(r.list, func(p *parsed) bool { return p.from == from })
@@ -71,6 +98,7 @@ func (r *parseCache) touch(from frame.Stored) *parsed {
 	p := r.list[i]
 	copy(r.list[1:], r.list[:i])
 	r.list[0], p.used = p, true
+	p.pins += pins
 	return p
 }
 
@@ -83,21 +111,21 @@ func (r *parseCache) shrink() {
 			return false
 		}
 		others.values, others.bytes = others.values+1, others.bytes+p.size
-		return others.bytes > r.limit && others.values > alwaysKept
+		return others.bytes > cacheBytes && others.values > alwaysKept && p.pins == 0
 	})
 }
 
 func (r *parseCache) forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.list, r.limit = nil, cacheBytes
+	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool { return p.pins == 0 })
 }
 
-// forgetIdle keeps only the linked values that were read since its last call.
+// forgetIdle keeps only the pinned values, and the linked ones that were read since its last call.
 func (r *parseCache) forgetIdle() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.list, r.limit = slices.DeleteFunc(r.list, func(p *parsed) bool { return !p.linked || !p.used }), cacheBytes
+	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool { return p.pins == 0 && (!p.linked || !p.used) })
 	for _, p := range r.list {
 		p.used = false
 	}

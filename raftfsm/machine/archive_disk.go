@@ -19,10 +19,10 @@ import (
 // This file stores ended events on disk, for the state machines.
 //
 // An archive is swap space, not a durable copy: the log and the snapshots contain everything, and a new archive is
-// filled from them at startup. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
+// filled from them at startup, mostly by copying blocks. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
 // repaired by a restart.
 
-// archiveFile is the name that a new archive's file has until it is unlinked.
+// archiveFile is the name that a node's new archive has until it is unlinked.
 const archiveFile = "archive.new"
 
 // archiveWindow is the compression window, in bytes. Compression needs a few times as much memory.
@@ -45,7 +45,7 @@ var (
 func pack(data []byte) []byte {
 	z := packers.Get().(*zstd.Encoder)
 	defer packers.Put(z)
-	return slices.Clip(slices.Clone(z.EncodeAll(data, nil)))
+	return z.EncodeAll(data, nil)
 }
 
 func unpack(packed []byte) ([]byte, error) {
@@ -57,7 +57,7 @@ func unpack(packed []byte) ([]byte, error) {
 // diskArchive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
 // process exits.
 type diskArchive struct {
-	dir    string // if empty, there is no file and the compressed data stays in memory
+	path   string // of the file; if empty, there is none and the compressed data stays in memory
 	recent parseCache
 
 	mu      sync.Mutex // guards the fields below
@@ -69,25 +69,31 @@ type diskArchive struct {
 
 // archiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
 func archiveIn(dir string) *diskArchive {
-	a := &diskArchive{dir: dir, recent: parseCache{limit: restoringBytes}}
+	a := new(diskArchive)
+	if dir != "" {
+		a.path = filepath.Join(dir, archiveFile)
+	}
 	a.current = &generation{diskArchive: a}
 	return a
 }
 
-// ForgetParsed clears the cache of parsed values.
+// ForgetParsed implements frame.Archive.
 func (a *diskArchive) ForgetParsed() { a.recent.forget() }
 
 func (a *diskArchive) open() (err error) {
 	if a.file == nil {
-		a.file, err = disk.CreateUnlinked(filepath.Join(a.dir, archiveFile))
+		a.file, err = disk.CreateUnlinked(a.path)
 	}
 	return err
 }
 
-func (a *diskArchive) Store(data []byte) (frame.Stored, error) {
-	packed := pack(data)
-	if a.dir == "" {
-		return &inMemory{a, packed}, nil
+// Store implements frame.Archive.
+func (a *diskArchive) Store(data []byte) (frame.Stored, error) { return a.Adopt(pack(data)) }
+
+// Adopt implements frame.Archive.
+func (a *diskArchive) Adopt(packed []byte) (frame.Stored, error) {
+	if a.path == "" {
+		return a.InMemory().Adopt(packed)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -103,12 +109,30 @@ func (a *diskArchive) Store(data []byte) (frame.Stored, error) {
 	return s, nil
 }
 
+// InMemory implements frame.Archive.
+func (a *diskArchive) InMemory() frame.Archive { return memoryArchive{a} }
+
+// memoryArchive is a frame.Archive without a file. It shares the cache of a diskArchive.
+type memoryArchive struct{ *diskArchive }
+
+// Store implements frame.Archive.
+func (a memoryArchive) Store(data []byte) (frame.Stored, error) { return a.Adopt(pack(data)) }
+
+// Adopt implements frame.Archive.
+func (a memoryArchive) Adopt(packed []byte) (frame.Stored, error) {
+	return &inMemory{a.diskArchive, slices.Clone(packed)}, nil
+}
+
 type inMemory struct {
 	in     *diskArchive
 	packed []byte
 }
 
-func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
+func (s *inMemory) Load() ([]byte, error)  { return unpack(s.packed) }
+func (s *inMemory) Block() ([]byte, error) { return s.packed, nil }
+
+// Pin implements frame.Stored.
+func (s *inMemory) Pin(parse func([]byte) (any, error)) func() { return s.in.recent.pin(s, parse) }
 
 // Parsed implements frame.Stored.
 func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
@@ -126,6 +150,15 @@ func (s *inFile) end() int64 { return s.at + int64(s.len) }
 
 // Load reads the data. The error is disk.ErrDamaged if it is not what was stored.
 func (s *inFile) Load() ([]byte, error) {
+	packed, err := s.Block()
+	if err != nil {
+		return nil, err
+	}
+	return unpack(packed)
+}
+
+// Block implements frame.Stored. Its errors are those of Load.
+func (s *inFile) Block() ([]byte, error) {
 	packed := make([]byte, s.len)
 	_, err := s.in.Load().file.ReadAt(packed, s.at)
 	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // checked after the read, since Wipe may run during it
@@ -136,8 +169,11 @@ func (s *inFile) Load() ([]byte, error) {
 	if crc32.Checksum(packed, castagnoli) != s.sum {
 		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
 	}
-	return unpack(packed)
+	return packed, nil
 }
+
+// Pin implements frame.Stored.
+func (s *inFile) Pin(parse func([]byte) (any, error)) func() { return s.in.Load().recent.pin(s, parse) }
 
 // Parsed implements frame.Stored.
 func (s *inFile) Parsed(parse func([]byte) (any, error)) (any, error) {

@@ -120,7 +120,7 @@ func TestArchivingTwiceAtOnce(t *testing.T) {
 }
 
 // slowArchive takes so long to store that two callers overlap.
-type slowArchive struct{}
+type slowArchive struct{ lost }
 
 func (slowArchive) Store([]byte) (frame.Stored, error) {
 	time.Sleep(100 * time.Microsecond)
@@ -152,6 +152,11 @@ type lost struct{}
 func (lost) Store([]byte) (frame.Stored, error) { return lost{}, nil }
 func (lost) Load() ([]byte, error)              { return nil, io.ErrUnexpectedEOF }
 
+func (lost) Adopt([]byte) (frame.Stored, error)            { return lost{}, nil }
+func (lost) InMemory() frame.Archive                       { return lost{} }
+func (lost) ForgetParsed()                                 {}
+func (lost) Block() ([]byte, error)                        { return nil, io.ErrUnexpectedEOF }
+func (lost) Pin(func([]byte) (any, error)) func()          { return func() {} }
 func (lost) Parsed(func([]byte) (any, error)) (any, error) { return nil, io.ErrUnexpectedEOF }
 
 // BenchmarkSnapshotOfEndedEvents writes the snapshot of a group with 1,000 ended events of 700 seats and 300 bookings each.

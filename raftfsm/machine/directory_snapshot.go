@@ -24,17 +24,23 @@ const (
 	directoryMagicEra = "USHERDIR\x02" // after a restore from a backup: has an era
 )
 
-// Digest returns a hash of the snapshot's bytes. It encodes the whole directory, which is small, and is rarely called.
+// Digest returns a hash of the snapshot's bytes. It is rarely called. From shard.HistoryVersion on, it leaves out the entries of
+// events and takes the directory's own digest of them, because encoding a million events would stop the directory for seconds.
 func (m *Directory) Digest() uint64 {
+	z, ofEvents := m.Dir.Freeze(), uint64(0)
+	if m.Dir.ClusterVersion() >= shard.HistoryVersion {
+		z.Listed, ofEvents = nil, m.Dir.EventsDigest()
+	}
 	h := xxhash.New()
 	w := &entryWriter{w: h}
-	if writeDirectory(m.Dir.Freeze(), w); w.err != nil {
+	if writeDirectory(z, w); w.err != nil {
 		panic(w.err) // a *frame.ArchiveError, since a hash takes everything
 	}
-	return h.Sum64()
+	return h.Sum64() + ofEvents
 }
 
-func (m *Directory) Check() error { return m.Dir.Check() }
+func (m *Directory) Check() error     { return m.Dir.Check() }
+func (m *Directory) CheckLive() error { return m.Dir.Check() }
 
 func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.Freeze()} }
 
@@ -162,22 +168,28 @@ func (e *entryWriter) entry(stamp int64, group uint64, c command.Command) {
 	e.raw(e.buf)
 }
 
-// restoreDirectory reads a snapshot; errors wrap shard.ErrBadSnapshot.
-func restoreDirectory(r io.Reader, groups int) (*directory.Directory, error) {
-	h := xxhash.New()
+// placementsAtOnce is how many placements a restore reads before it evicts the old ones.
+const placementsAtOnce = 16384
+
+// read reads a snapshot into an empty directory; errors wrap shard.ErrBadSnapshot.
+func (m *Directory) read(r io.Reader) error {
+	h, groups := xxhash.New(), m.Dir.Groups()
 	in := &directoryReader{r: r, h: h}
 	magic := string(in.take(len(directoryMagic)))
 	if magic != directoryMagic && magic != directoryMagicEra {
-		return nil, in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
+		return in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
 	}
 	if n := in.u32(); in.err == nil && int(n) != groups {
-		return nil, in.bad(fmt.Errorf("it is from a node with %d groups, this node has %d", n, groups))
+		return in.bad(fmt.Errorf("it is from a node with %d groups, this node has %d", n, groups))
 	}
-	m := &Directory{Dir: directory.New(groups)}
 	if magic == directoryMagicEra {
 		m.Dir.SetEra(readEra(in))
 	}
-	for in.err == nil {
+	for evicted := 0; in.err == nil; {
+		if m.Dir.Len() == evicted+placementsAtOnce {
+			evicted += placementsAtOnce
+			m.evictNow()
+		}
 		sum := h.Sum64()
 		n := in.u32()
 		if in.err == nil && n == 0 {
@@ -196,9 +208,23 @@ func restoreDirectory(r io.Reader, groups int) (*directory.Directory, error) {
 		in.err = errors.Join(in.end(), m.Check())
 	}
 	if in.err != nil {
-		return nil, in.bad(in.err)
+		return in.bad(in.err)
 	}
-	return m.Dir, nil
+	return nil
+}
+
+// evictNow evicts old placements in one step. Those that the archive cannot take stay in memory.
+func (m *Directory) evictNow() {
+	if m.archive == nil {
+		return
+	}
+	list := m.Dir.EvictablePlacements(m.archiving.endedBefore(m.Now()), placementsAtOnce)
+	for i := range list {
+		if list[i].Store(m.archive) != nil {
+			return
+		}
+	}
+	m.Dir.Evict(list)
 }
 
 type directoryReader struct {

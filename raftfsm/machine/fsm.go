@@ -70,13 +70,15 @@ type FSM struct {
 	onHalt             func(error)
 	onSnapshot         func(time.Duration, int64)
 	onApplied          func(uint64, Machine)
-	halted             atomic.Pointer[error] // why the replica has halted; nil if it has not
-	applied            atomic.Uint64         // index of the last applied entry; stays as it is after a halt
-	term               atomic.Uint64         // term of that entry; stored after applied
-	signal             appliedSignal         // raised when applied grows
-	bytes              atomic.Int64          // size of the entries applied since the last snapshot
-	Notes              DigestNotes           // recent digests of the state, for the comparison of replicas
-	archiveMu          sync.Mutex            // held during ArchiveEnded; taken before mu
+	halted             atomic.Pointer[error]      // why the replica has halted; nil if it has not
+	applied            atomic.Uint64              // index of the last applied entry; stays as it is after a halt
+	term               atomic.Uint64              // term of that entry; stored after applied
+	signal             appliedSignal              // raised when applied grows
+	bytes              atomic.Int64               // size of the entries applied since the last snapshot
+	Notes              DigestNotes                // recent digests of the state, for the comparison of replicas
+	archiveMu          sync.Mutex                 // held during ArchiveEnded; taken before mu
+	evicted            atomic.Pointer[evictedSet] // nil: no event is evicted
+	reloaded           uint64                     // see evictReloaded
 
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine
@@ -167,7 +169,11 @@ func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	if err := f.HaltedErr(); err != nil {
 		return err
 	}
-	return f.applyEntry(l)
+	if err := f.applyEntry(l); err != nil {
+		return err
+	}
+	f.evictReloaded()
+	return nil
 }
 
 // applyEntry keeps f.position up to date, for the report of a panic.

@@ -23,7 +23,10 @@ type Machine interface {
 	// BeginEra is called after a restore from a backup, so that later epochs, ids and fencing tokens differ from the old cluster's.
 	BeginEra(seed [32]byte, at int64) error
 	Digest() uint64
+	// Check verifies every invariant. It parses all evicted events, one at a time.
 	Check() error
+	// CheckLive is Check without what is evicted.
+	CheckLive() error
 	// SetArchiving enables the eviction of ended events. It must be called before the machine is used.
 	SetArchiving(Archiving)
 	// takeDirty appends to buf the numbers of the events that changed since the last call.
@@ -49,8 +52,12 @@ type Seats struct {
 	archiving Archiving
 }
 
-// NewSeats returns the machine of a shard group without events.
-func NewSeats() *Seats { return &Seats{Group: group.New(), archiving: Archiving{After: -1}} }
+// NewSeats returns the machine of a shard group without events. It evicts none.
+func NewSeats() *Seats {
+	m := &Seats{Group: group.New()}
+	m.SetArchiving(Archiving{After: -1})
+	return m
+}
 
 func (m *Seats) takeDirty(buf []uint32) []uint32 { return m.State.TakeDirty(buf) }
 
@@ -59,10 +66,22 @@ func (m *Seats) takeChanged(buf []uint32) []uint32 { return m.Office.TakeChanged
 func (m *Seats) changeCount() uint64 { return m.State.ChangeCount() }
 
 func (m *Seats) Restore(r io.Reader) error {
-	err := m.Group.Restore(r, m.archiving.newArchive(), m.archiving.After.Milliseconds())
-	forgetParsed(m.State.ArchiveTo())
-	return err
+	defer m.forgetParsed()
+	return m.Group.Restore(r, m.archiving.newArchive(), m.archiving.endedFor())
 }
+
+func (m *Seats) Check() error {
+	defer m.forgetParsed()
+	return m.Group.Check()
+}
+
+func (m *Seats) BeginEra(seed [32]byte, at int64) error {
+	defer m.forgetParsed()
+	return m.Group.BeginEra(seed, at)
+}
+
+// forgetParsed frees what a pass over the history has left in the archive's cache.
+func (m *Seats) forgetParsed() { m.State.ArchiveTo().ForgetParsed() }
 
 // Directory is the machine of group 0.
 type Directory struct {
@@ -96,12 +115,13 @@ func (m *Directory) takeChanged(buf []uint32) []uint32 { return buf }
 func (m *Directory) changeCount() uint64 { return m.Dir.Integrations().Changes }
 
 func (m *Directory) Restore(r io.Reader) error {
-	d, err := restoreDirectory(r, m.Dir.Groups())
+	next := &Directory{Dir: directory.New(m.Dir.Groups())}
+	if m.archive != nil {
+		next.SetArchiving(m.archiving) // the old archive has nothing of this state
+	}
+	err := next.read(r)
 	if err == nil {
-		m.Dir = d
-		if m.archive != nil {
-			m.archive = m.archiving.newArchive() // the old one has nothing of this state
-		}
+		m.Dir, m.archive = next.Dir, next.archive
 	}
 	return err
 }

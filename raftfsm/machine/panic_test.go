@@ -13,7 +13,7 @@ import (
 const personal = "ada@example.org"
 
 // brittle is an archive and a frozen state that panic with personal data.
-type brittle struct{}
+type brittle struct{ lost }
 
 func (brittle) Store([]byte) (frame.Stored, error) { panic(personal) }
 func (brittle) WriteTo(io.Writer) (int64, error)   { panic(errors.New(personal)) }

@@ -68,6 +68,7 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 // beginAnew is called after the state was replaced. It resumes a replica that had panicked. The caller holds the lock.
 func (f *FSM) beginAnew() {
 	f.Notes.Forget()
+	f.noteEvicted()
 	f.clock.Applied(f.machine.Now())
 	f.bytes.Store(0)
 	if halted := f.halted.Load(); f.Panic() != nil && f.halted.CompareAndSwap(halted, nil) {

@@ -77,11 +77,11 @@ func TestSessionsFollowAModel(t *testing.T) {
 			"snapshot": func(t *rapid.T) {
 				var b bytes.Buffer
 				_, _ = m.Freeze().WriteTo(&b)
-				d, err := restoreDirectory(&b, 1)
-				if err != nil || (&Directory{Dir: d}).Digest() != m.Digest() {
+				restored := New(0, 1).(*Directory)
+				if err := restored.Restore(&b); err != nil || restored.Digest() != m.Digest() {
 					t.Fatalf("the snapshot differs: %v", err)
 				}
-				m.Dir = d
+				m.Dir = restored.Dir
 			},
 			"": func(t *rapid.T) {
 				if got := len(m.Dir.Sessions()); got != len(model) {

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -31,7 +30,7 @@ type Totals struct {
 func TotalsOf(m Machine) Totals {
 	switch m := m.(type) {
 	case *Directory:
-		return Totals{Charts: m.Dir.Charts(), Events: len(m.Dir.Events())}
+		return Totals{Charts: m.Dir.Charts(), Events: m.Dir.Len()}
 	case *Seats:
 		t := shardTotals(m.State)
 		t.addRooms(m)
@@ -43,10 +42,10 @@ func TotalsOf(m Machine) Totals {
 func shardTotals(s *shard.State) Totals {
 	t := Totals{Charts: s.Charts.Len(), Checkouts: s.CountOpenCheckouts()}
 	for no := range uint32(s.Events()) {
-		e := s.Live(no)
-		if e == nil {
+		if s.Deleted(no) {
 			continue
 		}
+		e := s.Head(no)
 		t.Events++
 		c := e.Counts()
 		t.Seats += uint64(e.Seats())
@@ -54,14 +53,12 @@ func shardTotals(s *shard.State) Totals {
 		t.Held += uint64(c.Held)
 		t.Booked += uint64(c.Booked)
 		t.Blocked += uint64(c.Blocked)
-		t.Keys += uint64(e.Keys())
-		t.Holds += uint64(e.ActiveHolds())
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			if b, _ := e.BookingInfo(n); b.State == inventory.BookingCancelled {
-				t.Cancelled++
-			} else {
-				t.Bookings++
-			}
+		cancelled := s.CancelledBookings(no)
+		t.Cancelled += uint64(cancelled)
+		t.Bookings += uint64(e.Bookings() - cancelled)
+		if !s.Archived(no) { // an archived event has neither keys nor holds
+			t.Keys += uint64(s.Event(no).Keys())
+			t.Holds += uint64(s.Event(no).ActiveHolds())
 		}
 	}
 	return t

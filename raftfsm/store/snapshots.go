@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -22,6 +23,7 @@ const SnapshotsKept = 2
 type SnapshotStore struct {
 	dir      string // the directory of the snapshots
 	onResult func(error)
+	verified atomic.Pointer[string] // the directory that OpenSnapshots has verified, until the first Open
 }
 
 // OpenSnapshots opens or creates the snapshots in a group's directory. onResult gets the result of each later one, which raft only logs.
@@ -39,6 +41,8 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	}
 	for i, dir := range dirs {
 		switch err := adoptSnapshot(dir, i == 0); {
+		case err == nil && i == 0:
+			s.verified.Store(&dir)
 		case err == nil:
 		case i > 0:
 			logger.Warn("an older snapshot cannot be used", "error", err)
@@ -103,8 +107,10 @@ func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := snapshot.VerifyState(); err != nil {
-		return nil, nil, errors.Join(err, f.Close())
+	if verified := s.verified.Swap(nil); verified == nil || *verified != snapshot.dir { // a start reads it only once for that
+		if err := snapshot.VerifyState(); err != nil {
+			return nil, nil, errors.Join(err, f.Close())
+		}
 	}
 	return &snapshot.SnapshotMeta, bufferedFile{bufio.NewReader(f), f}, nil
 }

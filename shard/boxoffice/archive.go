@@ -2,31 +2,55 @@ package boxoffice
 
 import (
 	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // When an event is evicted, its file (all box office records about it) is archived too. Reads load it from there, and the first
-// command that changes it reloads it permanently. So no result, digest or snapshot depends on what is archived.
+// command that changes it reloads it permanently. So no result or digest depends on what is archived.
 
-// archivedFile is what stays in memory of an archived file: enough for the questions that are asked about all events. It never
-// changes.
+// archivedFile is what stays in memory of an archived file. It never changes.
 type archivedFile struct {
-	stored     frame.Stored
-	words      frame.Stored // of its orders, see wordList; nil: it has none
+	fileSummary
+	stored frame.Stored
+	header frame.Stored // its header once more; nil: it has no past settings, and is not cancelled
+	words  frame.Stored // a frame.Index of the words of its orders; nil: it has none
+	linked bool         // see frame.Linked
+}
+
+// fileSummary has enough of a file for the questions that are asked about all events.
+type fileSummary struct {
 	digest     uint64
 	version    uint32 // of the settings
+	vouchers   uint32 // see VoucherEntries
 	cancelled  bool
-	pastCharts shard.Sums    // of its past settings, with their plans, except for the present ones
 	hasExtras  bool          // some of the event's booking records are extra payments
-	linked     bool          // see frame.Linked
+	hasParties bool          // its waiting list has records
+	pastCharts shard.Sums    // of its past settings, with their plans, except for the present ones
 	issued     []uint32      // see TicketsIssued
 	inSeries   *archivedUses // nil: no voucher of a series was used
+}
+
+// summarize returns the summary of a file that is in memory.
+func (o *Office) summarize(f *file) fileSummary {
+	a := fileSummary{
+		digest: f.digest(), version: f.header.settings.version(), vouchers: uint32(len(f.vouchers.byCode)),
+		cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0, hasParties: f.waitlist.last() > 0,
+		issued: f.issued.totals(), inSeries: o.archiveUses(f),
+	}
+	present := o.seats.ChartsOf(f.event)
+	for _, sum := range f.header.settings.appendCharts(nil) {
+		if !slices.Contains(present[:], sum) { // so that the list is nil for most events
+			a.pastCharts = append(a.pastCharts, sum)
+		}
+	}
+	return a
 }
 
 // load returns an archived file for reading.
@@ -34,12 +58,34 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 	return frame.Parsed(a.stored, o.seats.Facts(event).ID, a.parse)
 }
 
-// Preload is shard.State.Preload for an event's file.
-func (o *Office) Preload(event uint32) func() {
-	if a := o.slot(event).archived; a != nil {
-		return frame.Preload(a.stored, a.parse)
+// headerOf returns the header of an event's file. Of an archived file it reads nothing else.
+func (o *Office) headerOf(event uint32) *header {
+	a := o.slot(event).archived
+	if a == nil {
+		return &o.read(event).header
 	}
-	return nil
+	if a.header == nil {
+		return &header{settings: settings{Changes: a.version - 1}}
+	}
+	h, id := new(header), o.seats.Facts(event).ID
+	frame.Must(fields.Read(frame.Load(a.header, id), h), id)
+	return h
+}
+
+// Loaders returns the loaders of what is archived of an event, which must exist: its seats, its file, both or nothing. Read-only.
+func (o *Office) Loaders(event uint32) (list []frame.Loader) {
+	if seats := o.seats.Loader(event); seats != nil {
+		list = append(list, seats)
+	}
+	if a := o.slot(event).archived; a != nil {
+		list = append(list, frame.NewLoader(a.stored, a.parse))
+	}
+	return list
+}
+
+// Archived reports whether an event or its file is archived. Read-only.
+func (o *Office) Archived(event uint32) bool {
+	return o.seats.Archived(event) || o.slot(event).archived != nil
 }
 
 // IsLinked implements frame.Linked.
@@ -60,7 +106,7 @@ func (a *archivedFile) parse(data []byte) (*file, error) {
 
 // evictable reports whether a file's event was evicted, and nothing is scheduled for the file.
 func (o *Office) evictable(f *file) bool {
-	if !o.seats.Archived(f.event) || f.due() != never || len(f.resale.awaiting) > 0 {
+	if !o.seats.Archived(f.event) || f.isBusy() {
 		return false
 	}
 	return !slices.ContainsFunc(f.header.cancellation.Elsewhere, func(n uint32) bool {
@@ -68,22 +114,29 @@ func (o *Office) evictable(f *file) bool {
 	})
 }
 
+func (f *file) isBusy() bool { return f.due() != never || len(f.resale.awaiting) > 0 }
+
 // Eviction is a file that may be archived, as it was when EvictableFiles returned it.
 type Eviction struct {
 	was   *frozenFile
-	words wordList
 	into  archivedFile
+	event frame.Loader // not nil if Evict reads the file's event
 }
 
 // EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store
 // them, which may run concurrently with commands, and then call Evict.
 func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 	for f := range o.inMemory() {
-		if len(list) == limit {
-			break
+		if !o.evictable(f) {
+			continue
 		}
-		if o.evictable(f) {
-			list = append(list, o.newEviction(f))
+		l := Eviction{was: f.freeze()}
+		if len(f.terms.inSeries) > 0 {
+			l.event = o.seats.Loader(f.event)
+		}
+		list = append(list, l)
+		if len(list) == limit || l.event != nil { // the archive's cache has room for few events
+			break
 		}
 	}
 	if len(list) > 0 {
@@ -92,27 +145,22 @@ func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 	return list
 }
 
-func (o *Office) newEviction(f *file) Eviction {
-	present := o.seats.ChartsOf(f.event)
-	past := slices.DeleteFunc(f.header.settings.appendCharts(nil), func(sum [32]byte) bool { return slices.Contains(present[:], sum) })
-	return Eviction{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
-		digest: f.digest(), version: f.header.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
-		linked:     o.seats.IsLinked(f.event),
-		pastCharts: append(shard.Sums(nil), past...), // nil for most events
-	}}
-}
-
 // Store writes the file to an archive.
 func (l *Eviction) Store(to frame.Archive) error {
-	var wordsErr error
-	if len(l.words) > 0 {
-		l.into.words, wordsErr = to.Store(l.words.sorted())
+	var headerErr error
+	if h := &l.was.header; len(h.settings.Past) > 0 || h.cancellation.At != 0 {
+		l.into.header, headerErr = to.Store(fields.Append(nil, h))
 	}
-	stored, err := frame.StoreFrames(to, frameTrailer, l.was.write)
-	if err = errors.Join(wordsErr, err); err != nil {
+	words, wordsErr := l.was.words().Store(to)
+	stored, err := to.Store(frame.Encode(frameTrailer, l.was.write))
+	if err = cmp.Or(headerErr, wordsErr, err); err != nil {
 		return fmt.Errorf("the file of event %d: %w", l.was.event, err)
 	}
-	l.into.stored = stored
+	l.into.words, l.into.stored = words, stored
+	if l.event != nil {
+		release := l.event()
+		release()
+	}
 	return nil
 }
 
@@ -120,9 +168,9 @@ func (l *Eviction) Store(to frame.Archive) error {
 // it removed.
 func (o *Office) Evict(list []Eviction) (done int) {
 	for _, l := range list {
-		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
+		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.was.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
-			into.issued, into.inSeries = f.issued.totals(), o.archiveUses(f)
+			into.fileSummary, into.linked = o.summarize(f), o.seats.IsLinked(f.event)
 			o.slots[f.event] = slot{archived: &into}
 			done++
 		}
@@ -130,11 +178,21 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	return done
 }
 
+// evictNow evicts a file in one step, if it can follow its event. It stays in memory if the archive fails.
+func (o *Office) evictNow(f *file) {
+	if !o.evictable(f) {
+		return
+	}
+	if l := (Eviction{was: f.freeze()}); l.Store(o.seats.ArchiveTo()) == nil {
+		o.Evict([]Eviction{l})
+	}
+}
+
 // AppendStored appends what the office still needs of the archive. Some elements may be nil. Read-only.
 func (o *Office) AppendStored(list []frame.Stored) []frame.Stored {
 	for _, s := range o.slots {
 		if s.archived != nil {
-			list = append(list, s.archived.stored, s.archived.words)
+			list = append(list, s.archived.stored, s.archived.header, s.archived.words)
 		}
 	}
 	return list

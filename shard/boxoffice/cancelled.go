@@ -228,7 +228,7 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 	if !o.IsCancelled(event) {
 		return Cancellation{}
 	}
-	r := &o.read(event).header.cancellation
+	r := &o.headerOf(event).cancellation
 	return Cancellation{At: r.At, Reason: r.Reason, Refund: r.Refund, Done: !r.open()}
 }
 

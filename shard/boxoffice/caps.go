@@ -70,7 +70,7 @@ func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (t
 // TicketsIssued returns how many tickets count against each of an event's inventory.TypeLimits, in their order. Callers must not
 // change or keep the result. Read-only.
 func (o *Office) TicketsIssued(event uint32) []uint32 {
-	limits := o.seats.Event(event).TypeLimits()
+	limits := o.seats.Head(event).TypeLimits()
 	switch s := o.slot(event); {
 	case len(limits) == 0, s == slot{}:
 		return make([]uint32, len(limits))

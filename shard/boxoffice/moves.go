@@ -237,15 +237,27 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 	}
 }
 
-func (o *Office) checkMoves() error {
-	for f := range o.inMemory() { // not in checkFile, which runs before the office has the file
-		for payment := range f.journal.byPayment {
-			if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {
-				return fmt.Errorf("event %d: %w", f.event, err)
-			}
+// checkNights verifies the money of the nights of a file's bookings. It is not part of checkFile, which runs before the office has
+// the file.
+func (o *Office) checkNights(f *file) error {
+	for payment := range f.journal.byPayment {
+		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {
+			return fmt.Errorf("event %d: %w", f.event, err)
+		}
+	}
+	return nil
+}
+
+func (o *Office) checkMoves(withHistory bool) error {
+	for f := range o.inMemory() {
+		if err := o.checkNights(f); err != nil {
+			return err
 		}
 	}
 	for n, r := range o.moves.all() {
+		if !withHistory && o.seats.Archived(r.Event) {
+			continue
+		}
 		e := o.seats.Event(r.Event)
 		if e == nil || !hasBooking(e, r.Booking) || r.Checkout == 0 || r.Checkout > o.seats.Checkouts() || (r.EndedAt == 0) != (r.State == MovePaying) {
 			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, r.Booking, r.Event, r.Checkout, r.State)

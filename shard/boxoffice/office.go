@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // Office has what the box office knows about the events of one group. One goroutine writes; reads may run together with each
@@ -26,10 +27,10 @@ type Office struct {
 
 	renewals renewals
 
-	changed []uint32 // events whose settings changed since TakeChanged
-	taken   uint64   // how many TakeChanged has returned
-	worked  int      // work spent on waiting lists since BeginEntry, see entryWork
-	swept   int      // what BeforeQueueOffers has ended or forgotten since BeginEntry
+	changed []uint32               // events whose settings changed since TakeChanged
+	taken   *table.Changes[uint32] // what TakeChanged has returned
+	worked  int                    // work spent on waiting lists since BeginEntry, see entryWork
+	swept   int                    // what BeforeQueueOffers has ended or forgotten since BeginEntry
 	scratch inventory.Scratch
 }
 
@@ -41,7 +42,7 @@ type slot struct {
 
 // New returns the office of a group in which nothing was written yet.
 func New(seats *shard.State) *Office {
-	o := &Office{gen: 1, seats: seats, queues: noQueues{}}
+	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32])}
 	o.unpaid.init()
 	o.moves.init(seats)
 	o.renewals.init()
@@ -66,6 +67,13 @@ func (o *Office) slot(event uint32) slot {
 		return o.slots[event]
 	}
 	return slot{}
+}
+
+func (o *Office) setSlot(event uint32, s slot) {
+	if more := int(event) + 1 - len(o.slots); more > 0 {
+		o.slots = append(o.slots, make([]slot, more)...)
+	}
+	o.slots[event] = s
 }
 
 // noFile is read in place of the file of an event that has none.
@@ -98,10 +106,7 @@ func (o *Office) write(event uint32) *file {
 
 // install makes a file the one of its event, in memory.
 func (o *Office) install(f *file) {
-	if more := int(f.event) + 1 - len(o.slots); more > 0 {
-		o.slots = append(o.slots, make([]slot, more)...)
-	}
-	o.slots[f.event] = slot{file: f}
+	o.setSlot(f.event, slot{file: f})
 	f.issued = o.countIssued(f)
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
 		o.followBuyer(f.event, buyer)
@@ -125,12 +130,15 @@ func (o *Office) inMemory() iter.Seq[*file] {
 // TakeChanged appends the events whose settings changed since the last call.
 func (o *Office) TakeChanged(buf []uint32) []uint32 {
 	buf = append(buf, o.changed...)
-	o.taken, o.changed = o.Revision(), o.changed[:0]
+	for _, event := range o.changed {
+		o.taken.Add(event)
+	}
+	o.changed = o.changed[:0]
 	return buf
 }
 
-// Revision grows whenever an event is listed for TakeChanged. It is for caches, and is not part of the state. Read-only.
-func (o *Office) Revision() uint64 { return o.taken + uint64(len(o.changed)) }
+// Changes lists the events that TakeChanged has returned. It is for caches. Read-only.
+func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 
 // After reacts to what a command has done to the seats: it records sales, completes paid moves, and serves waiting lists. It must
 // be called after each command that may have sold seats, or put some back on sale.

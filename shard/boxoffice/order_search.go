@@ -1,9 +1,7 @@
 package boxoffice
 
 import (
-	"encoding/binary"
 	"slices"
-	"sort"
 	"strings"
 	"unicode"
 
@@ -20,6 +18,8 @@ type OrderQuery struct {
 	Value     string // of the metadata field; numbers and bools as in JSON
 	// Reaches reports whether to search the event with this id; nil: all events.
 	Reaches func(eventID string) bool
+	// Sieve says what to do with evicted events. If it is nil, FindOrders parses them all.
+	Sieve *Sieve
 	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking
 	// that it scanned, and Done when there are no more.
 	After  OrderAt
@@ -35,9 +35,6 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// archiveScanCost is charged to the scan budget for the index of each archived file.
-const archiveScanCost = 256
-
 // FindOrders appends the bookings that match, by event, oldest first. Read-only.
 func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 	name := spelling.NewQuery(q.Name)
@@ -49,13 +46,11 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 		if q.Budget--; q.Reaches != nil && !q.Reaches(o.seats.Facts(q.After.Event).ID) {
 			continue
 		}
-		if a := o.slots[q.After.Event].archived; a != nil {
-			if a.words == nil {
-				continue
-			}
-			if q.Budget -= archiveScanCost; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).meets(needs) {
-				continue
-			}
+		switch q.Sieve.Test(o, q.After.Event) {
+		case Skip:
+			continue
+		case Wait:
+			return buf
 		}
 		var done bool
 		if buf, done = o.read(q.After.Event).orders.find(q, name, needs, buf); !done {
@@ -191,7 +186,7 @@ func (c candidates) after(booking uint32) (next uint32) {
 }
 
 // wordIndex has, for each word, the bookings whose orders have it, ascending. Most words are in one order only, and
-// such a word takes no list. Words depend on Unicode's tables, so the index is in no snapshot or digest.
+// such a word takes no list. Words depend on Unicode's tables, so the index is in no digest: see wordsVersion.
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32
@@ -254,41 +249,4 @@ func (x *wordIndex) remove(w word, n uint32) {
 	} else {
 		delete(x.lists, w)
 	}
-}
-
-// wordList has the low 32 bits of all words of an event's orders. It is stored beside an archived file, so that a search need not
-// read the files that cannot match.
-type wordList []uint32
-
-func (x *wordIndex) list() wordList {
-	list := make(wordList, 0, len(x.single)+len(x.lists))
-	for w := range x.single {
-		list = append(list, uint32(w))
-	}
-	for w := range x.lists {
-		list = append(list, uint32(w))
-	}
-	return list
-}
-
-// sortedWords is a wordList as it is stored: ascending, four bytes a word.
-type sortedWords []byte
-
-func (l wordList) sorted() sortedWords {
-	slices.Sort(l)
-	data := make([]byte, 0, 4*len(l))
-	for _, w := range l {
-		data = binary.LittleEndian.AppendUint32(data, w)
-	}
-	return data
-}
-
-func (s sortedWords) has(w word) bool {
-	at := func(i int) uint32 { return binary.LittleEndian.Uint32(s[4*i:]) }
-	i := sort.Search(len(s)/4, func(i int) bool { return at(i) >= uint32(w) })
-	return i < len(s)/4 && at(i) == uint32(w)
-}
-
-func (s sortedWords) meets(needs []anyOf) bool {
-	return !slices.ContainsFunc(needs, func(words anyOf) bool { return !slices.ContainsFunc(words, s.has) })
 }

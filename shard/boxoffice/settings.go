@@ -235,7 +235,7 @@ func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 
 // PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers
 // must not change them. Read-only.
-func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).header.settings.Past }
+func (o *Office) PastSettings(event uint32) []PastSettings { return o.headerOf(event).settings.Past }
 
 // refusesChannels reports whether an event cannot have the channels that a change gives it, and then sets out.Err.
 func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) bool {

@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"errors"
 	"io"
 
@@ -15,7 +16,8 @@ const (
 	frameMoves        frame.Kind = 3
 	frameCampaigns    frame.Kind = 58
 	frameRenewals     frame.Kind = 59
-	frameFile         frame.Kind = 4 // for each event with a file; its ledgers follow
+	frameFile         frame.Kind = 4  // for each event with a file; its ledgers follow
+	frameEvicted      frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
 	frameTerms        frame.Kind = 5
 	frameOrders       frame.Kind = 6
 	framePaid         frame.Kind = 7
@@ -72,18 +74,14 @@ func (o *Office) Freeze() *Frozen {
 	o.gen++
 	z := &Frozen{ledgers: freezeAll(o.ofGroup()), digest: o.Digest()}
 	for event, s := range o.slots {
-		switch {
-		case s.file != nil:
-			z.files = append(z.files, s.file.freeze().write)
-		case s.archived != nil:
-			id := o.seats.Facts(uint32(event)).ID
-			z.files = append(z.files, func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) })
+		if s != (slot{}) {
+			z.files = append(z.files, o.freezeFile(uint32(event)))
 		}
 	}
 	return z
 }
 
-// WriteTo writes the snapshot. Equal offices produce the same bytes.
+// WriteTo writes the snapshot. Equal offices produce the same bytes, unless they have evicted different files.
 func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
 	w := frame.NewWriter(to)
 	w.Begin(frameHeader)
@@ -115,8 +113,12 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 	r.Done()
 	o := New(seats)
 	kind := readAll(r, r.Read(), o.ofGroup(), o.gen)
-	for r.Err == nil && kind == frameFile {
-		kind = o.restoreFile(r)
+	for r.Err == nil && (kind == frameFile || kind == frameEvicted) {
+		if kind == frameFile {
+			kind = o.restoreFile(r)
+		} else {
+			kind = o.readEvicted(r)
+		}
 	}
 	if r.Err == nil && kind != frameTrailer {
 		r.Fail("a frame of kind %d out of order", kind)
@@ -127,7 +129,7 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 		r.Fail("the digest is %016x, recomputed %016x", want, o.Digest())
 	}
 	if r.Err == nil {
-		if err := o.checkGroup(); err != nil {
+		if err := o.checkGroup(false); err != nil {
 			r.Fail("%v", err)
 		}
 	}
@@ -140,20 +142,28 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 	if r.Err != nil {
 		return 0
 	}
-	if int(f.event) < len(o.slots) {
-		r.Fail("the file of event %d comes after that of event %d", f.event, len(o.slots)-1)
-		return 0
+	o.addRestored(r, f)
+	return next
+}
+
+// wantNext fails unless the file of an event may come next in a snapshot.
+func (o *Office) wantNext(r *frame.Reader, event uint32) {
+	if int(event) < len(o.slots) {
+		r.Fail("the file of event %d comes after that of event %d", event, len(o.slots)-1)
+	}
+}
+
+// addRestored checks a file that was parsed, and adds it.
+func (o *Office) addRestored(r *frame.Reader, f *file) {
+	if o.wantNext(r, f.event); r.Err != nil {
+		return
 	}
 	if err := o.checkFile(f); err != nil {
 		r.Fail("%v", err)
-		return 0
+		return
 	}
-	if o.install(f); o.evictable(f) {
-		if l := o.newEviction(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
-			o.Evict([]Eviction{l})
-		}
-	}
-	return next
+	o.install(f)
+	o.evictNow(f)
 }
 
 // Check verifies every invariant and returns the first violation. It reads everything.
@@ -162,16 +172,32 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 // exactly its places, and no two share a code.
 func (o *Office) Check() error {
 	for event, s := range o.slots {
-		if s == (slot{}) {
+		if s.archived == nil {
 			continue
 		}
-		if err := o.checkFile(o.read(uint32(event))); err != nil {
+		f := o.read(uint32(event))
+		if err := o.checkFile(f); err != nil {
+			return err
+		}
+		if err := cmp.Or(o.checkNights(f), o.checkArchived(f, s.archived)); err != nil {
 			return err
 		}
 	}
-	return o.checkGroup()
+	return o.checkInMemory(true)
 }
 
-func (o *Office) checkGroup() error {
-	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(), o.checkRenewals())
+// CheckLive is Check without the archived files, and without what other records say about archived events.
+func (o *Office) CheckLive() error { return o.checkInMemory(false) }
+
+func (o *Office) checkInMemory(withHistory bool) error {
+	for f := range o.inMemory() {
+		if err := o.checkFile(f); err != nil {
+			return err
+		}
+	}
+	return o.checkGroup(withHistory)
+}
+
+func (o *Office) checkGroup(withHistory bool) error {
+	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals())
 }

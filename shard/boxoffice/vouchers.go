@@ -254,10 +254,18 @@ func (o *Office) changeVouchers(event uint32, list []Voucher) (count uint32) {
 }
 
 // VoucherEntries returns the number of entries in an event's voucher list. Read-only.
-func (o *Office) VoucherEntries(event uint32) int { return len(o.read(event).vouchers.byCode) }
+func (o *Office) VoucherEntries(event uint32) int {
+	if a := o.slot(event).archived; a != nil {
+		return int(a.vouchers)
+	}
+	return len(o.read(event).vouchers.byCode)
+}
 
 // Voucher returns the entry of an event's voucher list for a code. Read-only.
 func (o *Office) Voucher(event uint32, code string) (v Voucher, listed bool) {
+	if o.VoucherEntries(event) == 0 {
+		return v, false // without reading the archive
+	}
 	if found := o.read(event).vouchers.find(code); found != nil {
 		return *found, true
 	}

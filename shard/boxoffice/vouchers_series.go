@@ -1,5 +1,11 @@
 package boxoffice
 
+import (
+	"maps"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
 // This file counts a voucher's uses over a series. The state does not know which events form one, so each use carries
 // VoucherLimits.Series, and a count visits all files of the group.
 
@@ -42,9 +48,9 @@ func (o *Office) archiveUses(f *file) *archivedUses {
 	if len(f.terms.inSeries) == 0 {
 		return nil
 	}
-	a := &archivedUses{f.terms.inSeries, make(map[seriesVoucher][]seriesUse), o.seats.DigestOf(f.event)}
+	a := &archivedUses{maps.Clone(f.terms.inSeries), make(map[seriesVoucher][]seriesUse), o.seats.DigestOf(f.event)}
 	for v := range a.bounds {
-		a.uses[v] = o.seriesUses(f.event, v)
+		a.uses[v] = f.usesOf(o.seats.Event(f.event), v)
 	}
 	return a
 }
@@ -59,14 +65,17 @@ func (s slot) seriesBound(v seriesVoucher) (b seriesBound) {
 }
 
 // seriesUses returns the uses of a voucher in one event.
-func (o *Office) seriesUses(event uint32, v seriesVoucher) (uses []seriesUse) {
+func (o *Office) seriesUses(event uint32, v seriesVoucher) []seriesUse {
 	switch s := o.slots[event]; {
 	case s.seriesBound(v).tickets == 0:
 		return nil
-	case s.archived != nil && s.archived.inSeries.digest == o.seats.DigestOf(event):
+	case s.archived != nil && !o.hasStaleUses(event, s.archived):
 		return s.archived.inSeries.uses[v]
 	}
-	f, e := o.read(event), o.seats.Event(event)
+	return o.read(event).usesOf(o.seats.Event(event), v)
+}
+
+func (f *file) usesOf(e *inventory.Event, v seriesVoucher) (uses []seriesUse) {
 	for _, n := range f.terms.byVoucher[v.code] {
 		r := f.terms.get(n)
 		if u, bundle := f.usageOf(e, r); u.Uses > 0 && r.more().Series == v.series {

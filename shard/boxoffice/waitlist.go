@@ -408,18 +408,29 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 // party joined. It cannot for parties who joined after their event's last hold, so this stores the era's salt with them.
 func (o *Office) EndEra() {
 	for event := range uint32(len(o.slots)) {
-		var afterLastHold []uint32
-		for n, r := range o.read(event).waitlist.all() {
-			if r.Salt == nil && r.LastHold == o.seats.Event(event).LastHold() {
-				afterLastHold = append(afterLastHold, n)
-			}
+		a := o.slots[event].archived
+		if a != nil && !a.hasParties {
+			continue
 		}
-		for _, n := range afterLastHold {
-			w, salt := &o.write(event).waitlist, o.seats.Event(event).Salt()
-			p := *w.get(n)
-			p.Salt = salt[:]
-			w.put(o.gen, n, p)
+		o.saltParties(event)
+		if f := o.slots[event].file; a != nil && f != nil {
+			o.evictNow(f)
 		}
+	}
+}
+
+func (o *Office) saltParties(event uint32) {
+	var afterLastHold []uint32
+	for n, r := range o.read(event).waitlist.all() {
+		if r.Salt == nil && r.LastHold == o.seats.Event(event).LastHold() {
+			afterLastHold = append(afterLastHold, n)
+		}
+	}
+	for _, n := range afterLastHold {
+		w, salt := &o.write(event).waitlist, o.seats.Event(event).Salt()
+		p := *w.get(n)
+		p.Salt = salt[:]
+		w.put(o.gen, n, p)
 	}
 }
 

@@ -5,63 +5,86 @@ import (
 	"fmt"
 )
 
-// Archive stores what belongs to ended events outside of memory. Its methods may run at the same time.
+// Archive stores what belongs to ended events outside of memory, as compressed blocks. Its methods may run at the same time.
 type Archive interface {
-	// Store stores a copy of data.
+	// Store compresses and stores a copy of data.
 	Store(data []byte) (Stored, error)
+	// Adopt stores a copy of what Stored.Block has returned, in any process. It does not decompress the block.
+	Adopt(block []byte) (Stored, error)
+	// InMemory returns an archive that keeps its blocks in memory, and so never fails.
+	InMemory() Archive
+	// ForgetParsed frees the values that Stored.Parsed has cached.
+	ForgetParsed()
 }
 
 // Stored is something in an Archive. It can be read for as long as it is referenced.
 type Stored interface {
+	// Load returns the data.
 	Load() ([]byte, error)
+	// Block returns the data as it is stored, compressed. The caller must not write to it.
+	Block() ([]byte, error)
 	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
 	Parsed(parse func(data []byte) (any, error)) (any, error)
+	// Pin calls Parsed, and keeps its value for all calls until release. It leaves errors to these calls.
+	Pin(parse func(data []byte) (any, error)) (release func())
 }
 
 // Load calls from.Load, and panics with an *ArchiveError if that fails. owner names the event or room in the message.
 func Load(from Stored, owner string) []byte {
 	data, err := from.Load()
-	if err != nil {
-		panic(&ArchiveError{fmt.Errorf("%s: %w", owner, err)})
-	}
+	Must(err, owner)
 	return data
 }
 
 // Parsed calls from.Parsed, and panics on an error as Load does.
 func Parsed[T any](from Stored, owner string, parse func(data []byte) (T, error)) T {
 	v, err := from.Parsed(func(data []byte) (any, error) { return parse(data) })
+	Must(err, owner)
+	return v.(T)
+}
+
+// Must panics with an *ArchiveError unless err is nil.
+func Must(err error, owner string) {
 	if err != nil {
 		panic(&ArchiveError{fmt.Errorf("%s: %w", owner, err)})
 	}
-	return v.(T)
 }
 
 // Linked is implemented by parsed values. One that reports true belongs to an event with multi-event bookings. Reading such a booking
 // needs all its events, so a cache must have room for them.
 type Linked interface{ IsLinked() bool }
 
-// Preload returns a function that puts a value into the cache of Parsed. It leaves errors to the read that follows.
-func Preload[T any](from Stored, parse func(data []byte) (T, error)) func() {
-	return func() { _, _ = from.Parsed(func(data []byte) (any, error) { return parse(data) }) }
+// A Loader parses something in an archive, and keeps the result in memory until release. It is made under the lock of a state, and
+// called without it, so that the reads and commands that follow need not parse.
+type Loader func() (release func())
+
+// NewLoader returns the Loader for a later call of Parsed with the same arguments.
+func NewLoader[T any](from Stored, parse func(data []byte) (T, error)) Loader {
+	return func() func() { return from.Pin(func(data []byte) (any, error) { return parse(data) }) }
 }
 
-// StoreFrames stores the frames that write writes. A frame of the kind end follows them, because readers look ahead.
-func StoreFrames(to Archive, end Kind, write func(*Writer)) (Stored, error) {
+// Encode returns the frames that write writes. A frame of the kind end follows them, because readers look ahead.
+func Encode(end Kind, write func(*Writer)) []byte {
 	var data bytes.Buffer
 	f := NewWriter(&data)
 	write(f)
 	f.Begin(end)
 	f.End()
-	return to.Store(data.Bytes())
+	return data.Bytes()
 }
 
-// CopyFrames writes what StoreFrames has stored to a snapshot.
+// CopyFrames writes stored frames, which are from Encode, to a snapshot.
 func CopyFrames(f *Writer, from Stored, owner string) {
 	data, err := from.Load()
+	f.FailArchive(err, owner)
+	f.Frames(data[:max(len(data)-overhead, 0)])
+}
+
+// FailArchive sets Err to an *ArchiveError, unless err is nil or there is an error already.
+func (f *Writer) FailArchive(err error, owner string) {
 	if err != nil && f.Err == nil {
 		f.Err = &ArchiveError{fmt.Errorf("%s: %w", owner, err)}
 	}
-	f.Frames(data[:max(len(data)-endBytes, 0)])
 }
 
 // ArchiveError is what a read or a command panics with if something archived cannot be read: it has no result then.
@@ -73,6 +96,3 @@ func (e *ArchiveError) Error() string {
 
 // Unwrap returns the cause.
 func (e *ArchiveError) Unwrap() error { return e.Err }
-
-// endBytes is the size of the empty frame that StoreFrames adds.
-const endBytes = 9

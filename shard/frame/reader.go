@@ -20,6 +20,7 @@ type Reader struct {
 	last    uint64 // see InOrder
 	buf     []byte // unread rest of the payload
 	all     []byte // the whole payload and its CRC
+	block   []byte // the buffer of Block
 }
 
 // NewReader returns a reader of frames with payloads of at most limit bytes. Its errors wrap bad. It never

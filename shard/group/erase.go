@@ -91,7 +91,7 @@ func (c *Erase) Work() int { return 1 + 8*len(c.Items) }
 
 func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 	out.Reset(now)
-	live := g.State.Live(c.Event) != nil
+	live := int(c.Event) < g.State.Events() && !g.State.Deleted(c.Event)
 	for _, it := range c.Items {
 		switch it.Kind {
 		case EraseUnpaidDetails, EraseUnpaidOrder:

@@ -76,6 +76,20 @@ func (g *Group) Check() error {
 	return cmp.Or(g.checkEvents(), g.checkOffers())
 }
 
+// CheckLive is Check without what is archived.
+func (g *Group) CheckLive() error {
+	if err := g.State.CheckLive(); err != nil {
+		return err
+	}
+	if err := g.Rooms.CheckLive(); err != nil {
+		return err
+	}
+	if err := g.Office.CheckLive(); err != nil {
+		return err
+	}
+	return cmp.Or(g.checkEvents(), g.checkOffers())
+}
+
 // checkEvents returns an error if a room belongs to an event that the group does not have.
 func (g *Group) checkEvents() error {
 	for no := range uint32(g.Rooms.Len()) {

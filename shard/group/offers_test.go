@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/frame/frametest"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -22,17 +22,10 @@ func newRun(t testing.TB) *run {
 	return r
 }
 
-// shelved is an archive in memory, and what it stores.
-type shelved []byte
-
-func (shelved) Store(data []byte) (frame.Stored, error)               { return shelved(bytes.Clone(data)), nil }
-func (s shelved) Load() ([]byte, error)                               { return s, nil }
-func (s shelved) Parsed(parse func([]byte) (any, error)) (any, error) { return parse(s) }
-
 // restored returns a replica that has read a snapshot, and archived what has ended.
 func (r *run) restored() *run {
 	twin := &run{TB: r.TB, now: r.now}
-	if err := twin.Restore(bytes.NewReader(machineBytes(r, r.Freeze())), shelved{}, 0); err != nil {
+	if err := twin.Restore(bytes.NewReader(machineBytes(r, r.Freeze())), new(frametest.Archive), 0); err != nil {
 		r.Fatal(err)
 	}
 	return twin

@@ -21,7 +21,11 @@ func (g *Group) Freeze() io.WriterTo {
 	if !g.revoked.Empty() {
 		z.parts = append(z.parts, g.revoked)
 	}
-	if g.Rooms.Len() > 0 {
+	switch {
+	case g.Rooms.Len() == 0:
+	case g.State.CopiesHistory():
+		z.parts = append(z.parts, g.Rooms.FreezeWithBlocks(g.State.ArchiveTo().InMemory(), g.State.IsHistory))
+	default:
 		z.parts = append(z.parts, g.Rooms.Freeze())
 	}
 	if !g.Office.Empty() {

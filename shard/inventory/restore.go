@@ -20,6 +20,7 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 	if f.Err != nil {
 		return nil, 0
 	}
+	e.seatPages = newSeatPages(e.gen, e.seats)
 	f.Restart(FrameEvent)
 	kind := f.Read()
 	for ; f.Err == nil; kind = f.Read() {
@@ -67,7 +68,6 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 		return
 	}
 	e.keys.base = e.keys.head / keysInPage
-	e.seatPages = newSeatPages(e.gen, e.seats)
 	last := -1
 	for n := f.U32(); n > 0 && f.Err == nil; n-- {
 		seat, reason := f.U32(), string(f.Str(MaxReasonLen))

@@ -18,6 +18,7 @@ const (
 	frameLimits   frame.Kind = 30  // only if the event has HoldLimits
 	frameEnds     frame.Kind = 180 // one for each page of seats in which a block or allotment has an end
 	frameLots     frame.Kind = 181 // only if places of areas are off general sale
+	frameTotals   frame.Kind = 182 // only in a head, see head.go
 )
 
 // VersionHasFeed reports whether snapshots of a version contain the feed and the state of bookings' money. Package
@@ -29,6 +30,11 @@ func versionHasSaleEnds(version uint16) bool { return version > 5 }
 
 // Write writes the event's frames in snapshot version f.Version.
 func (e *Event) Write(f *frame.Writer) {
+	e.writeHeader(f)
+	e.WriteBody(f)
+}
+
+func (e *Event) writeHeader(f *frame.Writer) {
 	f.Begin(FrameEvent)
 	f.Str([]byte(e.id))
 	f.Raw(e.chart[:])
@@ -68,6 +74,10 @@ func (e *Event) Write(f *frame.Writer) {
 		f.I64(e.OffsaleAt())
 	}
 	f.End()
+}
+
+// WriteBody writes all frames of the event but the first.
+func (e *Event) WriteBody(f *frame.Writer) {
 	for i, p := range e.seatPages {
 		if p.last != [seatsInPage]seatChange{} {
 			p.write(f, uint32(i))
@@ -80,6 +90,12 @@ func (e *Event) Write(f *frame.Writer) {
 		p.write(f, uint32(i))
 	}
 	e.keys.write(f)
+	e.writeLimits(f)
+	e.writeEnds(f)
+	e.lots.Write(f, frameLots)
+}
+
+func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)
 		f.U32(e.limits.Life)
@@ -89,8 +105,6 @@ func (e *Event) Write(f *frame.Writer) {
 		}
 		f.End()
 	}
-	e.writeEnds(f)
-	e.lots.Write(f, frameLots)
 }
 
 func (e *Event) writeEnds(f *frame.Writer) {

@@ -230,7 +230,7 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	for part := range b.Entries + b.Snapshot {
 		names = append(names, partName(rp.name.id, group, part))
 	}
-	m := machine.New(group, len(rp.Groups)-1)
+	m := machine.NewOffline(group, len(rp.Groups)-1)
 	fsm := machine.NewReplayFSM(group, m, rp.skips[group])
 	rp.Machines, rp.fsms, rp.Indexes = append(rp.Machines, m), append(rp.fsms, fsm), append(rp.Indexes, b.Index)
 	if b.Snapshot > 0 {

@@ -65,7 +65,8 @@ func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
 	return r, err
 }
 
-// Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum and invariant.
+// Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
+// invariants of what is not evicted.
 // Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func Load(ctx context.Context, src Source) (*State, error) {
 	r, err := newRestorer(ctx, src)
@@ -84,7 +85,7 @@ func Load(ctx context.Context, src Source) (*State, error) {
 		return nil, err
 	}
 	for group, m := range s.Machines {
-		if err := machine.CatchPanic(m.Check); err != nil {
+		if err := machine.CatchPanic(m.CheckLive); err != nil {
 			return nil, fmt.Errorf("%w: the state of group %d at %s is invalid: %w", backup.ErrBadBackup, group, stamp(s.Cut), err)
 		}
 	}

@@ -20,7 +20,7 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	p := &safePipeline{AppendPipeline: inner, t: t, responses: make(chan raft.AppendFuture), stop: make(chan struct{}), done: make(chan struct{})}
+	p := &safePipeline{AppendPipeline: inner, t: t, peer: id, responses: make(chan raft.AppendFuture), stop: make(chan struct{}), done: make(chan struct{})}
 	go p.relay()
 	return p, nil
 }
@@ -35,6 +35,7 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 type safePipeline struct {
 	raft.AppendPipeline
 	t         *Transport
+	peer      raft.ServerID
 	responses chan raft.AppendFuture
 	once      sync.Once
 	stop      chan struct{}
@@ -46,6 +47,7 @@ func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft
 	if err := p.t.fenced(); err != nil {
 		return nil, err
 	}
+	p.t.CatchUps.notePipelined(p.peer, args)
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 

@@ -74,12 +74,15 @@ func (c *TransportConfig) fill() {
 //   - A leader sends an entry while its own disk still writes it. A follower's response reaches Raft only when both
 //     disks have the entry. See store.AheadLog.
 //   - A peer that was away gets entries as soon as it responds to a heartbeat. See outages.go.
+//   - A leader keeps the log that a follower needs after a snapshot. See catchup.go.
 //   - Fence cuts the replica off.
 //
 // It embeds the struct and not the interface raft.Transport, which would silently lose pre-vote and Close.
 // Raft calls the sending methods from many goroutines and reads Consumer from its main one.
 type Transport struct {
 	*raft.NetworkTransport
+	CatchUps CatchUps
+
 	cfg     TransportConfig
 	streams *streams
 	out     chan raft.RPC
@@ -199,6 +202,9 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 			return err
 		}
 		t.outages.end(id)
+		if resp.Success && !isHeartbeat(args) {
+			t.CatchUps.note(id, args.PrevLogEntry+uint64(len(args.Entries)), false)
+		}
 		return t.awaitStored(args.Entries)
 	})
 }
@@ -211,12 +217,15 @@ func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 // InstallSnapshot sends the RPC, see AppendEntries.
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	return t.unfenced(func() error {
-		err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, data)
-		if err != nil {
+		t.CatchUps.note(id, args.LastLogIndex, true)
+		if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, data); err != nil {
+			t.CatchUps.forget(id) // the next attempt sends the newest snapshot
 			releaseSnapshot(data)
 			t.awaitReturn(id, args.Term)
+			return err
 		}
-		return err
+		t.CatchUps.note(id, args.LastLogIndex, false)
+		return nil
 	})
 }
 

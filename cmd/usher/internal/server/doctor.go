@@ -67,10 +67,14 @@ type nodeFacts struct {
 	Mail     *mailFacts // nil: the node sends none
 	Isolated bool       // Engine.Isolated
 
+	Capacity engine.Capacity
+	Memory   memoryFacts
+
 	Files uint64 // how many may be open; 0: unknown
 	Clock system.Clock
 
-	// Unknown has why something could not be read, by its name: keys, online_sales, cluster, backup, backup_location, clock, root_certificates.
+	// Unknown has why something could not be read, by its name: keys, online_sales, capacity, cluster, backup, backup_location, clock,
+	// root_certificates.
 	Unknown map[string]error
 }
 
@@ -82,7 +86,8 @@ var checks = []check{
 	checkPanics, checkIsolation, checkSomeKey, checkTrustedCallers, checkPayments, checkStripeKey, checkRoots, checkHTTPS, checkOperationsListener, checkAdminKey, checkPeers,
 	checkCertificate, checkBackup, checkBackupLocation, checkBackupEncryption, checkCluster, checkZones, checkProxies,
 	checkOnlineSales, checkGuestMail, checkMail, checkMailLinks,
-	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkClock, checkFiles, checkWarnings,
+	checkLimits, checkPeople, checkNotices, checkEndingKeys, checkEndlessKeys, checkUnusedKeys, checkDisk, checkMemory, checkNeverEnding, checkGroups,
+	checkClock, checkFiles, checkWarnings,
 }
 
 // examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.

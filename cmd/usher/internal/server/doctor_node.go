@@ -40,6 +40,9 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	note("keys", err)
 	f.Sales, err = n.saleWarnings(ctx, f.Now)
 	note("online_sales", err)
+	f.Capacity, err = n.Engine.Capacity(ctx)
+	note("capacity", err)
+	f.Memory = readMemory()
 	if f.Backup = n.Engine.BackupStatus(); !f.Backup.Enabled {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
 		note("backup", err)

@@ -109,7 +109,7 @@ func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 		return err
 	}
 	at := locationOf(whole)
-	return txn.Group(s.catalog.Replicas, at.group, func(state *shard.State) {
+	return txn.Event(s.catalog.Replicas, at.group, at.event, func(state *shard.State) {
 		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.hasHolderAndState(ev, at.number) {
 			s.exact[at] = rank{exact: 1, at: ev.Booking(at.number).BookedAt, location: at}
 		}

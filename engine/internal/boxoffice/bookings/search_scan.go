@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -44,14 +45,15 @@ func (h *sources) Pop() any {
 // addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
-	archived := map[string]int64{} // the result of maxSortTime, by id
+	var archived []*source // those that only their indexes can rule out
 	for no, more := uint32(0), true; more; {
 		if err := g.View(func(state *shard.State) {
 			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
 				switch facts := state.Facts(no); {
 				case facts.Deleted || !s.Scope.Reaches(facts.ID):
-				case state.Archived(no) && s.Text != "":
-					archived[facts.ID] = maxSortTime(facts)
+				case state.Archived(no) && state.HolderIndex(no) == nil: // it has no bookings
+				case state.Archived(no) && (s.Text != "" || s.HolderID != ""):
+					archived = append(archived, sourceOf(group, no, maxSortTime(facts)))
 				case state.Archived(no):
 					s.sources = append(s.sources, sourceOf(group, no, maxSortTime(facts)))
 				case state.Event(no).Bookings() > 0:
@@ -64,15 +66,24 @@ func (s *searcher) addSources(group int) error {
 			return err
 		}
 	}
-	// Reading every archived event would take too long, so the index of whole words says which are worth it.
-	q := boxoffice.OrderQuery{Name: s.Text, Done: len(archived) == 0, Reaches: func(id string) bool { return archived[id] != 0 }}
-	for !q.Done {
+	return s.addMatching(g, archived)
+}
+
+// addMatching adds those of some archived events whose indexes have the holder, and the whole words of the text. Loading every
+// archived event would take too long.
+func (s *searcher) addMatching(g *raftfsm.Group, candidates []*source) error {
+	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text, Reaches: s.Scope.Reaches})
+	for len(candidates) > 0 {
+		sieve.Load()
 		if err := g.ViewOffice(func(o *boxoffice.Office) {
-			q.Budget = records.ScanAtOnce
-			for _, at := range o.FindOrders(&q, nil) {
-				if id := o.Seats().Facts(at.Event).ID; archived[id] != 0 {
-					s.sources, archived[id] = append(s.sources, sourceOf(group, at.Event, archived[id])), 0
+			for left := copiedAtOnce; left > 0 && len(candidates) > 0; left-- {
+				switch sieve.TestIndexes(o, candidates[0].event) {
+				case boxoffice.Wait:
+					return
+				case boxoffice.Visit:
+					s.sources = append(s.sources, candidates[0])
 				}
+				candidates = candidates[1:]
 			}
 		}); err != nil {
 			return err
@@ -118,6 +129,7 @@ type searchCandidate struct {
 // scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
 // can have; zero if there is none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
+	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
 	var excluded rank
 	for next := -1; next != 0; {
 		batch := s.buf[:0]
@@ -201,6 +213,7 @@ func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error
 			return false, err
 		}
 		orderAt = locationOf(whole)
+		whole.Event.Preload()
 		if err := s.catalog.Replicas.Reader(orderAt.group).ViewOffice(func(o *boxoffice.Office) { c.order = o.Order(orderAt.event, orderAt.number).Order }); err != nil {
 			return false, err
 		}

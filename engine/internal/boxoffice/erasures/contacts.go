@@ -26,7 +26,7 @@ type line struct {
 
 // appendLine appends room no, if it has contacts.
 func appendLine(lines []line, rs *waitroom.Rooms, g int, no uint32) []line {
-	if rs.Room(no).LastContact() == 0 {
+	if _, archived := rs.Archived(no); archived || rs.Room(no).LastContact() == 0 { // a room with contacts is not evicted
 		return lines
 	}
 	events := rs.Room(no).Info(0).Events

@@ -16,38 +16,42 @@ func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
 	}
-	return f.eraseReasons(ctx, f.at.group, func(_ *shard.State, d *dispute.Record) bool {
-		return d.Event == f.at.event && (slices.ContainsFunc(f.bookings, func(it group.EraseItem) bool { return it.Number == d.Booking }) ||
-			slices.ContainsFunc(f.mentions, func(m mention) bool { return m.attends && m.Booking == d.Booking }))
+	isEvent := func(at eventRef) bool { return at == f.at }
+	return f.eraseReasons(ctx, f.at.group, isEvent, func(_ *shard.State, d *dispute.Record) bool {
+		return slices.ContainsFunc(f.bookings, func(it group.EraseItem) bool { return it.Number == d.Booking }) ||
+			slices.ContainsFunc(f.mentions, func(m mention) bool { return m.attends && m.Booking == d.Booking })
 	})
 }
 
 // eraseOtherReasons erases the chargeback reasons in a group that contain the person's address, or whose bookings were erased
 // earlier.
 func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
-	return r.eraseReasons(ctx, g, func(s *shard.State, d *dispute.Record) bool {
-		return r.searches(eventRef{g, d.Event}) && (r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
+	return r.eraseReasons(ctx, g, r.searches, func(s *shard.State, d *dispute.Record) bool {
+		return r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking))
 	})
 }
 
-// eraseReasons removes the reasons of the selected disputes, by recording each again in its current state without the reason.
-func (r *run) eraseReasons(ctx context.Context, g int, selected func(*shard.State, *dispute.Record) bool) error {
+// eraseReasons removes the reasons of the selected disputes of some events, by recording each again in its current state without the
+// reason.
+func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) bool, selected func(*shard.State, *dispute.Record) bool) error {
 	var withReason []dispute.Report
 	err := r.viewOffice(g, func(o *boxoffice.Office) {
 		for _, d := range o.Seats().Disputes().All() {
-			if d.Booking != 0 && d.Reason != "" && d.Reason != dispute.ErasedReason {
+			if d.Booking != 0 && d.Reason != "" && d.Reason != dispute.ErasedReason && events(eventRef{g, d.Event}) {
 				withReason = append(withReason, d.Report)
 			}
 		}
 	})
 	for len(withReason) > 0 && err == nil {
 		var cmd *shard.RecordDispute
+		release := r.pin(eventRef{g, withReason[0].Event})
 		err = r.viewOffice(g, func(o *boxoffice.Office) { // one at a time, since selected may read the archive
 			if n, d := o.Seats().Disputes().Find(withReason[0].Payment, withReason[0].ID); n != 0 && d.Reason != dispute.ErasedReason && selected(o.Seats(), &d) {
 				d.Reason = dispute.ErasedReason
 				cmd = &shard.RecordDispute{Report: d.Report}
 			}
 		})
+		release()
 		if cmd == nil {
 			withReason = withReason[1:]
 		} else { // it is read again: the log ignores the command if the dispute was closed meanwhile

@@ -274,3 +274,9 @@ func (s *Service) commit(ctx context.Context, group int, c command.Command) erro
 	}
 	return s.Replicas.AwaitWrites(ctx, group)
 }
+
+func (s *Service) pin(at eventRef) func() { return s.Replicas.Reader(at.group).Pin(at.event) }
+
+func (s *Service) pinRoom(group int, room uint32) func() {
+	return s.Replicas.Reader(group).PinRoom(room)
+}

@@ -188,6 +188,10 @@ func (r *restored) viewRooms(group int, f func(*waitroom.Rooms)) error {
 	return nil
 }
 
+// pin and pinRoom do nothing: no sale waits for a restore.
+func (*restored) pin(eventRef) func()        { return func() {} }
+func (*restored) pinRoom(int, uint32) func() { return func() {} }
+
 // canNote is false: a restore adds no notes (see notes.go), because only the original run saw the person's latest addresses.
 func (*restored) canNote() bool { return false }
 

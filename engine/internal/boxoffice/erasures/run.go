@@ -20,6 +20,9 @@ type cluster interface {
 	viewDirectory(func(*directory.Directory)) error
 	viewOffice(group int, f func(*boxoffice.Office)) error
 	viewRooms(group int, f func(*waitroom.Rooms)) error
+	// pin and pinRoom are those of raftfsm.Group.
+	pin(at eventRef) (release func())
+	pinRoom(group int, room uint32) (release func())
 	// catchUp waits until the views show everything that the group has acknowledged.
 	catchUp(ctx context.Context, group int) error
 	// commit applies a command, and waits until the views show it. Calls may be concurrent.

@@ -47,6 +47,7 @@ type findings struct {
 	shown                    uint32   // how many of bookings are visible to callers: not payments for moves, nor later parts
 	bundles                  []uint32 // multi-event holds and bookings, whose parts in other events must be erased too
 	mentions                 []mention
+	parts                    []shard.Part // of the bundles that were found in another event
 
 	// The holds and bookings that belong to something of the person, whatever their own holder and time.
 	linkedHolds, linkedBookings map[uint32]bool
@@ -62,6 +63,7 @@ func (f *findings) predatesErasure(created int64) bool { return created <= f.Unt
 
 // eraseEvent searches twice if it finds anything: a hold may have become a booking between the search and the command.
 func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
+	defer r.pin(at)()
 	for range 2 {
 		f := r.newFindings(at)
 		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
@@ -215,14 +217,24 @@ func (f *findings) eraseOtherParts(ctx context.Context) error {
 		}
 	}
 	for _, other := range others {
-		if err := other.searchHolds(ctx, other.visitLinkedHold); err != nil {
-			return err
-		}
-		if err := other.commitAll(ctx); err != nil {
+		if err := other.eraseParts(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// eraseParts erases f.parts, with their holds and payments.
+func (f *findings) eraseParts(ctx context.Context) error {
+	defer f.pin(f.at)()
+	count := func(*boxoffice.Office) uint32 { return uint32(len(f.parts)) }
+	if err := walk(ctx, f.at.group, f.viewOffice, count, func(o *boxoffice.Office, i uint32) { f.addPart(o, f.parts[i-1]) }); err != nil {
+		return err
+	}
+	if err := f.searchHolds(ctx, f.visitLinkedHold); err != nil {
+		return err
+	}
+	return f.commitAll(ctx)
 }
 
 // findOtherParts adds the parts of bundle n of this group to the findings of their events.
@@ -244,7 +256,8 @@ func (f *findings) findOtherParts(n uint32, in func(eventRef) *findings) error {
 			}
 			for _, p := range b.Parts {
 				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" { // Group 0 means g itself
-					in(at).addPart(o, p)
+					other := in(at)
+					other.parts = append(other.parts, p)
 				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
 					groups = append(groups, int(p.Group))
 				}
@@ -353,7 +366,8 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) er
 		var room uint32
 		var roomEvents []uint32
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
-			if no, ok := rs.ForEvent(at.event); ok && !seen[no] {
+			no, ok := rs.ForEvent(at.event)
+			if left, archived := rs.Archived(no); ok && !seen[no] && (!archived || left.Invitations > 0) {
 				room, roomEvents, seen[no] = no, slices.Clone(rs.EventsWith(at.event)), true
 			}
 		}); err != nil {
@@ -364,24 +378,30 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) er
 		} else if !covered {
 			continue
 		}
-		var items []group.EraseItem
-		if err := walk(ctx, g, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
-			v, ok := rs.Room(room).InvitationAt(n)
-			switch code, holder := []byte(v.Code), []byte(v.Holder); {
-			case !ok:
-			case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
-				items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
-			case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
-				items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
-			}
-		}); err != nil {
-			return err
-		}
-		if err := r.erase(ctx, at, items); err != nil {
+		if err := r.eraseInRoom(ctx, at, room); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// eraseInRoom erases invitations in the waiting room of an event.
+func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
+	defer r.pinRoom(at.group, room)()
+	var items []group.EraseItem
+	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
+		v, ok := rs.Room(room).InvitationAt(n)
+		switch code, holder := []byte(v.Code), []byte(v.Holder); {
+		case !ok:
+		case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
+			items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
+		case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
+			items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
+		}
+	}); err != nil {
+		return err
+	}
+	return r.erase(ctx, at, items)
 }
 
 // coversRoom reports whether the invitations for these events may be erased. Those of a series are needed until the sales of all its

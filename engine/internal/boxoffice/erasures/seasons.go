@@ -18,13 +18,17 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	if f.Kind != directory.OfEvent || !b.InOneGroup() || b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return false
 	}
+	isOtherOnSale := func(p shard.Part) bool {
+		return p.Event != f.at.event && p.End == 0 && f.isOnSale(o, eventRef{f.at.group, p.Event})
+	}
+	if !slices.ContainsFunc(b.Parts, isOtherOnSale) { // first, because the first night may be evicted
+		return false
+	}
 	first := b.Parts[0]
 	if first.Booking != 0 {
 		first.Hold = o.SoldAs(first.Event, first.Booking)
 	}
-	return (b.IsSplit() || o.PriceTerms(first.Event, first.Hold).Package != nil) && slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
-		return p.Event != f.at.event && p.End == 0 && f.isOnSale(o, eventRef{f.at.group, p.Event})
-	})
+	return b.IsSplit() || o.PriceTerms(first.Event, first.Hold).Package != nil
 }
 
 // eraseRenewals erases the renewals of the bookings that a search has found. They have the bookings' holders,

@@ -55,6 +55,7 @@ type Service struct {
 // Message is webhooks.Config.Mail.
 func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
 	relevant, laterPart := false, false
+	defer s.Catalog.Replicas.Reader(f.Group).Pin(f.Event)()
 	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
 		case f.Kind == inventory.NewsEventDeleted || seats.NewestPlace(&f.FeedEntry) != f.Seq:

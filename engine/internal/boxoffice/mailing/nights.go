@@ -58,7 +58,7 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	if err != nil {
 		return false // the read of the booking reports it
 	}
-	ref.Catalog.Preload(ref.Group, at.Event)
+	defer ref.Replicas.Reader(ref.Group).Pin(at.Event)()
 	knows, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) {
 		told := v.Office.MailLog(at.Event, at.Booking).Nights
 		return len(told) > max(int(at.Index), 1) && told[at.Index].Event == stampOf(v), nil

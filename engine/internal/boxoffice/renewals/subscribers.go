@@ -105,7 +105,6 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	for night, ref := range s.Nights {
 		for n, more := uint32(1), true; more; {
 			runtime.Gosched() // otherwise each step of a sale can wait a time slice for this loop, while the collector has the other core
-			ref.Preload()
 			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
 				last := v.Inventory().Bookings()
 				for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
@@ -189,7 +188,7 @@ func markLostSeats(all []*Subscriber) {
 }
 
 func recordOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (records.Ref, error) {
-	c.Preload(int(from.Group), from.Event)
+	c.Replicas.Reader(int(from.Group)).Preload(from.Event)
 	ref, err := c.ByNumber(ctx, int(from.Group), from.Event)
 	return records.Ref{Event: ref, Number: from.Booking}, err
 }

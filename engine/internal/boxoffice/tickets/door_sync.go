@@ -183,7 +183,7 @@ func EventToList(eventID, cursor string) catalog.Target {
 		}
 		events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return withOrders(v), nil })
 		for _, no := range events {
-			c.Preload(ref.Group, no)
+			c.Replicas.Reader(ref.Group).Preload(no)
 		}
 		return ref, 0, err
 	}

@@ -58,6 +58,9 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 
 // Any reports whether the event has a voucher that was not withdrawn.
 func Any(v txn.View) bool {
+	if len(v.Settings.Vouchers) > 0 && !v.OverridesVouchers {
+		return true
+	}
 	for code := range v.Settings.Vouchers {
 		if entry, _ := v.Office.Voucher(v.No, code); !entry.Withdrawn {
 			return true

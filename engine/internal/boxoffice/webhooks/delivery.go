@@ -116,7 +116,7 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 // readNext reads the next changes into buf. It reads nothing if the replica has halted.
 func (d *delivery) readNext() (feed Feed) {
 	d.buf = d.buf[:0]
-	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
+	_ = d.view.lockNext(d.outbox.Replicas.Reader(d.group), d.at, pageSize, func(s *shard.State) {
 		feed, d.buf = feedOf(d.group, s), d.view.next(s, d.at, pageSize, d.buf)
 	})
 	return feed

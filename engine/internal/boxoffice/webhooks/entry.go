@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -29,6 +30,33 @@ type view struct {
 	scope   *access.Identity
 	events  shard.EventSet
 	scanned uint64 // up to this Seq the feed has nothing more for the reader
+	past    shard.PastChanges
+}
+
+// maxLoads is how often lockPage loads a page that evictions and late changes keep outdating. Then read parses under the lock.
+const maxLoads = 8
+
+// lockPage calls read under the replica's lock, once the evicted events are loaded that the page after seq needs. read may then call
+// after with the same arguments.
+func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
+	for loads := 0; ; loads++ {
+		ready := false
+		err := g.View(func(s *shard.State) {
+			v.addEvents(s)
+			if ready = v.past.Prepare(s, v.events, seq, limit) || loads == maxLoads; ready {
+				read(s)
+			}
+		})
+		if ready || err != nil {
+			return err
+		}
+		v.past.Load()
+	}
+}
+
+// lockNext is lockPage for a call of next.
+func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
+	return v.lockPage(g, max(seq, v.scanned), limit, read)
 }
 
 // next appends up to limit changes after seq, which must not be less than in the previous call.
@@ -42,10 +70,15 @@ func (v *view) next(s *shard.State, seq uint64, limit int, buf []inventory.FeedE
 
 // after appends up to limit changes after any seq.
 func (v *view) after(s *shard.State, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
+	v.addEvents(s)
+	return s.FeedWith(&v.past, v.events, seq, limit, buf)
+}
+
+// addEvents adds the group's new events to those of the view.
+func (v *view) addEvents(s *shard.State) {
 	for no := len(v.events); no < s.Events() && v.scope.Limited(); no++ {
 		v.events = append(v.events, v.scope.Reaches(s.Facts(uint32(no)).ID))
 	}
-	return s.FeedOf(v.events, seq, limit, buf)
 }
 
 // firstChange returns the first change after seq in a view of a group that matches, or nil. It locks the replica for one page at
@@ -53,7 +86,7 @@ func (v *view) after(s *shard.State, seq uint64, limit int, buf []inventory.Feed
 func (o *Outbox) firstChange(group int, v *view, seq uint64, matches func(*inventory.FeedEntry) bool) (*inventory.FeedEntry, error) {
 	var page []inventory.FeedEntry
 	for {
-		err := o.Replicas.Reader(group).View(func(s *shard.State) { page = v.after(s, seq, pageSize, page[:0]) })
+		err := v.lockPage(o.Replicas.Reader(group), seq, pageSize, func(s *shard.State) { page = v.after(s, seq, pageSize, page[:0]) })
 		if err != nil || len(page) == 0 {
 			return nil, err
 		}

@@ -196,7 +196,7 @@ func (r *Reader) read(i, limit int) (err error) {
 	if g.entries, g.next = g.entries[:0], 0; g.stalled {
 		return nil
 	}
-	halted := r.replicas.Reader(i + 1).View(func(s *shard.State) {
+	halted := g.view.lockNext(r.replicas.Reader(i+1), g.at.Seq, limit, func(s *shard.State) {
 		if err = g.check(feedOf(i+1, s)); err == nil && !g.at.Encrypted {
 			g.entries = g.view.next(s, g.at.Seq, limit, g.entries)
 		}

@@ -44,8 +44,8 @@ type Catalog struct {
 	events sync.Map // event id → *Event
 	byNo   sync.Map // Key → *Event
 
-	listed   atomic.Pointer[index] // nil until the first list
-	indexing sync.Mutex            // held while it is built
+	listed  atomic.Pointer[index] // nil until the first list
+	indexer indexer
 }
 
 // Key identifies an event by its group and its number there.
@@ -58,7 +58,7 @@ type Key struct {
 func (c *Catalog) Forget() {
 	c.events.Clear()
 	c.byNo.Clear()
-	c.listed.Store(nil)
+	c.forgetIndex()
 	c.Charts.Forget()
 }
 
@@ -73,7 +73,6 @@ func (c *Catalog) SettingsChanged(group int, events []uint32) {
 	if events != nil {
 		return
 	}
-	c.listed.Store(nil) // the group's revisions begin again
 	c.byNo.Range(func(k, ref any) bool {
 		if k.(Key).Group == group {
 			c.byNo.Delete(k)
@@ -91,8 +90,12 @@ func (c *Catalog) Reload(ctx context.Context, old *Event) (*Event, error) {
 	return c.ByNumber(ctx, old.Group, old.No)
 }
 
-// Prune forgets the archived events, and the charts that nothing needs any more.
+// Prune forgets the archived events, and the charts that nothing needs any more. It also brings the index up to date, so that no
+// request has to build it.
 func (c *Catalog) Prune() {
+	if c.Ready() == nil {
+		_, _ = c.index() // the next list reports the error
+	}
 	inUse := make(map[*chart.Index]bool)
 	for _, cached := range c.events.Range {
 		ref, archived := cached.(*Event), false
@@ -255,7 +258,7 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return ref.readFromGroup(&secret, &eras) }); err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.Reader(ref.Group).ViewOffice(ref.findOverrides); err != nil {
+	if err := ref.findOverrides(); err != nil {
 		return nil, err
 	}
 	ref.Gated = ref.Settings.Rules().Gated
@@ -290,7 +293,6 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 
 // readFromGroup reads the event's settings and constants from its group. It sets secret and eras, which make the event's ciphers.
 func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
-	ref.preloadByID()
 	found, deleted := false, false
 	var meta []byte
 	if err := ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
@@ -299,7 +301,8 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 			return
 		}
 		if ref.No, found = s.Find(ref.ID); found {
-			ev := s.Event(ref.No)
+			ev := s.Head(ref.No)
+			ref.Evicted, ref.hasVoucherList = o.Archived(ref.No), o.VoucherEntries(ref.No) > 0
 			meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
 			ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
 			ref.Offsale = ev.OffsaleAt()
@@ -321,12 +324,19 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 }
 
 // findOverrides sets OverridesVouchers.
-func (ref *Event) findOverrides(o *boxoffice.Office) {
-	for code := range ref.Settings.Vouchers {
-		if _, ref.OverridesVouchers = o.Voucher(ref.No, code); ref.OverridesVouchers {
-			return
-		}
+func (ref *Event) findOverrides() error {
+	if len(ref.Settings.Vouchers) == 0 || !ref.hasVoucherList {
+		return nil
 	}
+	g := ref.Replicas.Reader(ref.Group)
+	defer g.Pin(ref.No)()
+	return g.ViewOffice(func(o *boxoffice.Office) {
+		for code := range ref.Settings.Vouchers {
+			if _, ref.OverridesVouchers = o.Voucher(ref.No, code); ref.OverridesVouchers {
+				return
+			}
+		}
+	})
 }
 
 // ChartSum returns the SHA-256 of a chart, found by its id and, if given, its hash in hex.

@@ -38,6 +38,7 @@ type Event struct {
 	Settings settings.Settings
 	Version  uint32       // of the settings, from 1
 	Gated    bool         // a claim needs an admission token
+	Evicted  bool         // it was when this Event was made; the catalog makes a new one after an eviction
 	Chart    *chart.Index // by the numbers that seats have in the log; Chart.Shown is in chart order
 	Shape    *heat.Shape  // of Chart.Shown
 	Scale    *Scale       // of Chart.Shown
@@ -51,6 +52,8 @@ type Event struct {
 	OverridesVouchers bool
 	Signals           Signals
 	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
+
+	hasVoucherList bool // when this Event was made
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
@@ -175,3 +178,6 @@ func (ref *Event) Cancellation() (c boxoffice.Cancellation, err error) {
 func (ref *Event) HeatKey() heat.Key {
 	return heat.Key{Group: ref.Group, Event: ref.No, Shape: binary.LittleEndian.Uint32(ref.PlanSum[:])}
 }
+
+// Preload parses an evicted event without its group's lock, for the reads that follow: see raftfsm.Group.Preload.
+func (ref *Event) Preload() { ref.Replicas.Reader(ref.Group).Preload(ref.No) }

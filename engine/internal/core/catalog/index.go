@@ -1,245 +1,267 @@
 package catalog
 
 import (
-	"encoding/json"
+	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
-	"time"
-	"unique"
+
+	"github.com/tidwall/btree"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/spelling"
+	"github.com/usherhq/usher/shard/table"
 )
 
-// index is an immutable, sorted list of all events. It is rebuilt when an event was added, changed or removed.
+// index is an immutable, sorted list of all events. When events are added, changed or removed, the next index shares all other
+// listings and most nodes of its trees with this one. So a change costs the same beside a million other events.
 type index struct {
-	placed   []*directory.Listed // the directory's list of events that the index was built from
-	stamps   []stamp             // each group's stamp at that time
-	byPlace  []*Listing          // in the order of placed
-	listings []*Listing          // by Key
-	halted   []*Listing          // the events of groups that have halted, which are not in listings
-	groups   []int               // that have events
-	charts   sync.Map            // chart id → *chartUsers
+	stamps []stamp // by group, including the directory: the state that the index has, at least
+	groups []int   // that have events
+
+	byKey    *listings
+	byVenue  *listings  // by venue, and then by Key
+	bySeries *listings  // likewise; only events in a series
+	halted   []*Listing // the events of groups that have halted, which are in no tree
+	charts   sync.Map   // chart id → *chartUsers
 }
 
-// stamp changes whenever a group gets an event, or the settings of one change.
+type listings = btree.BTreeG[*Listing]
+
+// stamp changes whenever a group gets an event, or the entry or the settings of one change.
 type stamp struct {
-	events   int
-	revision uint64
-	halted   bool
+	replica *raftfsm.Group
+	events  int
+	changes table.Cursor
+	halted  bool
 }
 
-// Listing is an event in a list. Its Summary is read on demand: a cluster may have tens of thousands of
-// events, most of them archived.
-type Listing struct {
-	*directory.Listed
-	Key       string // sorts by date, show time and id: '!' sorts before all characters in dates and ids
-	LowerID   string // for searches
-	Offsale   int64  // as in Event
-	Cancelled bool
-	Halted    bool // its group has halted, so only Listed is set
+// listedAtOnce is how many events are read under one lock of a group.
+const listedAtOnce = 1024
 
-	venue, date string
-	epoch       [16]byte // tells the event from an earlier one with its id
-	version     uint32   // of the settings; 0: the event is not in its group yet
-	summary     atomic.Pointer[Summary]
-}
-
-// Summary has the settings that lists need. There is one for every event that has ever ended, so each byte counts.
-type Summary struct {
-	EventDate   string
-	ShowTime    string
-	StartsAt    time.Time
-	LowerName   string // in lower case, for searches
-	FoldedName  string // also without accents: see spelling.Fold
-	Unpublished bool
-	Corrupt     bool // the settings cannot be decoded
-	Packages    map[string]settings.Package
-
-	chart unique.Handle[chartVersion] // many events share one
-}
-
-type chartVersion struct {
-	id  string
-	sum [32]byte
-}
-
-// Chart returns the id and the SHA-256 of the event's chart.
-func (s *Summary) Chart() (id string, sum [32]byte) {
-	v := s.chart.Value()
-	return v.id, v.sum
-}
-
-// Summary returns an event's summary. Its settings are decoded once for each version, and an archived event stays on disk.
-func (c *Catalog) Summary(l *Listing) (*Summary, error) {
-	if s := l.summary.Load(); s != nil {
-		return s, nil
-	}
-	var meta []byte
-	var chart [32]byte
-	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
-		if no, found := o.Seats().Find(l.ID); found {
-			meta, chart = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
-		}
-	}); err != nil {
-		return nil, err
-	}
-	if meta == nil {
-		p, err := c.Replicas.Placement(l.Listed)
-		if err != nil {
-			return nil, err
-		}
-		meta, chart = p.Create.Meta, p.Create.Chart
-	}
-	s := summarize(l, meta, chart)
-	l.summary.Store(s)
-	return s, nil
-}
-
-// summarize decodes only those fields of settings.Settings that a summary has.
-func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
-	var set struct {
-		EventDate   string                      `json:"event_date"`
-		ShowTime    string                      `json:"show_time"`
-		StartsAt    time.Time                   `json:"starts_at"`
-		ChartID     string                      `json:"chart_id"`
-		Name        string                      `json:"name"`
-		Unpublished bool                        `json:"unpublished"`
-		Packages    map[string]settings.Package `json:"packages"`
-	}
-	err := json.Unmarshal(meta, &set)
-	return &Summary{
-		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
-		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
-		Packages: set.Packages, chart: unique.Make(chartVersion{set.ChartID, chart}),
-	}
-}
-
-// sharedSubstring returns part as a slice of whole if that contains it, so that it needs no memory of its own.
-func sharedSubstring(whole, part string) string {
-	if at := strings.Index(whole, part); at >= 0 {
-		return whole[at : at+len(part)]
-	}
-	return part
+// indexer makes each index from the one before. It is used under its lock.
+type indexer struct {
+	sync.Mutex
+	byID map[string]*Listing // those in the trees of last
+	last *index              // nil: the next index must be built from all events
+	// seen has the newest stamp of each replica that an index was made from. A process may have several replicas of a group, and reads
+	// whichever is ahead.
+	seen map[*raftfsm.Group]stamp
 }
 
 // index returns the index of what this process's replicas have now.
 func (c *Catalog) index() (*index, error) {
 	if x := c.listed.Load(); x != nil {
-		if now, err := c.newIndex(); err != nil || x.sameSource(now) {
+		if now, err := c.stamps(); err != nil || slices.Equal(x.stamps, now) {
 			return x, err
 		}
 	}
-	c.indexing.Lock()
-	defer c.indexing.Unlock()
-	old := c.listed.Load()
-	x, err := c.newIndex()
-	if err != nil || old != nil && old.sameSource(x) {
+	c.indexer.Lock()
+	defer c.indexer.Unlock()
+	if c.indexer.seen == nil {
+		c.indexer.seen = make(map[*raftfsm.Group]stamp)
+	}
+	now, err := c.stamps()
+	old := c.indexer.last
+	if err != nil || old != nil && slices.Equal(old.stamps, now) {
 		return old, err
 	}
-	if err := c.fill(x, old); err != nil {
+	c.indexer.last = nil // byID is about to change, and matches no index after an error
+	x, err := c.nextIndex(old, now)
+	if err != nil {
 		return nil, err
 	}
-	c.listed.CompareAndSwap(old, x) // unless the catalog has forgotten it meanwhile
+	c.indexer.last = x
+	for _, s := range now {
+		c.indexer.seen[s.replica] = s
+	}
+	c.listed.Store(x)
 	return x, nil
 }
 
-// newIndex returns an index with only its sources, placed and stamps. fill builds the rest.
-func (c *Catalog) newIndex() (x *index, err error) {
-	x = &index{stamps: make([]stamp, c.Replicas.Groups())}
-	x.placed, err = c.All()
-	for group := 1; group < len(x.stamps) && err == nil; group++ {
-		err = c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { x.stamps[group] = stamp{events: o.Seats().Events(), revision: o.Revision()} })
-		err = replicas.SkipHalted(err, &x.stamps[group].halted)
+// forgetIndex frees the index.
+func (c *Catalog) forgetIndex() {
+	c.indexer.Lock()
+	defer c.indexer.Unlock()
+	c.indexer.byID, c.indexer.last, c.indexer.seen = nil, nil, nil
+	c.listed.Store(nil)
+}
+
+func (c *Catalog) stamps() ([]stamp, error) {
+	stamps := make([]stamp, c.Replicas.Groups())
+	for group := range stamps {
+		stamps[group].replica = c.Replicas.Reader(group)
 	}
-	return x, err
+	err := stamps[0].replica.ViewDirectory(func(d *directory.Directory) { stamps[0].changes = d.Changes().End() })
+	for group := 1; group < len(stamps) && err == nil; group++ {
+		s := &stamps[group]
+		err = s.replica.ViewOffice(func(o *boxoffice.Office) { s.events, s.changes = o.Seats().Events(), o.Changes().End() })
+		err = replicas.SkipHalted(err, &s.halted)
+	}
+	return stamps, err
 }
 
-// sameSource reports whether two indexes are of the same state. The directory only appends to its list, or replaces it.
-func (x *index) sameSource(y *index) bool {
-	return len(x.placed) == len(y.placed) && (len(x.placed) == 0 || &x.placed[0] == &y.placed[0]) && slices.Equal(x.stamps, y.stamps)
-}
+// errChangesUnknown means that the replicas cannot tell which events have changed since an index was made.
+var errChangesUnknown = errors.New("the changes are unknown")
 
-// fill builds an index. It shares the listings of unchanged events with old, which may be nil, so that one organizer's change does
-// not cost as much as all events.
-func (c *Catalog) fill(x, old *index) error {
-	x.byPlace, x.listings = make([]*Listing, len(x.placed)), make([]*Listing, 0, len(x.placed))
-	if old != nil {
-		at := 0
-		for _, l := range old.byPlace { // the directory keeps their order
-			if at < len(x.placed) && l.ID == x.placed[at].ID {
-				x.byPlace[at] = l
-				at++
+// nextIndex returns an index that is at least as new as the stamps. old may be nil.
+func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
+	ids, err := c.changedSince(old, now)
+	rebuild := errors.Is(err, errChangesUnknown)
+	if err != nil && !rebuild {
+		return nil, err
+	}
+	x := &index{stamps: now}
+	var placed []*directory.Listed
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		x.groups = groupsWithEvents(d, now)
+		if rebuild {
+			placed = d.Events()
+			return
+		}
+		for _, id := range ids {
+			if p := d.Listed(id); p != nil {
+				placed = append(placed, p)
 			}
 		}
+	}); err != nil {
+		return nil, err
 	}
-	for group := 1; group < len(x.stamps); group++ {
-		if x.stamps[group].halted || !slices.ContainsFunc(x.placed, func(p *directory.Listed) bool { return int(p.Group) == group }) {
+	fresh, err := c.listingsOf(placed, now)
+	if err != nil {
+		return nil, err
+	}
+
+	if rebuild {
+		c.indexer.byID = make(map[string]*Listing, len(fresh))
+		x.byKey, x.byVenue, x.bySeries = newListings(noPrefix), newListings(venueOf), newListings(seriesOf)
+	} else {
+		x.byKey, x.byVenue, x.bySeries = old.byKey.Copy(), old.byVenue.Copy(), old.bySeries.Copy()
+		x.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
+			_, changed := slices.BinarySearch(ids, l.ID)
+			return changed
+		})
+	}
+	for _, id := range ids {
+		c.indexer.remove(x, id)
+	}
+	for _, l := range fresh {
+		c.indexer.add(x, l)
+	}
+	return x, nil
+}
+
+func groupsWithEvents(d *directory.Directory, stamps []stamp) (groups []int) {
+	for group := 1; group < len(stamps); group++ {
+		if events, _ := d.EventsIn(group); events > 0 && !stamps[group].halted {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
+// changedSince returns the sorted ids of the events that may have changed since old was made.
+func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) {
+	if old == nil {
+		return nil, errChangesUnknown
+	}
+	known := false
+	seen := c.indexer.seen
+	err := now[0].replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(seen[now[0].replica].changes) })
+	ids = slices.Clone(ids)
+	for group := 1; group < len(now) && known && err == nil; group++ {
+		if old.stamps[group] == now[group] {
 			continue
 		}
-		x.groups = append(x.groups, group)
-		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
-			for i, p := range x.placed {
-				if int(p.Group) == group {
-					x.byPlace[i] = listingOf(o, p, x.byPlace[i])
+		was := seen[now[group].replica]
+		if old.stamps[group].halted || now[group].halted || now[group].events-was.events > listedAtOnce {
+			return nil, errChangesUnknown
+		}
+		err = now[group].replica.ViewOffice(func(o *boxoffice.Office) {
+			var numbers []uint32
+			if numbers, known = o.Changes().Since(was.changes); !known {
+				return
+			}
+			for no := was.events; no < o.Seats().Events(); no++ {
+				numbers = append(numbers, uint32(no))
+			}
+			for _, no := range numbers {
+				ids = append(ids, o.Seats().Facts(no).ID)
+			}
+		})
+	}
+	if err == nil && !known {
+		return nil, errChangesUnknown
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), err
+}
+
+// listingsOf returns the listings of events as their groups have them now. It reuses those that are still current.
+func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list []*Listing, _ error) {
+	byGroup := make([][]*directory.Listed, len(stamps))
+	for _, p := range placed {
+		if stamps[p.Group].halted {
+			list = append(list, &Listing{Listed: p, Halted: true})
+		} else {
+			byGroup[p.Group] = append(byGroup[p.Group], p)
+		}
+	}
+	for group, events := range byGroup {
+		for some := range slices.Chunk(events, listedAtOnce) {
+			if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+				for _, p := range some {
+					list = append(list, listingOf(o, p, c.indexer.byID[p.ID]))
 				}
+			}); err != nil {
+				return nil, err
 			}
-		}); err != nil {
-			return err
 		}
 	}
-	for i, p := range x.placed {
-		if x.stamps[p.Group].halted {
-			x.byPlace[i] = &Listing{Listed: p, Halted: true}
-			x.halted = append(x.halted, x.byPlace[i])
+	for _, l := range list {
+		if l.Key != "" || l.Halted {
 			continue
 		}
-		if x.listings = append(x.listings, x.byPlace[i]); x.byPlace[i].Key == "" {
-			if err := c.setKey(x.byPlace[i]); err != nil {
-				return err
-			}
+		if err := c.setKey(l); err != nil {
+			return nil, err
 		}
 	}
-	slices.SortFunc(x.listings, func(a, b *Listing) int { return strings.Compare(a.Key, b.Key) })
-	return nil
+	return list, nil
 }
 
-// listingOf returns old if it is still current, and otherwise a new listing without a Key. old may be nil.
-func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing {
-	no, found := o.Seats().Find(p.ID)
-	if !found {
-		return &Listing{Listed: p}
+func (b *indexer) add(x *index, l *Listing) {
+	if l.Halted {
+		x.halted = append(x.halted, l)
+		return
 	}
-	facts, cancelled, version := o.Seats().Facts(no), o.IsCancelled(no), o.SettingsVersion(no)
-	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
-	if sameSettings && old.Listed == p && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
-		return old
+	b.byID[l.ID] = l
+	x.byKey.Set(l)
+	x.byVenue.Set(l)
+	if l.Series != "" {
+		x.bySeries.Set(l)
 	}
-	l := &Listing{Listed: p, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
-	if sameSettings {
-		l.summary.Store(old.summary.Load())
-	}
-	return l
 }
 
-// setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
-func (c *Catalog) setKey(l *Listing) error {
-	var at, showTime string
-	l.venue, at, _ = strings.Cut(l.ID, ":")
-	at, _, _ = strings.Cut(at, "_")
-	l.date, showTime, _ = strings.Cut(at, ":")
-	if l.version > 1 {
-		s, err := c.Summary(l)
-		if err != nil {
-			return err
-		}
-		l.date, showTime = s.EventDate, s.ShowTime
+func (b *indexer) remove(x *index, id string) {
+	if l := b.byID[id]; l != nil {
+		delete(b.byID, id)
+		x.byKey.Delete(l)
+		x.byVenue.Delete(l)
+		x.bySeries.Delete(l)
 	}
-	l.Key, l.LowerID = l.date+"!"+showTime+"!"+l.ID, strings.ToLower(l.ID)
-	return nil
 }
+
+// newListings returns an empty tree that sorts by a prefix, and then by Key. Only its copies are changed once readers have it.
+func newListings(prefix func(*Listing) string) *listings {
+	less := func(a, b *Listing) bool {
+		return cmp.Or(strings.Compare(prefix(a), prefix(b)), strings.Compare(a.Key, b.Key)) < 0
+	}
+	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})
+}
+
+func noPrefix(*Listing) string   { return "" }
+func venueOf(l *Listing) string  { return l.venue }
+func seriesOf(l *Listing) string { return l.Series }

@@ -3,8 +3,8 @@ package catalog
 import (
 	"context"
 	"iter"
-	"slices"
-	"sort"
+
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // Filter selects events by what their ids and the directory tell. Empty fields select all.
@@ -36,26 +36,44 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	if err != nil {
 		return nil, err
 	}
-	first := sort.Search(len(x.listings), func(i int) bool { return x.listings[i].Key > f.After && x.listings[i].date >= f.From })
-	inOrder := slices.All(x.listings[first:])
-	if f.Descending {
-		end := sort.Search(len(x.listings), func(i int) bool {
-			return f.After != "" && x.listings[i].Key >= f.After || f.To != "" && x.listings[i].date > f.To
-		})
-		inOrder = slices.Backward(x.listings[:end])
+	tree, prefix := x.byKey, noPrefix
+	switch {
+	case f.Series != "":
+		tree, prefix = x.bySeries, seriesOf
+	case f.VenueID != "":
+		tree, prefix = x.byVenue, venueOf
 	}
+	walk := tree.Ascend
+	if f.Descending {
+		walk = tree.Descend
+	}
+	start := &Listing{Listed: &directory.Listed{Series: f.Series}, venue: f.VenueID, Key: f.firstKey()}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
 			if f.matchesSeriesAndVenue(l.Series, l.Venue()) && !yield(l) {
 				return
 			}
 		}
-		for _, l := range inOrder {
-			if !f.matchesDate(l.date) || f.matchesSeriesAndVenue(l.Series, l.venue) && !yield(l) {
-				return
+		walk(start, func(l *Listing) (more bool) {
+			if prefix(l) != prefix(start) || !f.matchesDate(l.date) {
+				return false
 			}
-		}
+			return l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.venue) || yield(l)
+		})
 	}, nil
+}
+
+// firstKey returns the key at which a list begins, in its direction.
+func (f Filter) firstKey() string {
+	if !f.Descending {
+		return max(f.After, f.From)
+	}
+	const afterAll = "\xff" // sorts after every key, and after the rest of a key that begins with a date
+	last := f.To + afterAll
+	if f.After != "" {
+		return min(f.After, last)
+	}
+	return last
 }
 
 // AwaitFreshness waits until List has the consistency level of ctx.

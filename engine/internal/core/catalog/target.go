@@ -57,5 +57,8 @@ func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed boo
 	if errors.Is(err, shard.ErrUnknownEvent) {
 		return nil, notFoundErr
 	}
+	if err == nil {
+		ref.Preload() // the caller is about to read one of its records
+	}
 	return ref, err
 }

@@ -86,7 +86,7 @@ func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte
 		return nil, err
 	}
 	events := make(map[[32]byte]int)
-	for _, l := range x.listings {
+	for l := range x.byKey.Scan {
 		if len(venues) > 0 && !slices.Contains(venues, l.venue) {
 			continue
 		}

@@ -128,7 +128,7 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	}
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
-	for _, l := range slices.Backward(x.listings) { // archived events come last, and are seldom needed
+	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
 		if l.version <= 1 && !slices.ContainsFunc(l.Charts, undecided) { // after a change, the directory may be behind
 			continue
 		}

@@ -67,16 +67,14 @@ func (q *Queues) ForgetArchived() {
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
-		g, found := q.Replicas.Reader(group), false
-		if err := g.ViewRooms(func(rs *waitroom.Rooms) {
-			var no uint32
-			if no, found = rs.ForEvent(event); found {
-				info = rs.Room(no).Info(g.Now())
-			}
-		}); err != nil || found {
+		g, no, found := q.Replicas.Reader(group), uint32(0), false
+		if err := g.ViewRooms(func(rs *waitroom.Rooms) { no, found = rs.ForEvent(event) }); err != nil {
 			return err
 		}
-		return fmt.Errorf("%w: event %d of group %d has no waiting room yet", replicas.ErrNotHere, event, group)
+		if !found {
+			return fmt.Errorf("%w: event %d of group %d has no waiting room yet", replicas.ErrNotHere, event, group)
+		}
+		return viewRoom(g, no, func(room *waitroom.Room) { info = room.Info(g.Now()) })
 	})
 	if err != nil {
 		return nil, 0, err

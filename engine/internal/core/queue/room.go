@@ -77,6 +77,7 @@ func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64))
 // viewRoom returns ErrNotHere if the replica does not have the room.
 func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
+	defer g.PinRoom(no)()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		if room = rs.Room(no); room != nil {
 			fn(room)

@@ -35,6 +35,7 @@ type BookingQuery struct {
 type bookingWalk struct {
 	walk
 	BookingQuery
+	sieve  *boxoffice.Sieve
 	found  []position // by the last scan
 	want   int        // how many a scan should find
 	orders int        // how many orders the last scan was allowed to check
@@ -46,7 +47,6 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	w := bookingWalk{BookingQuery: q}
 	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && (!q.Order.IsZero() || q.Code != nil) {
 		w.walk, err = newWalk(ctx, c, q.Scope, "")
-		w.Order.Reaches = q.Scope.Reaches
 	}
 	if err == nil && q.After != "" {
 		w.at, err = w.resume(ctx)
@@ -54,6 +54,10 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	if err != nil {
 		return out, err
 	}
+	w.Order.Reaches = q.Scope.Reaches
+	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order)
+	w.Order.Sieve = w.sieve
+	defer w.sieve.Close()
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
 		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
@@ -81,21 +85,30 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 
 // scan sets found to the next bookings of a group, and advances past them.
 func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
+	w.sieve.Load()
 	switch w.found, w.want = w.found[:0], want; {
 	case w.SeatID != "":
 		return w.scanSeat(ctx)
 	case w.Code != nil:
 		return w.scanCode(ctx, g)
 	case w.Order.IsZero():
-		return g.View(w.scanBookings)
+		return g.ViewOffice(w.scanBookings)
 	}
 	return g.ViewOffice(w.scanOrders)
 }
 
 // scanBookings scans up to ScanAtOnce bookings. Each event counts as one more, since most may have no matching booking.
-func (w *bookingWalk) scanBookings(s *shard.State) {
+func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
+	s := o.Seats()
 	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want && !w.leaveGroup(s); budget-- {
 		if w.skipEvent(s) {
+			continue
+		}
+		switch w.sieve.Test(o, w.at.event) {
+		case boxoffice.Wait:
+			return
+		case boxoffice.Skip:
+			w.at.event, w.at.number = w.at.event+1, 0
 			continue
 		}
 		scan := shard.BookingScan{

@@ -22,7 +22,7 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	var bundle shard.BundleInfo // links the parts of a multi-event booking
 	err = set.RetryAfterCatchUp(ctx, ref.Group, func() error {
 		found := false
-		if err := txn.Group(set, ref.Group, func(s *shard.State) {
+		if err := txn.Event(set, ref.Group, ref.No, func(s *shard.State) {
 			info, found = s.Event(ref.No).BookingInfo(b.Number)
 			bundle, _ = s.Bundle(info.Bundle)
 		}); err != nil || found {

@@ -21,10 +21,13 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 { // only every CodeTags-th event can
 		at.event, at.number = at.event+skipped, 0
 	}
-	exists, wanted := false, false
+	exists, wanted, bookings := false, false, uint32(0)
 	if err := g.View(func(s *shard.State) {
 		if exists = int(at.event) < s.Events(); exists {
 			wanted = !s.Deleted(at.event) && w.scope.Reaches(s.Facts(at.event).ID)
+		}
+		if wanted {
+			bookings = s.Head(at.event).Bookings()
 		}
 	}); err != nil {
 		return err
@@ -43,6 +46,10 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	}
 	numbers := ref.Ciphers.Bookings(*w.Code, nil)
 	slices.Sort(numbers)
+	if len(numbers) == 0 || numbers[0] > bookings {
+		return nil
+	}
+	defer g.Pin(at.event)()
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for _, n := range numbers {
 			found := boxoffice.OrderAt{Event: at.event, Booking: n}

@@ -97,7 +97,7 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	ref, set := b.Event, b.Event.Replicas
 	var info inventory.BookingInfo
 	var bundle shard.BundleInfo
-	if err := txn.Group(set, ref.Group, func(s *shard.State) {
+	if err := txn.Event(set, ref.Group, ref.No, func(s *shard.State) {
 		info, _ = s.Event(ref.No).BookingInfo(b.Number)
 		bundle, _ = s.Bundle(info.Bundle)
 	}); err != nil || bundle.Number == 0 {
@@ -138,7 +138,7 @@ func WholeHold(ctx context.Context, h Ref) (Ref, error) {
 // itself. ok is false if the group of the first event does not know the bundle.
 func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err error) {
 	var bundle shard.BundleInfo
-	if err := txn.Group(set, at.group, func(s *shard.State) {
+	if err := txn.Event(set, at.group, at.event, func(s *shard.State) {
 		info, _ := s.Event(at.event).HoldInfo(at.number)
 		bundle, _ = s.Bundle(info.Bundle)
 	}); err != nil || bundle.Number == 0 {

@@ -82,8 +82,7 @@ func isForgotten(home *catalog.Event, b *shard.BundleInfo, p shard.Part) (forgot
 	}
 	_ = txn.Group(home.Replicas, int(p.Group), func(s *shard.State) { // the caller's next read reports a halted replica
 		_, known := s.JoinedBundle(shard.Txn{Home: uint16(home.Group), Bundle: b.Number})
-		event := s.Event(p.Event)
-		forgotten = !known && event != nil && (event.Deleted() || event.LastHold() >= p.Hold)
+		forgotten = !known && int(p.Event) < s.Events() && (s.Deleted(p.Event) || s.Head(p.Event).LastHold() >= p.Hold)
 	})
 	return forgotten
 }

@@ -106,6 +106,16 @@ func (s *Set) leaderNode(group int) *raftfsm.Node {
 	return s.nodes[0]
 }
 
+// Preload parses an evicted event on this process's replicas and at the group's leader: see raftfsm.Group.Preload.
+func (s *Set) Preload(ctx context.Context, group int, event uint32) {
+	for _, n := range s.nodes {
+		n.Group(group).Preload(event)
+	}
+	if !s.alone {
+		s.Node().PreloadAtLeader(ctx, group, event)
+	}
+}
+
 // StaleFor returns for how long this process has known no leader of a group; 0 if there is one. The
 // replica that last had a leader counts, because Reader shows at least its state.
 func (s *Set) StaleFor(group int) time.Duration {

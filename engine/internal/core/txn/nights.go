@@ -11,6 +11,12 @@ import (
 // which may be nil. So fn sees all of them at one moment: see View.At.
 func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
 	others := make(map[uint32]*catalog.Event)
+	var pins []func()
+	defer func() {
+		for _, release := range pins {
+			release()
+		}
+	}()
 	for {
 		var missing []uint32
 		err := Local(ctx, ref, func(v View) error {
@@ -35,6 +41,7 @@ func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *c
 		})
 		for i := 0; err == nil && i < len(missing); i++ { // loading takes the group's lock
 			if no := missing[i]; others[no] == nil {
+				pins = append(pins, ref.Replicas.Reader(ref.Group).Pin(no))
 				others[no], err = ref.Catalog.ByNumber(ctx, ref.Group, no)
 			} else {
 				others[no], err = ref.Catalog.Local(ctx, others[no])

@@ -35,6 +35,9 @@ func (v View) Seats() *shard.State { return v.Office.Seats() }
 // Inventory returns the seats, holds and bookings of the event.
 func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No) }
 
+// Head returns the settings and totals of the event.
+func (v View) Head() inventory.Head { return v.Office.Seats().Head(v.No) }
+
 // Read calls fn with a view that has the consistency level of ctx. If fn rejects the request, the replica catches up with the
 // leader, and fn is called again.
 func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
@@ -61,6 +64,12 @@ func Confirm(ctx context.Context, ref *catalog.Event, fn func(*catalog.Event) er
 
 // Local calls fn once with what this replica has now, without waiting. It is for the later steps of a read or a commit.
 func Local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+	defer ref.Replicas.Reader(ref.Group).Pin(ref.No)()
+	return local(ctx, ref, fn)
+}
+
+// local is Local without loading an evicted event first.
+func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	for {
 		var err error
 		stale := false
@@ -104,6 +113,25 @@ func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) erro
 		return Read(ctx, ref, fn)
 	}
 	return Local(ctx, ref, fn)
+}
+
+// ViewHead is View for a function that reads only View.Head, and what the box office knows without the archive. It does not load an
+// evicted event.
+func (r Reader) ViewHead(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+	if r == AsIs {
+		return local(ctx, ref, fn)
+	}
+	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
+		return err
+	}
+	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return local(ctx, ref, fn) })
+}
+
+// Event is Group for a function that reads the holds or bookings of one event. An evicted event is loaded first.
+func Event(set *replicas.Set, group int, event uint32, fn func(*shard.State)) error {
+	g := set.Reader(group)
+	defer g.Pin(event)()
+	return g.View(fn)
 }
 
 // Group is Local for what concerns a whole group, or does not depend on an event's settings. Its error means that the

@@ -1,0 +1,54 @@
+package engine
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+)
+
+// MaxGroupEvents is how many events one group can be given in its lifetime, deleted ones included.
+const MaxGroupEvents = shard.MaxEvents
+
+// Capacity says how near a cluster is to the limits that come with its age.
+type Capacity struct {
+	// GroupEvents has, for the groups from 1 on, how much of MaxGroupEvents each has used.
+	GroupEvents []int
+	// NeverEnding has the ids of the events that took place more than 30 days ago, but whose sale has not ended. They stay in
+	// memory until it has.
+	NeverEnding []string
+}
+
+// neverEndingAfter is how many days after its date an event belongs in Capacity.NeverEnding.
+const neverEndingAfter = 30
+
+// Capacity reads this node's replicas, and loads no event. It names only the caller's own events, and none of a halted group.
+// Errors: read errors.
+func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx); err != nil {
+		return c, err
+	}
+	if err := e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		for group := 1; group <= d.Groups(); group++ {
+			_, placed := d.EventsIn(group)
+			c.GroupEvents = append(c.GroupEvents, placed)
+		}
+	}); err != nil {
+		return c, err
+	}
+	now := e.cfg.Clock.Wall()
+	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
+	if err != nil {
+		return c, err
+	}
+	caller := identityFrom(ctx)
+	for l := range past {
+		if !l.Halted && l.Active && (l.Offsale == 0 || l.Offsale > now.UnixMilli()) && caller.IsStaffOf(l.ID) {
+			c.NeverEnding = append(c.NeverEnding, l.ID)
+		}
+	}
+	return c, nil
+}

@@ -1,0 +1,148 @@
+package catalog
+
+import (
+	"encoding/json"
+	"strings"
+	"sync/atomic"
+	"time"
+	"unique"
+
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/spelling"
+)
+
+// Listing is an event in a list. Its Summary is read on demand: a cluster may have a million
+// events, most of them archived.
+type Listing struct {
+	*directory.Listed
+	Key       string // sorts by date, show time and id: '!' sorts before all characters in dates and ids
+	LowerID   string // for searches
+	Offsale   int64  // as in Event
+	Cancelled bool
+	Halted    bool // its group has halted, so only Listed is set
+
+	venue, date string
+	epoch       [16]byte // tells the event from an earlier one with its id
+	version     uint32   // of the settings; 0: the event is not in its group yet
+	summary     atomic.Pointer[Summary]
+}
+
+// listingOf returns old if it is still current, and otherwise a new listing without a Key. old may be nil.
+func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing {
+	no, found := o.Seats().Find(p.ID)
+	if !found {
+		return &Listing{Listed: p}
+	}
+	facts, cancelled, version := o.Seats().Facts(no), o.IsCancelled(no), o.SettingsVersion(no)
+	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
+	if sameSettings && old.Listed == p && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
+		return old
+	}
+	l := &Listing{Listed: p, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
+	if sameSettings {
+		l.summary.Store(old.summary.Load())
+	}
+	return l
+}
+
+// setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
+func (c *Catalog) setKey(l *Listing) error {
+	var at, showTime string
+	l.venue, at, _ = strings.Cut(l.ID, ":")
+	at, _, _ = strings.Cut(at, "_")
+	l.date, showTime, _ = strings.Cut(at, ":")
+	if l.version > 1 {
+		s, err := c.Summary(l)
+		if err != nil {
+			return err
+		}
+		l.date, showTime = s.EventDate, s.ShowTime
+	}
+	l.Key, l.LowerID = l.date+"!"+showTime+"!"+l.ID, strings.ToLower(l.ID)
+	return nil
+}
+
+// IsAt reports whether an event takes place at a date and show time.
+func (l *Listing) IsAt(date, showTime string) bool {
+	return strings.HasPrefix(l.Key, date+"!"+showTime+"!")
+}
+
+// Summary has the settings that lists need. There is one for every event that has ever ended, so each byte counts.
+type Summary struct {
+	EventDate   string
+	ShowTime    string
+	StartsAt    time.Time
+	LowerName   string // in lower case, for searches
+	FoldedName  string // also without accents: see spelling.Fold
+	Unpublished bool
+	Corrupt     bool // the settings cannot be decoded
+	Packages    map[string]settings.Package
+
+	chart unique.Handle[chartVersion] // many events share one
+}
+
+type chartVersion struct {
+	id  string
+	sum [32]byte
+}
+
+// Chart returns the id and the SHA-256 of the event's chart.
+func (s *Summary) Chart() (id string, sum [32]byte) {
+	v := s.chart.Value()
+	return v.id, v.sum
+}
+
+// Summary returns an event's summary. Its settings are decoded once for each version, and an archived event stays on disk.
+func (c *Catalog) Summary(l *Listing) (*Summary, error) {
+	if s := l.summary.Load(); s != nil {
+		return s, nil
+	}
+	var meta []byte
+	var chart [32]byte
+	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
+		if no, found := o.Seats().Find(l.ID); found {
+			meta, chart = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
+		}
+	}); err != nil {
+		return nil, err
+	}
+	if meta == nil {
+		p, err := c.Replicas.Placement(l.Listed)
+		if err != nil {
+			return nil, err
+		}
+		meta, chart = p.Create.Meta, p.Create.Chart
+	}
+	s := summarize(l, meta, chart)
+	l.summary.Store(s)
+	return s, nil
+}
+
+// summarize decodes only those fields of settings.Settings that a summary has.
+func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
+	var set struct {
+		EventDate   string                      `json:"event_date"`
+		ShowTime    string                      `json:"show_time"`
+		StartsAt    time.Time                   `json:"starts_at"`
+		ChartID     string                      `json:"chart_id"`
+		Name        string                      `json:"name"`
+		Unpublished bool                        `json:"unpublished"`
+		Packages    map[string]settings.Package `json:"packages"`
+	}
+	err := json.Unmarshal(meta, &set)
+	return &Summary{
+		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
+		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
+		Packages: set.Packages, chart: unique.Make(chartVersion{set.ChartID, chart}),
+	}
+}
+
+// sharedSubstring returns part as a slice of whole if that contains it, so that it needs no memory of its own.
+func sharedSubstring(whole, part string) string {
+	if at := strings.Index(whole, part); at >= 0 {
+		return whole[at : at+len(part)]
+	}
+	return part
+}

@@ -1,0 +1,133 @@
+package raftnet
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// This file keeps the log that a follower needs to catch up. Raft keeps a fixed number of entries behind each snapshot. Under heavy
+// writes the leader takes its next snapshot before the follower has installed the last one, and so would send snapshots forever.
+
+const (
+	// MaxKeptBytes is how much may be appended to a log while it is kept for one follower.
+	MaxKeptBytes = 2 << 30
+	// keptSilence is how long the log is kept for a follower that acknowledges nothing, unless it is installing a snapshot.
+	keptSilence = time.Minute
+)
+
+// CatchUps has the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
+type CatchUps struct {
+	appended atomic.Int64 // bytes, ever
+	behind   atomic.Bool  // followers is not empty
+
+	mu        sync.Mutex
+	followers map[raft.ServerID]*catchUp
+}
+
+type catchUp struct {
+	has        uint64 // the last entry that it has, or will have after its install
+	installing bool
+	heardAt    time.Time
+	began      int64 // CatchUps.appended at that time
+}
+
+// note records how far a follower has come.
+func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.followers == nil {
+		c.followers = make(map[raft.ServerID]*catchUp)
+	}
+	if c.followers[id] == nil {
+		c.followers[id] = &catchUp{began: c.appended.Load()}
+	}
+	f := c.followers[id]
+	f.has, f.installing, f.heardAt = has, installing, time.Now()
+	c.behind.Store(true)
+}
+
+// notePipelined is note for entries that are sent without waiting for responses. That is how a follower gets all entries once it has
+// caught up, so this adds no follower.
+func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesRequest) {
+	if !c.behind.Load() {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f := c.followers[id]; f != nil {
+		f.has, f.heardAt = req.PrevLogEntry, time.Now()
+	}
+}
+
+func (c *CatchUps) forget(id raft.ServerID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.followers, id)
+}
+
+// deletable returns up to which entry the log may be deleted, if Raft wants to delete it up to wanted. It forgets the followers that
+// need none of these entries, and those for which the log has been kept for too long.
+func (c *CatchUps) deletable(wanted uint64) uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last := wanted
+	for id, f := range c.followers {
+		isSilent := !f.installing && time.Since(f.heardAt) > keptSilence
+		hasCaughtUp := !f.installing && f.has > wanted
+		if isSilent || hasCaughtUp || c.appended.Load()-f.began > MaxKeptBytes {
+			delete(c.followers, id)
+			continue
+		}
+		last = min(last, max(f.has, 1)-1) // Raft needs the term of the follower's last entry
+	}
+	c.behind.Store(len(c.followers) > 0)
+	return last
+}
+
+// Keep returns a log that deletes no entry which a follower still needs, while mayKeep returns true. That must be false unless the
+// replica leads: a leader deletes entries only behind a snapshot.
+func (c *CatchUps) Keep(log raft.LogStore, mayKeep func() bool) raft.LogStore {
+	return &keptLog{log, c, mayKeep}
+}
+
+type keptLog struct {
+	raft.LogStore
+	catchUps *CatchUps
+	mayKeep  func() bool
+}
+
+// IsMonotonic reports whether the wrapped store allows no gaps.
+func (l *keptLog) IsMonotonic() bool {
+	inner, ok := l.LogStore.(raft.MonotonicLogStore)
+	return ok && inner.IsMonotonic()
+}
+
+// StoreLog stores one entry.
+func (l *keptLog) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
+
+// StoreLogs stores entries, and counts their bytes.
+func (l *keptLog) StoreLogs(entries []*raft.Log) error {
+	size := 0
+	for _, e := range entries {
+		size += entryOverhead + len(e.Data)
+	}
+	l.catchUps.appended.Add(int64(size))
+	return l.LogStore.StoreLogs(entries)
+}
+
+// entryOverhead is about how many bytes an entry takes on disk besides its data.
+const entryOverhead = 64
+
+// DeleteRange deletes what no follower needs of a range. A later snapshot deletes the rest.
+func (l *keptLog) DeleteRange(first, last uint64) error {
+	if l.mayKeep() {
+		last = l.catchUps.deletable(last)
+	}
+	if last < first {
+		return nil
+	}
+	return l.LogStore.DeleteRange(first, last)
+}

@@ -1,0 +1,169 @@
+package shard
+
+import (
+	"slices"
+	"unique"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// From HistoryVersion on, a snapshot has an evicted event as its summary and its compressed blocks. Writing and restoring the
+// snapshot then only copy the event. Check verifies what is in the blocks.
+
+// historyAge is how long after the end of its sale an event is written as blocks even though it is in memory, in ms. It is the time
+// after which a node evicts by default, so such a node can copy the history of one that evicts later or never.
+const historyAge = 30 * 24 * 60 * 60 * 1000
+
+// CopiesHistory reports whether the state's snapshots have blocks. Releases before HistoryVersion cannot read them.
+func (s *State) CopiesHistory() bool {
+	return s.version >= HistoryVersion && s.archive.to != nil && s.feed.begun
+}
+
+// IsHistory reports whether event no is archived, or so old that a snapshot treats it as if it were.
+func (s *State) IsHistory(no uint32) bool {
+	e := s.events[no]
+	return e == nil || e.OffsaleAt() != 0 && e.OffsaleAt() <= s.now-historyAge
+}
+
+// inBlocks reports whether the snapshot has an event as blocks. nil stands for an archived event.
+func (z *Frozen) inBlocks(e *inventory.Event) bool {
+	return z.archive != nil && (e == nil || evictable(e, z.now-historyAge))
+}
+
+// hasBlocks reports whether the snapshot has any event as blocks.
+func (z *Frozen) hasBlocks() bool { return slices.ContainsFunc(z.events, z.inBlocks) }
+
+func (z *Frozen) writeEvent(f *frame.Writer, no int) {
+	switch e := z.events[no]; {
+	case e == nil && z.inBlocks(e):
+		z.archived[no].writeBlocks(f)
+	case e == nil:
+		z.archived[no].writeFrames(f)
+	case z.inBlocks(e):
+		l := Eviction{was: e}
+		_ = l.Store(z.archive.InMemory()) // that archive never fails
+		l.into.writeBlocks(f)
+	default:
+		e.Write(f)
+	}
+}
+
+// writeFrames writes an archived event as if it were in memory.
+func (a *archivedEvent) writeFrames(f *frame.Writer) {
+	head, err := a.head.Load()
+	f.FailArchive(err, a.ID)
+	f.Frames(frame.First(head))
+	frame.CopyFrames(f, a.body, a.ID)
+}
+
+func (a *archivedEvent) writeBlocks(f *frame.Writer) {
+	f.Begin(frameEvicted)
+	f.Str(fields.Append(nil, &storedSummary{a.eventSummary, a.charts.Value()}))
+	f.End()
+	f.Block(a.head, a.ID)
+	f.Block(a.body, a.ID)
+	f.Block(a.holders, a.ID)
+}
+
+// storedSummary is an eventSummary in a snapshot.
+type storedSummary struct {
+	eventSummary
+	sums [2][32]byte // the value of charts
+}
+
+// Fields lists the fields of the summary.
+func (a *storedSummary) Fields(f *fields.Fields) {
+	f.Text(&a.ID, inventory.MaxEventIDLen)
+	f.Raw(a.Epoch[:])
+	f.U64(&a.Version)
+	f.I64(&a.OffsaleAt)
+	f.Bool(&a.Deleted)
+	f.Raw(a.sums[0][:])
+	f.Raw(a.sums[1][:])
+	f.U64(&a.digest)
+	f.U64(&a.first)
+	f.U64(&a.last)
+	f.U32(&a.cancelled)
+	f.Bool(&a.linked)
+}
+
+// readEvicted reads what writeBlocks has written, whose first frame has already been read. It returns the kind of the next frame.
+// The event is parsed only if its sale has ended after endedBefore, because this replica then keeps it in memory.
+func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
+	a := &archivedEvent{eventSummary: s.readSummary(f)}
+	if f.Err != nil {
+		return 0
+	}
+	to, staysArchived := s.archive.to, a.OffsaleAt <= endedBefore
+	if !staysArchived {
+		to = to.InMemory()
+	}
+	a.head, a.body, a.holders = f.Block(to), f.Block(to), f.Block(to)
+	if a.head == nil || a.body == nil {
+		f.Fail("event %s lacks a block", a.ID)
+		return 0
+	}
+
+	// A tombstone is indexed by its secret, which the summary lacks.
+	if !staysArchived || a.Deleted {
+		e, err := s.parse(a)
+		if err != nil {
+			f.Fail("event %s: %v", a.ID, err)
+			return 0
+		}
+		s.addRestored(f, e)
+	} else {
+		s.addArchived(f, a)
+	}
+	if f.Err == nil && staysArchived {
+		s.archive.grow(len(s.events))
+		s.evict(uint32(len(s.events)-1), a)
+	}
+	return f.Read()
+}
+
+func (s *State) readSummary(f *frame.Reader) eventSummary {
+	var a storedSummary
+	if err := fields.Read(f.Str(maxFrame), &a); err != nil {
+		f.Fail("the summary of an evicted event: %v", err)
+	}
+	f.Done()
+	if a.ID == "" || a.OffsaleAt <= 0 || a.OffsaleAt > s.now || a.first > a.last {
+		f.Fail("the summary of an evicted event is %+v", a.eventSummary)
+	}
+	if s.archive.to == nil {
+		f.Fail("event %s is evicted, but there is no archive", a.ID)
+	}
+	if chart := s.Charts.Get(a.sums[0]); !a.Deleted && (chart == nil || !chart.Complete()) {
+		f.Fail("event %s: its chart is missing", a.ID)
+	}
+	if a.sums[1] != [32]byte{} {
+		if _, err := s.plan(a.sums[1]); err != nil {
+			f.Fail("event %s: its plan: %v", a.ID, err)
+		}
+	}
+	a.charts = unique.Make(a.sums)
+	return a.eventSummary
+}
+
+// parse returns the event that will have the next number, without the archive's cache.
+func (s *State) parse(a *archivedEvent) (*inventory.Event, error) {
+	body, err := a.body.Load()
+	if err != nil {
+		return nil, err
+	}
+	return s.parser(uint32(len(s.events)), a)(body)
+}
+
+// addArchived is addRestored for an event that was not parsed.
+func (s *State) addArchived(f *frame.Reader, a *archivedEvent) {
+	if _, twice := s.byID[a.ID]; twice {
+		f.Fail("event %s twice", a.ID)
+	}
+	no := uint32(len(s.events))
+	s.events = append(s.events, nil)
+	s.byID[a.ID] = no
+	s.writes.Note(no)
+}

@@ -1,0 +1,185 @@
+package boxoffice
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// If shard.State.CopiesHistory, a snapshot has an archived file as its summary and its compressed blocks. Writing and restoring the
+// snapshot then only copy the file. Check verifies what is in the blocks.
+
+// freezeFile returns the function that writes an event's file, which must exist, as it is now.
+func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
+	s, id, withBlocks := o.slots[event], o.seats.Facts(event).ID, o.seats.CopiesHistory()
+	switch f := s.file; {
+	case f == nil && withBlocks:
+		return func(w *frame.Writer) { s.archived.writeBlocks(w, event, id) }
+	case f == nil:
+		return func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) }
+	case !withBlocks || !o.isHistory(f):
+		return f.freeze().write
+	}
+	ended := Eviction{was: s.file.freeze(), into: archivedFile{fileSummary: o.summarize(s.file)}}
+	scratch := o.seats.ArchiveTo().InMemory()
+	return func(w *frame.Writer) {
+		l := ended           // a copy, so that the blocks are freed once they are written
+		_ = l.Store(scratch) // that archive never fails
+		l.into.writeBlocks(w, event, id)
+	}
+}
+
+// isHistory reports whether a file in memory is written as blocks. That is for replicas which keep old events in memory. The file of
+// an archived event is not, because summarize may have to parse that event.
+func (o *Office) isHistory(f *file) bool {
+	return !o.seats.Archived(f.event) && o.seats.IsHistory(f.event) && !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
+}
+
+func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
+	w.Begin(frameEvicted)
+	w.U32(event)
+	w.U64(wordsVersion)
+	w.Str(fields.Append(nil, &a.fileSummary))
+	w.End()
+	w.Block(a.stored, id)
+	w.Block(a.header, id)
+	w.Block(a.words, id)
+}
+
+// Fields lists the fields of the summary.
+func (a *fileSummary) Fields(f *fields.Fields) {
+	f.U64(&a.digest)
+	f.U32(&a.version)
+	f.U32(&a.vouchers)
+	f.Bool(&a.cancelled)
+	f.Bool(&a.hasExtras)
+	f.Bool(&a.hasParties)
+	fields.List(f, (*[][32]byte)(&a.pastCharts), 2*MaxPastSettings, func(f *fields.Fields, sum *[32]byte) { f.Raw(sum[:]) })
+	f.U32s(&a.issued, maxRecord)
+
+	stored := a.inSeries.stored()
+	f.U64(&stored.digest)
+	fields.List(f, &stored.vouchers, maxRecord, listStoredUses)
+	if a.inSeries == nil && len(stored.vouchers) > 0 { // it was read
+		a.inSeries = stored.archived()
+	}
+}
+
+// storedUses is an archivedUses with sorted lists in place of its maps.
+type storedUses struct {
+	digest   uint64
+	vouchers []storedVoucher
+}
+
+type storedVoucher struct {
+	seriesVoucher
+	mostUses, mostTickets uint64
+	uses                  []seriesUse
+}
+
+func listStoredUses(f *fields.Fields, v *storedVoucher) {
+	f.U64(&v.series)
+	f.Text(&v.code, maxRecord)
+	f.U64(&v.mostUses)
+	f.U64(&v.mostTickets)
+	fields.List(f, &v.uses, maxFrame, func(f *fields.Fields, u *seriesUse) {
+		f.U32(&u.hold)
+		f.U32(&u.bundle)
+		f.U32(&u.tickets)
+	})
+}
+
+// stored returns the zero value for nil.
+func (a *archivedUses) stored() (s storedUses) {
+	if a == nil {
+		return s
+	}
+	s.digest = a.digest
+	inOrder := func(x, y seriesVoucher) int {
+		return cmp.Or(cmp.Compare(x.series, y.series), cmp.Compare(x.code, y.code))
+	}
+	for _, v := range slices.SortedFunc(maps.Keys(a.bounds), inOrder) {
+		s.vouchers = append(s.vouchers, storedVoucher{v, uint64(a.bounds[v].uses), uint64(a.bounds[v].tickets), a.uses[v]})
+	}
+	return s
+}
+
+func (s *storedUses) archived() *archivedUses {
+	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]seriesUse), s.digest}
+	for _, v := range s.vouchers {
+		a.bounds[v.seriesVoucher], a.uses[v.seriesVoucher] = seriesBound{int(v.mostUses), int(v.mostTickets)}, v.uses
+	}
+	return a
+}
+
+// readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
+// The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
+func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
+	a := new(archivedFile)
+	event, words := r.U32(), r.U64()
+	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
+	r.Done()
+	if err != nil || a.version == 0 || int(event) >= o.seats.Events() || o.seats.Deleted(event) || !o.seats.CopiesHistory() {
+		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
+	}
+	if o.wantNext(r, event); r.Err != nil {
+		return 0
+	}
+	to := o.seats.ArchiveTo()
+	staysArchived := o.seats.Archived(event) && words == wordsVersion && !o.hasStaleUses(event, a)
+	if !staysArchived {
+		to = to.InMemory()
+	}
+	a.stored, a.header, a.words = r.Block(to), r.Block(to), r.Block(to)
+	if a.stored == nil {
+		r.Fail("the file of event %d lacks its block", event)
+		return 0
+	}
+	if staysArchived {
+		a.linked = o.seats.IsLinked(event)
+		o.setSlot(event, slot{archived: a})
+		return r.Read()
+	}
+	data, err := a.stored.Load()
+	var f *file
+	if err == nil {
+		f, err = a.parse(data)
+	}
+	if err != nil {
+		r.Fail("the file of event %d: %v", event, err)
+		return 0
+	}
+	o.addRestored(r, f)
+	return r.Read()
+}
+
+// hasStaleUses reports whether an event has changed since the uses of series vouchers in its file were listed.
+func (o *Office) hasStaleUses(event uint32, a *archivedFile) bool {
+	return a.inSeries != nil && a.inSeries.digest != o.seats.DigestOf(event)
+}
+
+// checkArchived compares an archived file, which was parsed, with what is stored beside it.
+func (o *Office) checkArchived(f *file, a *archivedFile) error {
+	id := o.seats.Facts(f.event).ID
+	want := o.summarize(f)
+	want.issued = o.countIssued(f).totals()
+	if o.hasStaleUses(f.event, a) && want.inSeries != nil {
+		want.inSeries.uses, want.inSeries.digest = a.inSeries.uses, a.inSeries.digest // nothing reads a stale list
+	}
+	switch {
+	case f.isBusy():
+		return fmt.Errorf("the file of event %s is evicted, but something is pending for it", id)
+	case !bytes.Equal(fields.Append(nil, &a.fileSummary), fields.Append(nil, &want)):
+		return fmt.Errorf("the evicted file of event %s has the summary %+v, recomputed %+v", id, a.fileSummary, want)
+	case !bytes.Equal(fields.Append(nil, o.headerOf(f.event)), fields.Append(nil, &f.header)):
+		return fmt.Errorf("the evicted file of event %s has two different headers", id)
+	case !f.freeze().words().IsIn(a.words, id):
+		return fmt.Errorf("the index of words of evicted event %s does not match its orders", id)
+	}
+	return nil
+}

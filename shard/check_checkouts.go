@@ -1,0 +1,188 @@
+package shard
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/table"
+)
+
+// This file has the invariants of checkouts and of the money of bookings.
+
+// moneyStates lists, for each state of a checkout, the money states that its bookings may have.
+var moneyStates = [CheckoutUncollected + 1][]inventory.MoneyState{
+	CheckoutBooked: {inventory.MoneyReserved}, CheckoutCaptured: {inventory.MoneyTaken, inventory.MoneyReturned}, CheckoutUnwinding: {inventory.MoneyReturning},
+	CheckoutVoided: {inventory.MoneyReturned}, CheckoutRefunding: {inventory.MoneyReturning}, CheckoutRefunded: {inventory.MoneyReturned},
+	CheckoutUncollected: {inventory.MoneyUncollected},
+}
+
+// bookedStates lists the states of a checkout whose booking may be in state BookingBooked.
+var bookedStates = []CheckoutState{CheckoutBooked, CheckoutCaptured, CheckoutRefunding}
+
+// checkPaying verifies that each hold of an event that is being paid has a checkout that is paying, and that the money state of
+// each booking matches its checkout.
+func (c *checker) checkPaying(e *inventory.Event) error {
+	for n, h := range e.Holds() {
+		if !h.Paying() {
+			continue
+		}
+		if r := c.checkouts.Get(c.checkouts.index[holdRef{e.No(), n}]); r == nil || r.state != CheckoutPaying {
+			return fmt.Errorf("event %s: hold %d is marked as being paid, but no checkout pays it", e.ID(), n)
+		}
+	}
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		b := e.Booking(n)
+		if r := c.checkouts.Get(b.Checkout); r != nil && c.skips(r.event) {
+			continue
+		}
+		if err := c.checkMoney(e, n, b); err != nil {
+			return fmt.Errorf("event %s: booking %d: %w", e.ID(), n, err)
+		}
+	}
+	return nil
+}
+
+func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
+	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || b.Refunded < 0 || b.Refunded > b.Amount {
+		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
+	}
+	r := s.checkouts.Get(b.Checkout)
+	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) { // a later night does not follow the payment
+		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
+			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
+		}
+		return nil
+	}
+	paidBooking := s.at(r.event).Booking(max(r.booking, 1))
+	if r.booking == 0 || (r.event != e.No() || r.booking != n) && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
+		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
+	}
+	if !slices.Contains(moneyStates[r.state], b.Money) {
+		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
+	}
+	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
+	if isBooked := b.State == inventory.BookingBooked; isBooked != slices.Contains(bookedStates, r.state) && (isBooked || r.state != CheckoutRefunding && !mayKeep) {
+		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
+	}
+	return nil
+}
+
+// checkCheckouts verifies that checkouts, holds and bookings refer to each other.
+func (c *checker) checkCheckouts() error {
+	t := &c.checkouts
+	busy, keyed, newest := 0, 0, make(map[holdRef]uint32)
+	var failures failureIndex
+	for n, r := range t.All() {
+		failures.count(r, 1)
+		err := c.about(r.event, func() error {
+			if err := c.checkCheckout(n, r); err != nil {
+				return fmt.Errorf("checkout %d: %w", n, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		k := holdRef{r.event, r.hold}
+		if b, older := t.tries[n], newest[k]; b.older != older || older != 0 && t.tries[older].newer != n {
+			return fmt.Errorf("checkout %d follows checkout %d of its hold, but its links are %+v", n, older, b)
+		}
+		newest[k] = n
+		if r.state.busy() {
+			busy++
+		}
+		if !r.usesKey() {
+			continue
+		}
+		if keyed++; t.keys[r.pending.key.Hash] != n {
+			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
+		}
+	}
+	if err := table.Check(&t.checkoutTable); err != nil {
+		return fmt.Errorf("checkouts: %w", err)
+	}
+	if busy != t.busy || keyed != len(t.keys) || len(newest) != len(t.index) {
+		return fmt.Errorf("checkouts: %d of %d open, %d of %d keys, %d of %d holds are indexed", t.busy, busy, len(t.keys), keyed, len(t.index), len(newest))
+	}
+	if !maps.Equal(failures, t.failures) {
+		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", t.failures, failures)
+	}
+	for k, n := range newest {
+		if t.index[k] != n || t.tries[n].newer != 0 {
+			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", k.hold, k.event, n, t.index[k], t.tries[n].newer)
+		}
+	}
+	for n, b := range t.tries {
+		if t.Get(n) == nil || b == (adjacentTries{}) {
+			return fmt.Errorf("checkout %d has the links %+v, but does not exist or is the only one of its hold", n, b)
+		}
+	}
+	return nil
+}
+
+// problem describes what is wrong with a record; "" means that its values are in range.
+func (r *checkout) problem(e *inventory.Event) string {
+	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
+	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
+	switch {
+	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
+		return fmt.Sprintf("state %d", r.state)
+	case e.Deleted() && !r.state.busy() && r.booking == 0:
+		return "" // it stays until its page is forgotten
+	case int(r.channel) > e.Channels():
+		return fmt.Sprintf("channel %d of %d", r.channel, e.Channels())
+	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
+		return fmt.Sprintf("hold %d of %d, booking %d of %d", r.hold, e.LastHold(), r.booking, e.Bookings())
+	case r.amount < 0 || r.returned < 0 || r.refunding < 0 || r.next < 0 || r.returned > r.amount ||
+		r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding:
+		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
+	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && r.state != CheckoutRefunding && r.state != CheckoutBooked:
+		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
+	case r.taken && r.state != CheckoutUnwinding:
+		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
+	case isPending != (r.pending != nil) && !r.isKeptDecline():
+		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
+	case sold && r.booking == 0 || isPending && r.booking != 0:
+		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
+	case r.state.busy() != (r.endedAt == 0) || r.endedAt < 0 || r.endedAt > maxStamp:
+		return fmt.Sprintf("it ended at %d, but is in state %d", r.endedAt, r.state)
+	case r.began < 0 || r.until < 0 || r.until > maxStamp+inventory.MaxLongTTL+inventory.MaxTTL:
+		return fmt.Sprintf("it lasts from %d until %d", r.began, r.until)
+	}
+	return r.pending.problem(r)
+}
+
+func (p *pendingPayment) problem(r *checkout) string {
+	if p == nil {
+		return ""
+	}
+	if p.ends < 0 || p.ends > r.until || slices.ContainsFunc(p.parts, func(part int64) bool { return part < 0 || part > r.amount }) {
+		return fmt.Sprintf("its hold expires at %d without the payment and at %d with it, and its parts cost %v", p.ends, r.until, p.parts)
+	}
+	return ""
+}
+
+func (s *State) checkCheckout(n uint32, r *checkout) error {
+	if int(r.event) >= len(s.events) {
+		return ErrUnknownEvent
+	}
+	e := s.at(r.event)
+	if what := r.problem(e); what != "" {
+		return fmt.Errorf("%s", what)
+	}
+	if r.state == CheckoutPaying {
+		h, ok := e.Hold(r.hold)
+		if !ok || h.State() != inventory.HoldHeld || !h.Paying() || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
+			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
+		}
+	}
+	if r.booking == 0 {
+		return nil
+	}
+	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
+		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
+	}
+	return nil
+}

@@ -1,0 +1,39 @@
+package table
+
+import "slices"
+
+// changesKept is how many of the newest changes a Changes can list, at least.
+const changesKept = 4096
+
+// Changes lists what has changed lately in a state, so that a cache can follow it. It is no part of the replicated state. The zero
+// value is empty.
+type Changes[T any] struct {
+	recent []T
+	before uint64 // the number of changes before recent
+}
+
+// Cursor is a position in one Changes. The zero value is in none.
+type Cursor struct {
+	in    any // a state that is restored has new Changes
+	count uint64
+}
+
+// Add records a change.
+func (c *Changes[T]) Add(changed T) {
+	if len(c.recent) == 2*changesKept {
+		c.recent, c.before = slices.Clone(c.recent[changesKept:]), c.before+changesKept
+	}
+	c.recent = append(c.recent, changed)
+}
+
+// End returns the position after the newest change.
+func (c *Changes[T]) End() Cursor { return Cursor{c, c.before + uint64(len(c.recent))} }
+
+// Since returns the changes after a position, oldest first. The list stays valid, and must not be written to. ok is false if the
+// position is too old, or of other Changes.
+func (c *Changes[T]) Since(at Cursor) (changed []T, ok bool) {
+	if at.in != any(c) || at.count < c.before {
+		return nil, false
+	}
+	return slices.Clip(c.recent[at.count-c.before:]), true
+}
