@@ -16,6 +16,8 @@ const MaxGroupEvents = shard.MaxEvents
 type Capacity struct {
 	// GroupEvents has, for the groups from 1 on, how much of MaxGroupEvents each has used.
 	GroupEvents []int
+	// Evicted counts the events that this node has evicted from memory: see Config.ArchiveAfter.
+	Evicted int
 	// NeverEnding has the ids of the events that took place more than 30 days ago, but whose sale has not ended. They stay in
 	// memory until it has.
 	NeverEnding []string
@@ -38,6 +40,9 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 		}
 	}); err != nil {
 		return c, err
+	}
+	for group := 1; group < e.replicas.Groups(); group++ {
+		_ = e.replicas.Reader(group).View(func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
 	}
 	now := e.cfg.Clock.Wall()
 	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})

@@ -136,6 +136,9 @@ func (s *State) Meta(no uint32) []byte { return s.Head(no).Meta() }
 // it.
 func (s *State) Archived(no uint32) bool { return s.archive.get(no) != nil }
 
+// CountArchived returns how many events are archived.
+func (s *State) CountArchived() int { return s.archive.count }
+
 // ArchivedEvents returns the numbers of all archived events.
 func (s *State) ArchivedEvents() []uint32 {
 	list := make([]uint32, 0, s.archive.count)

@@ -63,7 +63,7 @@ type pagedLedger[R any, P record[R]] struct {
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // for each record that is put or read; it may be called repeatedly for one
 	unindex func(n uint32, r *R) // for each record that is forgotten; nil: nothing to do
-	hasher  hasher[R, P]
+	hasher  *hasher[R, P]        // see cell
 }
 
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
@@ -105,6 +105,18 @@ func (c *cell[R, P]) KeptUntil() int64 { return P(&c.r).keptUntil() }
 // Write writes the record to a snapshot.
 func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r))) }
 
+// cell makes a cell. Only a ledger with more than a page of records keeps its hasher, since most ledgers of most events are nearly empty.
+func (l *pagedLedger[R, P]) cell(n uint32, r R) cell[R, P] {
+	h := l.hasher
+	if h == nil {
+		h = new(hasher[R, P])
+	}
+	if l.table.Last > table.RecordsInPage {
+		l.hasher = h
+	}
+	return h.cell(n, r)
+}
+
 func (l *pagedLedger[R, P]) get(n uint32) *R {
 	if c := l.table.Get(n); c != nil {
 		return &c.r
@@ -121,7 +133,7 @@ func (l *pagedLedger[R, P]) add(gen uint64, r R) uint32 {
 }
 
 func (l *pagedLedger[R, P]) put(gen uint64, n uint32, r R) {
-	c := table.Put(&l.table, n, l.hasher.cell(n, r), gen)
+	c := table.Put(&l.table, n, l.cell(n, r), gen)
 	l.index(n, &c.r)
 }
 
@@ -171,7 +183,7 @@ func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 			f.Fail("record %d of kind %d: %v", n, l.kind, err)
 			return
 		}
-		*c = l.hasher.cell(n, r)
+		*c = l.cell(n, r)
 		l.index(n, &c.r)
 	})
 }

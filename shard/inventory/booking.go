@@ -1,5 +1,11 @@
 package inventory
 
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/table"
+)
+
 // BookingState is the state of a booking.
 type BookingState uint8
 
@@ -85,7 +91,7 @@ type FeedEntry struct {
 	About   uint32 // of a notification: what it is about; 0: the event
 }
 
-const bookingsInPage = 64
+const bookingsInPage = table.RecordsInPage
 
 // Booking is the record of a booking, in place. Its fields are for reading; Amend changes them.
 type Booking struct {
@@ -112,9 +118,9 @@ type Booking struct {
 type bookingPage struct {
 	gen   uint64
 	used  uint32
-	text  []byte   // only ever appended to
-	seats []uint32 // only ever appended to, or replaced
-	recs  [bookingsInPage]Booking
+	text  []byte    // only ever appended to
+	seats []uint32  // only ever appended to, or replaced
+	recs  []Booking // see table.PageSize
 }
 
 // Entry returns the place in the feed of this record, which is booking n of the event; zero while there is no
@@ -153,7 +159,9 @@ func (e *Event) Sell(now int64, hold uint32, c *Sale) uint32 {
 // putBooking writes the booking's record, with the seats, holder and bundle of its hold.
 func (e *Event) putBooking(n uint32, now int64, hold uint32, c *Sale) {
 	b, i := e.ownBooking(n)
-	b.used++
+	if b.used++; int(b.used) > len(b.recs) {
+		b.recs = table.Resized(b.recs, table.PageSize(n <= bookingsInPage, b.used))
+	}
 	h, hi := e.hold(hold)
 	seats, holder := h.seatsOf(hi), h.holder(hi)
 	b.recs[i] = Booking{
@@ -231,7 +239,7 @@ func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 	p := e.bookingPages[pg]
 	if p.gen != e.gen {
 		c := *p
-		c.gen = e.gen
+		c.gen, c.recs = e.gen, slices.Clone(p.recs)
 		p = &c
 		e.bookingPages[pg] = p
 	}

@@ -126,7 +126,7 @@ func (e *Event) clone(gen uint64) *Event {
 	n.seatPages = append([]*seatPage(nil), e.seatPages...)
 	n.holdBlocks = append([]*holdBlock(nil), e.holdBlocks...)
 	n.bookingPages = append([]*bookingPage(nil), e.bookingPages...)
-	n.keys.pages = append([]*keyPage(nil), e.keys.pages...)
+	n.keys.pages = append([]keyPage(nil), e.keys.pages...)
 	n.areas = append([]area(nil), e.areas...)
 	n.channels = append([]channel(nil), e.channels...)
 	n.reasons = maps.Clone(e.reasons)

@@ -83,7 +83,7 @@ func (e *Event) newHold(n uint32) (*holdPage, uint32) {
 
 // newHoldPage returns an empty page. It has room for as many seats and as much text as the page before it, which may be nil.
 func newHoldPage(gen uint64, before *holdPage) *holdPage {
-	seats, text := holdsInPage, 8*holdsInPage
+	seats, text := 0, 0
 	if before != nil {
 		seats, text = len(before.seats), len(before.text)
 	}

@@ -1,6 +1,10 @@
 package inventory
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/usherhq/usher/shard/table"
+)
 
 // Key makes a command idempotent: for Retention of log time, a command with the same hash and fingerprint gets the
 // first result again. The zero Key turns this off.
@@ -12,7 +16,7 @@ type Key struct {
 // IsZero reports whether the command has no key.
 func (k *Key) IsZero() bool { return k.Hash == [16]byte{} }
 
-const keysInPage = 64
+const keysInPage = table.RecordsInPage
 
 // keyRecord is the result of the first command with a key. Errors are not remembered, because a refused command may
 // succeed later; RememberRejection is the exception.
@@ -28,12 +32,15 @@ type keyRecord struct {
 
 type keyPage struct {
 	gen  uint64
-	recs [keysInPage]keyRecord
+	recs []keyRecord // see table.PageSize
 }
+
+// keyPageSize returns the size of a page whose newest result has the number seq.
+func keyPageSize(seq uint64) int { return table.PageSize(seq < keysInPage, uint32(seq%keysInPage)+1) }
 
 // keyTable is an event's idempotency table: a queue of results, oldest first. Result number seq is in pages[seq/64 − base].
 type keyTable struct {
-	pages []*keyPage
+	pages []keyPage
 	base  uint64     // number of pages already dropped
 	head  uint64     // number of the oldest result
 	next  uint64     // number of the next result
@@ -178,12 +185,10 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	seq := t.next
 	pg := seq/keysInPage - t.base
 	if pg == uint64(len(t.pages)) {
-		t.pages = append(t.pages, &keyPage{gen: e.gen})
+		t.pages = append(t.pages, keyPage{gen: e.gen})
 	}
-	if p := t.pages[pg]; p.gen != e.gen {
-		c := *p
-		c.gen = e.gen
-		t.pages[pg] = &c
+	if p := &t.pages[pg]; p.gen != e.gen || int(seq%keysInPage) >= len(p.recs) {
+		*p = keyPage{e.gen, table.Resized(p.recs, keyPageSize(seq))}
 	}
 	t.next++
 	a := t.at(seq)
@@ -256,7 +261,7 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 		t.head++
 		done++
 		if t.head%keysInPage == 0 {
-			t.pages[0] = nil
+			t.pages[0] = keyPage{}
 			t.pages = t.pages[1:]
 			t.base++
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // PlanFinder returns the plan with that hash, for so many seats. For the zero hash it returns nil without an error.
@@ -278,7 +279,7 @@ func (e *Event) readBookings(f *frame.Reader) {
 		f.Fail("%d bookings in page %d, the newest is %d", used, no, e.lastBooking)
 		return
 	}
-	p := &bookingPage{gen: e.gen, used: used}
+	p := &bookingPage{gen: e.gen, used: used, recs: make([]Booking, table.PageSize(no == 0, used))}
 	e.bookingPages = append(e.bookingPages, p)
 	for i := uint32(0); i < used && f.Err == nil; i++ {
 		r := &p.recs[i]
@@ -327,7 +328,7 @@ func (e *Event) readKeys(f *frame.Reader) {
 		f.Fail("%d idempotency keys from %d", n, seq)
 		return
 	}
-	p := &keyPage{gen: e.gen}
+	p := keyPage{e.gen, make([]keyRecord, keyPageSize(seq+uint64(n)-1))}
 	t.pages = append(t.pages, p)
 	for stop := seq + uint64(n); seq < stop && f.Err == nil; seq++ {
 		a := &p.recs[seq%keysInPage]

@@ -61,7 +61,7 @@ func (e *Event) finder(s *Scratch, reach Reach) *finder {
 	}
 	if e.canCatchUp(f) {
 		for v := f.version + 1; v <= e.version; v++ {
-			if seat := e.ring[v%ringSize]; seat < areaBit {
+			if seat := *e.changeAt(v); seat < areaBit {
 				f.Set(seat, e.isFreeFor(seat, reach))
 			}
 		}
@@ -102,7 +102,7 @@ func (e *Event) exhausted(it *Item, reach Reach, s *Scratch) bool {
 		return false
 	}
 	for v := f.version + 1; v <= e.version; v++ {
-		if seat := e.ring[v%ringSize]; seat < areaBit && e.isFreeFor(seat, reach) {
+		if seat := *e.changeAt(v); seat < areaBit && e.isFreeFor(seat, reach) {
 			return false
 		}
 	}

@@ -166,18 +166,31 @@ type Change struct {
 }
 
 // recordChange notes which seat the newest version changed, or which area, as a code with quantity 0.
-// The ring is made at the first change, because most events of a large catalogue are quiet.
+// The ring is made at the first change and doubles up to ringSize, because most events of a large catalogue are quiet.
 func (e *Event) recordChange(seat uint32) {
-	if e.ring == nil {
-		e.ring = make([]uint32, ringSize)
-		e.ringFrom = e.version - 1
+	if len(e.ring) < ringSize {
+		e.growRing()
 	}
-	e.ring[e.version%ringSize] = seat
+	*e.changeAt(e.version) = seat
 }
+
+// growRing makes room for the newest change, so that a short ring has all changes after ringFrom.
+func (e *Event) growRing() {
+	const smallest = 8
+	switch {
+	case e.ring == nil:
+		e.ring, e.ringFrom = make([]uint32, smallest), e.version-1
+	case e.version-e.ringFrom > uint64(len(e.ring)):
+		e.ring = slices.Concat(e.ring, e.ring) // each version is then at its place in one of the halves
+	}
+}
+
+// changeAt returns the place of a version in the ring, whose length is a power of two.
+func (e *Event) changeAt(version uint64) *uint32 { return &e.ring[version&uint64(len(e.ring)-1)] }
 
 // ringHas reports whether the ring has all changes after a version.
 func (e *Event) ringHas(version uint64) bool {
-	return e.ring != nil && version >= e.ringFrom && e.version-version <= ringSize
+	return e.ring != nil && version >= e.ringFrom && e.version-version <= uint64(len(e.ring))
 }
 
 // ChangedSince appends the seats that changed after a version, each once, ascending, with their present status.
@@ -192,7 +205,7 @@ func (e *Event) ChangedSince(version uint64, buf []Change) []Change {
 	}
 	start := len(buf)
 	for v := version + 1; v <= e.version; v++ {
-		seat := e.ring[v%ringSize]
+		seat := *e.changeAt(v)
 		if seat < areaBit && e.SeatVersion(seat) == v {
 			buf = append(buf, Change{seat, e.Status(seat)})
 		}

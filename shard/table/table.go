@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"math/bits"
+	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
 )
@@ -43,7 +45,23 @@ type recordPage[R any] struct {
 	gen  uint64
 	used uint32
 	Due  int64 // when the page may be dropped; forever while it is not full; derived
-	Recs [RecordsInPage]R
+	Recs []R   // see PageSize
+}
+
+// PageSize returns for how many records a page has room that holds so many. The first page of a table grows by doubling, because
+// most events are small. The size must not depend on anything else: growing moves the records, so replicas must do it alike.
+func PageSize(isFirst bool, used uint32) int {
+	if !isFirst {
+		return RecordsInPage
+	}
+	return 1 << bits.Len32(max(used, 1)-1)
+}
+
+// Resized returns a copy of a page's records with room for size.
+func Resized[R any](records []R, size int) []R {
+	resized := make([]R, size)
+	copy(resized, records)
+	return resized
 }
 
 // Freeze returns the table as it is now, for reading; the next write to a page copies the page first.
@@ -69,12 +87,15 @@ func (t *Table[R, P]) Get(n uint32) P {
 func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	t.Last++
 	if (t.Last-1)%RecordsInPage == 0 {
-		page := &recordPage[R]{gen: gen, Due: forever}
+		page := &recordPage[R]{gen: gen, Due: forever, Recs: make([]R, PageSize(t.Last == 1, 1))}
 		// Put reads a record before it writes it. Fresh memory that is read first takes two page faults and a TLB shootdown.
-		clear(page.Recs[:])
+		clear(page.Recs)
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
-	own(t, t.Last, gen).used++
+	p := own(t, t.Last, gen)
+	if p.used++; int(p.used) > len(p.Recs) {
+		p.Recs = Resized(p.Recs, PageSize(true, p.used))
+	}
 	return t.Last
 }
 
@@ -84,7 +105,7 @@ func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R
 	p := t.Pages.At(pg)
 	if p.gen != gen {
 		c := *p
-		c.gen = gen
+		c.gen, c.Recs = gen, slices.Clone(p.Recs)
 		p = &c
 		t.Pages.Set(pg, p)
 	}
@@ -209,7 +230,7 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 			return 0
 		}
 		lastPage = int(pg)
-		p := &recordPage[R]{gen: gen, used: used}
+		p := &recordPage[R]{gen: gen, used: used, Recs: make([]R, PageSize(pg == 0, used))}
 		for i := uint32(0); i < used && f.Err == nil; i++ {
 			n, r := pg*RecordsInPage+i+1, P(&p.Recs[i])
 			read(n, r)
@@ -228,16 +249,17 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 }
 
 // pageList has the pages of a table by their numbers from 0. Pages that were dropped take nearly no room, so
-// a group may run for years, and a forged count in a snapshot costs at most 2 MiB.
+// a group may run for years, and a forged count in a snapshot costs at most 6 MiB.
 type pageList[R any] struct {
-	blocks []*pageBlock[R] // nil: none of its pages exists
+	blocks []pageBlock[R] // nil: none of its pages exists
 }
 
-type pageBlock[R any] [blockPages]*recordPage[R]
+// pageBlock has up to blockPages pages. It ends after the last one that was set.
+type pageBlock[R any] []*recordPage[R]
 
 // At returns page pg, or nil if it does not exist.
 func (l *pageList[R]) At(pg uint32) *recordPage[R] {
-	if b := pg / blockPages; b < uint32(len(l.blocks)) && l.blocks[b] != nil {
+	if b := pg / blockPages; b < uint32(len(l.blocks)) && int(pg%blockPages) < len(l.blocks[b]) {
 		return l.blocks[b][pg%blockPages]
 	}
 	return nil
@@ -246,10 +268,10 @@ func (l *pageList[R]) At(pg uint32) *recordPage[R] {
 func (l *pageList[R]) Set(pg uint32, p *recordPage[R]) {
 	b := int(pg / blockPages)
 	if more := b + 1 - len(l.blocks); more > 0 {
-		l.blocks = append(l.blocks, make([]*pageBlock[R], more)...)
+		l.blocks = append(l.blocks, make([]pageBlock[R], more)...)
 	}
-	if l.blocks[b] == nil {
-		l.blocks[b] = new(pageBlock[R])
+	if more := int(pg%blockPages) + 1 - len(l.blocks[b]); more > 0 {
+		l.blocks[b] = append(l.blocks[b], make(pageBlock[R], more)...)
 	}
 	l.blocks[b][pg%blockPages] = p
 }
@@ -258,7 +280,7 @@ func (l *pageList[R]) Set(pg uint32, p *recordPage[R]) {
 func (l *pageList[R]) Drop(pg uint32) {
 	b := pg / blockPages
 	l.blocks[b][pg%blockPages] = nil
-	if *l.blocks[b] == (pageBlock[R]{}) {
+	if !slices.ContainsFunc(l.blocks[b], func(p *recordPage[R]) bool { return p != nil }) {
 		l.blocks[b] = nil
 	}
 }
@@ -267,9 +289,6 @@ func (l *pageList[R]) Drop(pg uint32) {
 func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 	return func(yield func(uint32, *recordPage[R]) bool) {
 		for b, block := range l.blocks {
-			if block == nil {
-				continue
-			}
 			for i, p := range block {
 				if p != nil && !yield(uint32(b*blockPages+i), p) {
 					return
@@ -281,12 +300,9 @@ func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 
 // clone returns a list of the same pages that later calls of Set and Drop do not change.
 func clone[R any](l *pageList[R]) pageList[R] {
-	c := pageList[R]{make([]*pageBlock[R], len(l.blocks))}
+	c := pageList[R]{make([]pageBlock[R], len(l.blocks))}
 	for b, block := range l.blocks {
-		if block != nil {
-			copied := *block
-			c.blocks[b] = &copied
-		}
+		c.blocks[b] = slices.Clone(block)
 	}
 	return c
 }

@@ -54,7 +54,7 @@ func checkNeverEnding(f *nodeFacts) transport.Finding {
 		return noFinding
 	}
 	return shouldDo(id, fmt.Sprintf("These events took place more than 30 days ago, but stay in memory because their sale has not ended: %s.", namedEvents(events)),
-		"usher event change "+events[0]+" --offsale now")
+		"usher event change "+events[0]+" --offsale-at now")
 }
 
 // nearlyFull is the number of events from which checkGroups warns.

@@ -53,7 +53,8 @@ type Event struct {
 	Signals           Signals
 	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
 
-	hasVoucherList bool // when this Event was made
+	hasVoucherList bool          // when this Event was made
+	prunedAt       atomic.Uint64 // one more than the version of its seats at the last Prune
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
