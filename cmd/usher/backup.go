@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -34,6 +35,7 @@ type backupReport struct {
 // Run downloads a backup, and then verifies it: that takes longer than a node waits for a slow reader. The file gets its name only
 // once it is verified.
 func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
+	heap.SetSlack(heap.OfflineSlack)
 	server, err := c.API()
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
@@ -26,6 +27,7 @@ type checkCmd struct {
 
 // Run prints the report, and fails if it has a problem.
 func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
+	heap.SetSlack(heap.OfflineSlack)
 	c.Data = cli.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {

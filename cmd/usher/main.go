@@ -24,6 +24,7 @@ import (
 	_ "time/tzdata" // time zones for events, also on machines that lack them
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -36,10 +37,10 @@ func init() { cli.Release = release }
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	if len(os.Args) > 1 && os.Args[1] == "gateway" {
-		tuneMemory(ctx, gatewaySlack)
+		heap.Tune(ctx, heap.GatewaySlack)
 	} else {
 		addThread()
-		tuneMemory(ctx, gcSlack)
+		heap.Tune(ctx, heap.NodeSlack)
 	}
 	// The first signal stops usher gently. The second one is no longer caught and ends the process at once.
 	context.AfterFunc(ctx, stop)

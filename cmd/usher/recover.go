@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 )
@@ -20,6 +21,7 @@ type recoverCmd struct {
 
 // Run recovers the data, and warns about what may be missing.
 func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
+	heap.SetSlack(heap.OfflineSlack)
 	dirs, err := replicaDirs(c.Data)
 	if err != nil {
 		return err

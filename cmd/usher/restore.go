@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
@@ -50,6 +51,7 @@ func (c *restoreCmd) Validate() error {
 
 // Run restores the backup, or only verifies it.
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
+	heap.SetSlack(heap.OfflineSlack)
 	switch {
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")

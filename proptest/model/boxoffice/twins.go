@@ -99,11 +99,25 @@ func (p *twins[M]) Restart() error {
 	if err := errors.Join(errA, errB, p.Thaw(), p.Keep(bytes.NewReader(a.Bytes()), p.First.Freeze())); err != nil {
 		return err
 	}
-	if !bytes.Equal(a.Bytes(), b.Bytes()) {
+	if !bytes.Equal(a.Bytes(), b.Bytes()) && !bytes.Equal(a.Bytes(), withoutEviction(b.Bytes())) {
 		return errors.New("the snapshots of the replicas differ")
 	}
 	p.Second = p.newSecond()
-	return p.Second.Restore(&b)
+	if err := p.Second.Restore(&b); err != nil {
+		return err
+	}
+	return p.Second.Check() // a restore only copies what is evicted
+}
+
+// withoutEviction returns the snapshot of a shard group as a replica that evicts nothing writes it; nil after an error.
+func withoutEviction(snapshot []byte) []byte {
+	m := machine.NewSeats()
+	if m.Restore(bytes.NewReader(snapshot)) != nil {
+		return nil
+	}
+	var again bytes.Buffer
+	_, _ = m.Freeze().WriteTo(&again) // a part differs from the whole
+	return again.Bytes()
 }
 
 // NewKey returns an unused idempotency key.

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"slices"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
@@ -54,7 +55,7 @@ func checkNeverEnding(f *nodeFacts) transport.Finding {
 		return noFinding
 	}
 	return shouldDo(id, fmt.Sprintf("These events took place more than 30 days ago, but stay in memory because their sale has not ended: %s.", namedEvents(events)),
-		"usher event change "+events[0]+" --offsale-at now")
+		"usher event change "+events[0]+" --offsale-at "+f.Now.UTC().Format(time.RFC3339))
 }
 
 // nearlyFull is the number of events from which checkGroups warns.

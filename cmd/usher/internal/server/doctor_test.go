@@ -47,7 +47,8 @@ func fit() *nodeFacts {
 			Cluster: engine.ClusterID{1}, Voters: 3, Nodes: []engine.ClusterNode{voter("a", "x"), voter("b", "y"), voter("c", "z")},
 			Groups: []engine.ClusterGroup{{Voters: []string{"a", "b", "c"}}},
 		},
-		Mail:  &mailFacts{PublicURL: "https://tickets.example"},
+		Mail:   &mailFacts{PublicURL: "https://tickets.example"},
+		Memory: memoryFacts{Live: 5 << 30, Total: 16 << 30}, Capacity: engine.Capacity{GroupEvents: []int{800_000, 7}},
 		Files: 1 << 20, Clock: system.Clock{Kept: true}, Unknown: map[string]error{},
 	}
 }
@@ -98,6 +99,9 @@ func TestWhatIsOpen(t *testing.T) {
 		"open without keys":        {func(f *nodeFacts) { f.Keys, f.Public = nil, false }, "keys", mustNot, "every caller may do everything"},
 		"all keys ended":           {func(f *nodeFacts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
 		"keys cannot be read":      {func(f *nodeFacts) { f.Keys, f.Unknown["keys"] = nil, broken }, "keys", unknown, "broken"},
+		"much live data":           {func(f *nodeFacts) { f.Memory.Live = 6 << 30 }, "memory", open, "6.0 of 16.0 GiB"},
+		"an event never ends":      {func(f *nodeFacts) { f.Capacity.NeverEnding = []string{"a:2020-01-01"} }, "past_events", open, "change a:2020-01-01 --offsale-at"},
+		"a group is nearly full":   {func(f *nodeFacts) { f.Capacity.GroupEvents[1] = 900_000 }, "full_groups", open, "Group 2 has had 900000"},
 		"no admin":                 {func(f *nodeFacts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
 		"calls without a key":      {func(f *nodeFacts) { f.TrustCallers, f.Keyless = true, 17 }, "trust_callers", mustNot, "17 calls without a key came"},
 		"no more without a key":    {func(f *nodeFacts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},

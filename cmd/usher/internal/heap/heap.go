@@ -1,10 +1,12 @@
-package main
+// Package heap sets how far the heap may grow between two garbage collections.
+package heap
 
 import (
 	"context"
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
@@ -15,25 +17,33 @@ const (
 	// is small compared with what claims allocate and drop; at Go's own 100 the
 	// collector takes an eighth of the throughput of `usher bench claims`.
 	gcPercent = 400
-	// gcSlack limits the growth in bytes when there is much live data. At gcPercent, a waiting
+	// NodeSlack limits the growth in bytes when there is much live data. At gcPercent, a waiting
 	// room of millions would touch gigabytes of new memory, only once, which costs more
 	// than a collection. The heap may always grow by gcLeast percent.
-	gcSlack = 1 << 30
-	gcLeast = 50
-	// gatewaySlack replaces gcSlack on a gateway. Its live data is connections, and growth multiplies the cost of each.
-	gatewaySlack = 16 << 20
+	NodeSlack = 1 << 30
+	gcLeast   = 50
+	// GatewaySlack replaces NodeSlack on a gateway. Its live data is connections, and growth multiplies the cost of each.
+	GatewaySlack = 16 << 20
+	// OfflineSlack replaces it in a check or a restore, which may run on a small machine or beside a node.
+	OfflineSlack = 64 << 20
 	// memoryShare is the part of the machine's memory beyond which the collector runs as often as necessary.
 	memoryShare = 0.6
 
 	gcInterval = 500 * time.Millisecond
 )
 
-// tuneMemory lets the heap grow for speed, within the machine's memory, until ctx ends. It leaves GOGC and GOMEMLIMIT
+var slack atomic.Uint64
+
+// SetSlack sets by how many bytes the heap may grow.
+func SetSlack(bytes uint64) { slack.Store(bytes) }
+
+// Tune lets the heap grow for speed, within the machine's memory, until ctx ends. It leaves GOGC and GOMEMLIMIT
 // alone if they are set.
-func tuneMemory(ctx context.Context, slack uint64) {
+func Tune(ctx context.Context, initialSlack uint64) {
+	SetSlack(initialSlack)
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
-		go followHeap(ctx, slack)
+		go followHeap(ctx)
 	}
 	if size, err := system.Memory(); err == nil && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(int64(float64(size) * memoryShare))
@@ -41,7 +51,7 @@ func tuneMemory(ctx context.Context, slack uint64) {
 }
 
 // followHeap adjusts the allowed growth of the heap to the live data.
-func followHeap(ctx context.Context, slack uint64) {
+func followHeap(ctx context.Context) {
 	tick := time.NewTicker(gcInterval)
 	defer tick.Stop()
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -53,7 +63,7 @@ func followHeap(ctx context.Context, slack uint64) {
 		}
 		metrics.Read(live)
 		// SetGCPercent stops all goroutines for a moment, so small changes are skipped.
-		if want := growth(live[0].Value.Uint64(), slack); want < percent*4/5 || want > percent*5/4 {
+		if want := growth(live[0].Value.Uint64(), slack.Load()); want < percent*4/5 || want > percent*5/4 {
 			percent = want
 			debug.SetGCPercent(percent)
 		}

@@ -1,0 +1,176 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"math"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/engine"
+)
+
+// This file has the measurements of usher bench years.
+
+// cost is what one operation took of the whole process.
+type cost struct {
+	Seconds    float64 `json:"seconds"`
+	CPUSeconds float64 `json:"cpu_seconds"`
+	PeakMB     float64 `json:"peak_mb"` // that Go had from the system, garbage included
+}
+
+func measureCost(do func() error) (cost, error) {
+	debug.FreeOSMemory()
+	sampling, stop := context.WithCancel(context.Background())
+	peak := make(chan uint64, 1)
+	go func() {
+		most := memoryInUse()
+		for cli.Sleep(sampling, 20*time.Millisecond) {
+			most = max(most, memoryInUse())
+		}
+		peak <- max(most, memoryInUse())
+	}()
+	start, cpu := time.Now(), system.CPUTime()
+	err := do()
+	c := cost{Seconds: time.Since(start).Seconds(), CPUSeconds: (system.CPUTime() - cpu).Seconds()}
+	stop()
+	c.PeakMB = megabytes(<-peak)
+	return c, err
+}
+
+func memoryInUse() uint64 {
+	s := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(s)
+	return s[0].Value.Uint64() - s[1].Value.Uint64()
+}
+
+// liveMB collects the garbage, and returns the size of the heap.
+func liveMB() float64 {
+	runtime.GC()
+	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(s)
+	return megabytes(s[0].Value.Uint64())
+}
+
+func megabytes(bytes uint64) float64 { return math.Round(float64(bytes)/1e5) / 10 }
+
+// kilobytesEach returns 0 for none.
+func kilobytesEach(mb float64, n int) float64 {
+	if n == 0 {
+		return 0
+	}
+	return math.Round(mb*1e5/float64(n)) / 100
+}
+
+func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+
+// afterCreation has the medians of creating an event, and of the first call after that.
+type afterCreation struct {
+	CreateMS    float64 `json:"create_ms"`
+	ListMS      float64 `json:"list_ms"`
+	AutoClaimMS float64 `json:"auto_claim_ms"`
+}
+
+func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error) {
+	const rounds = 21
+	date := y.dateIn(5)
+	next := []func(eventID string) error{
+		func(string) error {
+			_, err := y.Events(ctx, engine.EventFilter{From: date, Limit: 10})
+			return err
+		},
+		func(eventID string) error {
+			_, err := y.Hold(ctx, engine.HoldRequest{EventID: eventID, Best: &engine.BestRequest{Quantity: 2}, Mode: engine.ModeAuto, HolderID: "ann"})
+			return err
+		},
+	}
+	var creations []time.Duration
+	var calls [2][]time.Duration
+	for i := range 2 * rounds {
+		start := time.Now()
+		event, err := y.CreateEvent(ctx, engine.EventSpec{VenueID: "new", EventDate: date, ShowTime: timeOfDay(i), ChartID: "screen", Series: "new"})
+		if err != nil {
+			return afterCreation{}, err
+		}
+		created := time.Now()
+		if err := next[i%2](event.EventID); err != nil {
+			return afterCreation{}, err
+		}
+		creations, calls[i%2] = append(creations, created.Sub(start)), append(calls[i%2], time.Since(created))
+	}
+	median := func(all []time.Duration) float64 { return millis(slices.Sorted(slices.Values(all))[len(all)/2]) }
+	return afterCreation{median(creations), median(calls[0]), median(calls[1])}, nil
+}
+
+// claimWaits has the longest claim of one buyer who claims continually, in the group of two evicted stadiums.
+type claimWaits struct {
+	AloneMS   float64 `json:"claim_alone_ms"`
+	LookupMS  float64 `json:"claim_during_lookup_ms"`
+	ErasureMS float64 `json:"claim_during_erasure_ms"` // until no read shows the data; the purge that follows is a round of snapshots
+}
+
+func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error) {
+	w.AloneMS, err = y.longestClaim(ctx, func() error {
+		cli.Sleep(ctx, time.Second)
+		return nil
+	})
+	if err != nil {
+		return w, err
+	}
+	w.LookupMS, err = y.longestClaim(ctx, func() error {
+		found, err := y.Bookings(ctx, engine.BookingQuery{OrderReference: orderReference(0)})
+		return errors.Join(err, Fault(err == nil && len(found.Items) != 1, "the oldest order was found %d times", len(found.Items)))
+	})
+	if err != nil {
+		return w, err
+	}
+	var erasure engine.Erasure
+	w.ErasureMS, err = y.longestClaim(ctx, func() (err error) {
+		if erasure, err = y.Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]}); err != nil {
+			return err
+		}
+		return y.awaitErasure(ctx, erasure.ErasureID, engine.ErasurePurging)
+	})
+	if err != nil {
+		return w, err
+	}
+	return w, y.awaitErasure(ctx, erasure.ErasureID, engine.ErasureDone)
+}
+
+// longestClaim returns the longest claim during do, in ms.
+func (y *years) longestClaim(ctx context.Context, do func() error) (float64, error) {
+	claim := func(seat int) (time.Duration, error) {
+		start := time.Now()
+		hold, err := y.Hold(ctx, engine.HoldRequest{EventID: y.probed, SeatIDs: []string{strconv.Itoa(seat % stadiumBookings)}, HolderID: "probe"})
+		if err != nil {
+			return 0, err
+		}
+		took := time.Since(start)
+		err = y.Release(ctx, engine.ReleaseRequest{HoldID: hold.HoldID})
+		return max(took, time.Since(start)-took), err // a stall may just as well meet the release
+	}
+	if _, err := claim(0); err != nil { // the first one loads the event's chart
+		return 0, err
+	}
+	done := make(chan error, 1)
+	go func() { done <- do() }()
+	var longest time.Duration
+	for seat := 1; ; seat++ {
+		took, err := claim(seat)
+		if err != nil {
+			return 0, errors.Join(err, <-done)
+		}
+		longest = max(longest, took)
+		select {
+		case err := <-done:
+			return millis(longest), err
+		default:
+		}
+	}
+}
