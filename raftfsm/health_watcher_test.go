@@ -74,6 +74,14 @@ func TestGroupsWithoutLeaderAreOneLine(t *testing.T) {
 	wantSaid(t, "all have one", w.said(100, nil), "level=INFO…all groups have a leader again")
 }
 
+// A replica that installs a snapshot hears of no leader meanwhile.
+func TestGroupThatAnotherNodeLeadsIsNotLeaderless(t *testing.T) {
+	w := newLogged()
+	others := map[string]healthResponse{"n1": {Report: healthReport{Leads: []int{1}}}, "n2": {Report: healthReport{Leads: []int{2}}}}
+	wantSaid(t, "during an install", w.said(100, others, 1, 2))
+	wantSaid(t, "nobody leads group 3", w.said(100, others, 1, 3), "level=ERROR…have no leader…groups=[3]")
+}
+
 func TestEndsOfCertificates(t *testing.T) {
 	w := newLogged()
 	const day = 24 * time.Hour
@@ -81,8 +89,8 @@ func TestEndsOfCertificates(t *testing.T) {
 	with := func(n2 time.Duration) map[string]healthResponse {
 		long := &Certificate{NotAfter: start.Add(300 * day), CANotAfter: start.Add(3000 * day)}
 		return map[string]healthResponse{
-			"n1": {Report: healthReport{long}}, "n3": {},
-			"n2": {Report: healthReport{&Certificate{NotAfter: start.Add(n2), CANotAfter: start.Add(3000 * day)}}},
+			"n1": {Report: healthReport{Certificate: long}}, "n3": {},
+			"n2": {Report: healthReport{Certificate: &Certificate{NotAfter: start.Add(n2), CANotAfter: start.Add(3000 * day)}}},
 		}
 	}
 	wantSaid(t, "long before", w.said(100, with(20*day)))
@@ -96,6 +104,6 @@ func TestEndsOfCertificates(t *testing.T) {
 	wantSaid(t, "at the end", w.said(1000, with(20*day)), "level=ERROR…have expired")
 	wantSaid(t, "renewed", w.said(1000, with(400*day)))
 	both := with(400 * day)
-	both["n1"] = healthResponse{Report: healthReport{&Certificate{NotAfter: start.Add(300 * day), CANotAfter: w.now.Add(day)}}}
+	both["n1"] = healthResponse{Report: healthReport{Certificate: &Certificate{NotAfter: start.Add(300 * day), CANotAfter: w.now.Add(day)}}}
 	wantSaid(t, "a CA ends", w.said(1000, both), "level=ERROR…the CA of n1")
 }

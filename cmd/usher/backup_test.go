@@ -44,8 +44,8 @@ func TestBackupKeepsOnlyWhatIsWhole(t *testing.T) {
 		name, want string
 		handler    http.HandlerFunc
 	}{
-		{"the server breaks off", "byte ", serve(raw[:len(raw)-10], true)},
-		{"the server breaks off behind the end", "EOF", serve(raw, true)},
+		{"the server breaks off", "broke off after", serve(raw[:len(raw)-10], true)},
+		{"the server breaks off behind the end", "broke off after", serve(raw, true)},
 		{"it is cut off on the way", "byte ", serve(raw[:len(raw)-10], false)},
 		{"a bit flips on the way", "byte ", serve(flipped, false)},
 		{"something follows", "byte ", serve(append(bytes.Clone(raw), 1), false)},
@@ -68,6 +68,9 @@ func TestBackupKeepsOnlyWhatIsWhole(t *testing.T) {
 			code := run(t.Context(), []string{"backup", "--admin", server.URL, "--out", out, "--force"}, nil, &said, &said)
 			if code != exitFailed || !strings.Contains(said.String(), c.want) {
 				t.Errorf("exit %d: %s", code, said.String())
+			}
+			if c.want == "broke off after" && strings.Contains(said.String(), "corrupt") {
+				t.Errorf("a broken connection is called corruption: %s", said.String())
 			}
 			list, err := os.ReadDir(dir)
 			kept, err2 := os.ReadFile(out)

@@ -38,7 +38,8 @@ func filesWith(t *testing.T, dir, word string) (found []string) {
 	return found
 }
 
-// hasWord searches data, and every zstd frame that begins anywhere in it.
+// hasWord searches data, and every zstd frame that begins anywhere in it or in such a frame. A snapshot has evicted events in
+// frames of their own.
 func hasWord(t *testing.T, data []byte, word string) bool {
 	contains := func(b []byte) bool { return bytes.Contains(bytes.ToLower(b), []byte(word)) }
 	found := contains(bytes.TrimRight(data, "\x00"))
@@ -54,7 +55,7 @@ func hasWord(t *testing.T, data []byte, word string) bool {
 		}
 		plain, _ := io.ReadAll(z) // up to whatever follows the frames
 		z.Close()
-		found = contains(plain)
+		found = hasWord(t, plain, word)
 	}
 	return found
 }

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
-	"github.com/usherhq/usher/shard/opcode"
 )
 
 // This file evicts the placements of old events from memory to an archive on disk. A placement has an event's group and the command
@@ -30,9 +28,6 @@ type Listed struct {
 	ReservedAt int64  // unix ms of the last Reserve; 0: the footprint has been measured since
 	by         *Scope // the venues of the event's creator; to save memory, nil unless it is in a series
 
-	placementSum uint64 // a hash of its placement
-	sum          uint64 // a hash of all that a snapshot has of the event; set by seal
-
 	index     uint8        // of its placement in stored
 	placement *Placement   // nil: it is in stored
 	stored    frame.Stored // an archived batch of placements, which compress well together
@@ -41,7 +36,6 @@ type Listed struct {
 func (d *Directory) listed(p *Placement) *Listed {
 	c := &p.Create
 	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
-	l.placementSum = frame.Mix(frame.Mix(hashOf(&p.PlaceEvent), uint64(p.PlacedAt)), uint64(p.Group))
 	if p.Series != "" {
 		l.by = new(p.By)
 	}
@@ -50,30 +44,6 @@ func (d *Directory) listed(p *Placement) *Listed {
 		l.Seats = chart.Seats
 	}
 	return l
-}
-
-func hashOf(c opcode.Command) uint64 {
-	data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it is written to snapshots, so it fits
-	return frame.MixBytes(frame.K3, data)
-}
-
-// seal sets the sum of an entry that is about to be added to the directory.
-func (l *Listed) seal() {
-	l.sum = l.placementSum
-	if l.Active {
-		l.sum = frame.Mix(l.sum, frame.K2)
-	}
-	if r := l.StoredFootprint(); r != nil {
-		l.sum = frame.Mix(l.sum, hashOf(r))
-	}
-}
-
-// EventsDigest returns a hash of the entries of all events. It does not read the archive.
-func (d *Directory) EventsDigest() (h uint64) {
-	for _, l := range d.events {
-		h = frame.Mix(h, l.sum)
-	}
-	return h
 }
 
 // Nonce returns [Listed.Nonce].

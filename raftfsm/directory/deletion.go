@@ -39,6 +39,7 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	at := d.byID[l.ID]
 	d.events = slices.Concat(d.events[:at], d.events[at+1:]) // a frozen directory may still read the slice
 	delete(d.byID, l.ID)
+	d.eventsSum -= l.mustPlacement().sum() + l.sum()
 	d.changes.Add(l.ID)
 	for ; at < len(d.events); at++ {
 		d.byID[d.events[at].ID] = at

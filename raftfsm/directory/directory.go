@@ -132,6 +132,7 @@ type Directory struct {
 	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.
 	totals    map[string]Amounts     // by venue: the sum of its events' amounts
 	named     map[[32]byte]bool      // the sums in names
+	eventsSum uint64                 // see EventsDigest
 	changes   *table.Changes[string] // see Changes
 	sharedLen atomic.Int64           // length of the prefix of events that may be read without the directory's lock: see Events
 }
@@ -244,7 +245,7 @@ func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 }
 
 func (d *Directory) add(l *Listed) {
-	l.seal()
+	d.eventsSum += l.placement.sum() + l.sum()
 	d.changes.Add(l.ID)
 	d.byID[l.ID] = len(d.events)
 	d.events = append(d.events, l)
@@ -266,7 +267,7 @@ func (d *Directory) replace(changed ...*Listed) {
 		}
 		count(d.totals, d.events[at], -1)
 		count(d.totals, l, 1)
-		l.seal()
+		d.eventsSum += l.sum() - d.events[at].sum()
 		d.changes.Add(l.ID)
 		d.events[at] = l
 	}

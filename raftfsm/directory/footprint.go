@@ -206,9 +206,10 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 		return false
 	}
 	count(d.totals, l, -1)
+	d.eventsSum -= l.sum()
 	l.Footprint, l.ReservedAt, l.measured = r.Footprint, r.ReservedAt, true // nobody else has l yet
 	l.Charts = d.chartLists.share(r.Charts)
-	l.seal()
+	d.eventsSum += l.sum()
 	count(d.totals, l, 1)
 	return true
 }

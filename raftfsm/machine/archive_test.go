@@ -240,3 +240,30 @@ func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
 		t.Errorf("without its archive the replica has ended with %v", halted)
 	}
 }
+
+// From HistoryVersion on, the directory's digest reads no placement, and still covers them.
+func TestDigestOfEvictedPlacements(t *testing.T) {
+	upgraded := func() *Directory {
+		m := fullDirectory(t, 100)
+		nodes := m.Dir.Membership()
+		nodes.Version = shard.HistoryVersion
+		m.Dir.SetMembership(nodes)
+		return m
+	}
+	kept, m := upgraded(), upgraded()
+	var raw bytes.Buffer
+	restored := New(0, 4)
+	if _, err := kept.Freeze().WriteTo(&raw); err != nil || restored.Restore(&raw) != nil {
+		t.Fatal("the directory cannot be restored", err)
+	}
+	m.archive = lost{}
+	if _, err := NewFSM(FSMConfig{Machine: m}).ArchiveEnded(m.Now() + 1); err != nil {
+		t.Fatal(err)
+	}
+	if m.Digest() != kept.Digest() || restored.Digest() != kept.Digest() {
+		t.Errorf("the digest is %x, after eviction %x, and after a restore %x", kept.Digest(), m.Digest(), restored.Digest())
+	}
+	if kept.Dir.Deactivate("hall:2026-01-01"); m.Digest() == kept.Digest() {
+		t.Error("the digest does not cover the events")
+	}
+}

@@ -21,20 +21,35 @@ type archivedFile struct {
 	stored frame.Stored
 	header frame.Stored // its header once more; nil: it has no past settings, and is not cancelled
 	words  frame.Stored // a frame.Index of the words of its orders; nil: it has none
-	linked bool         // see frame.Linked
 }
 
 // fileSummary has enough of a file for the questions that are asked about all events.
 type fileSummary struct {
-	digest     uint64
-	version    uint32 // of the settings
-	vouchers   uint32 // see VoucherEntries
-	cancelled  bool
-	hasExtras  bool          // some of the event's booking records are extra payments
-	hasParties bool          // its waiting list has records
+	digest       uint64
+	version      uint32 // of the settings
+	vouchers     uint32 // see VoucherEntries
+	cancelled    bool
+	hasExtras    bool // some of the event's booking records are extra payments
+	hasParties   bool // its waiting list has records
+	linked       bool // see frame.Linked; it is in no snapshot
+	*rareSummary      // noRareSummary for most files
+}
+
+// rareSummary is the part of a fileSummary that most files lack.
+type rareSummary struct {
 	pastCharts shard.Sums    // of its past settings, with their plans, except for the present ones
 	issued     []uint32      // see TicketsIssued
 	inSeries   *archivedUses // nil: no voucher of a series was used
+}
+
+var noRareSummary = new(rareSummary)
+
+// shared returns r, or noRareSummary if r is empty.
+func (r *rareSummary) shared() *rareSummary {
+	if r.pastCharts == nil && r.issued == nil && r.inSeries == nil {
+		return noRareSummary
+	}
+	return r
 }
 
 // summarize returns the summary of a file that is in memory.
@@ -42,7 +57,7 @@ func (o *Office) summarize(f *file) fileSummary {
 	a := fileSummary{
 		digest: f.digest(), version: f.header.settings.version(), vouchers: uint32(len(f.vouchers.byCode)),
 		cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0, hasParties: f.waitlist.last() > 0,
-		issued: f.issued.totals(), inSeries: o.archiveUses(f),
+		rareSummary: &rareSummary{issued: f.issued.totals(), inSeries: o.archiveUses(f)},
 	}
 	present := o.seats.ChartsOf(f.event)
 	for _, sum := range f.header.settings.appendCharts(nil) {
@@ -170,7 +185,8 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	for _, l := range list {
 		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.was.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
-			into.fileSummary, into.linked = o.summarize(f), o.seats.IsLinked(f.event)
+			into.fileSummary = o.summarize(f)
+			into.linked, into.rareSummary = o.seats.IsLinked(f.event), into.shared()
 			o.slots[f.event] = slot{archived: &into}
 			done++
 		}

@@ -120,7 +120,7 @@ func (s *storedUses) archived() *archivedUses {
 // readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
 // The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
-	a := new(archivedFile)
+	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
 	event, words := r.U32(), r.U64()
 	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
 	r.Done()
@@ -141,7 +141,7 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 		return 0
 	}
 	if staysArchived {
-		a.linked = o.seats.IsLinked(event)
+		a.linked, a.rareSummary = o.seats.IsLinked(event), a.shared()
 		o.setSlot(event, slot{archived: a})
 		return r.Read()
 	}

@@ -197,6 +197,7 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	return t.unfenced(func() error {
 		if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
 			if !isHeartbeat(args) {
+				t.CatchUps.forget(id) // it may be away for long
 				t.awaitReturn(id, args.Term)
 			}
 			return err

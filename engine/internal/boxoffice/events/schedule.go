@@ -11,7 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -121,8 +123,50 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 	return nil
 }
 
-// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings.
-func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ error) {
+// scannedAtMost is how many events of a venue eventsPossiblyAt scans. For a larger venue it uses the catalog's index, which a node
+// that lists no events otherwise does without.
+const scannedAtMost = 512
+
+// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
+// created so, and the venue's events whose settings were changed.
+func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
+	idPrefix, byGroup, isLarge := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups()), false
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		if isLarge = len(d.EventsAt(s.VenueID)) > scannedAtMost; isLarge {
+			return
+		}
+		for _, id := range d.EventsAt(s.VenueID) {
+			if p := d.Listed(id); strings.HasPrefix(id, idPrefix) {
+				ids = append(ids, id)
+			} else {
+				byGroup[p.Group] = append(byGroup[p.Group], p)
+			}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	if isLarge {
+		return eventsListedAt(c, s)
+	}
+	for group, placed := range byGroup {
+		if len(placed) == 0 || c.Replicas.Halted(group) {
+			continue
+		}
+		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for _, p := range placed {
+				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
+					ids = append(ids, p.ID)
+				}
+			}
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
+
+// eventsListedAt is eventsPossiblyAt by the catalog's index.
+func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ error) {
 	sameDay, err := c.List(catalog.Filter{VenueID: s.VenueID, From: s.EventDate, To: s.EventDate})
 	if err != nil {
 		return nil, err

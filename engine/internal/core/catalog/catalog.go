@@ -97,10 +97,10 @@ const (
 	smallChart = 4096
 )
 
-// Prune forgets the archived and the idle events, and the charts that nothing needs any more. It also brings the index up to date, so
-// that no request has to build it.
+// Prune forgets the archived and the idle events, and the charts that nothing needs any more. It also brings the index up to date, if there
+// is one, while the replicas can still tell what has changed.
 func (c *Catalog) Prune() {
-	if c.Ready() == nil {
+	if c.listed.Load() != nil {
 		_, _ = c.index() // the next list reports the error
 	}
 	var cached []*Event

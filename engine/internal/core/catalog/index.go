@@ -45,8 +45,8 @@ const listedAtOnce = 1024
 // indexer makes each index from the one before. It is used under its lock.
 type indexer struct {
 	sync.Mutex
-	byID map[string]*Listing // those in the trees of last
-	last *index              // nil: the next index must be built from all events
+	byID *listings // those in the trees of last; it takes a quarter of a map's memory
+	last *index    // nil: the next index must be built from all events
 	// seen has the newest stamp of each replica that an index was made from. A process may have several replicas of a group, and reads
 	// whichever is ahead.
 	seen map[*raftfsm.Group]stamp
@@ -136,7 +136,7 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 	}
 
 	if rebuild {
-		c.indexer.byID = make(map[string]*Listing, len(fresh))
+		c.indexer.byID = btree.NewBTreeGOptions(func(a, b *Listing) bool { return a.ID < b.ID }, btree.Options{NoLocks: true})
 		x.byKey, x.byVenue, x.bySeries = newListings(noPrefix), newListings(venueOf), newListings(seriesOf)
 	} else {
 		x.byKey, x.byVenue, x.bySeries = old.byKey.Copy(), old.byVenue.Copy(), old.bySeries.Copy()
@@ -214,7 +214,7 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 		for some := range slices.Chunk(events, listedAtOnce) {
 			if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 				for _, p := range some {
-					list = append(list, listingOf(o, p, c.indexer.byID[p.ID]))
+					list = append(list, listingOf(o, p, c.indexer.find(p)))
 				}
 			}); err != nil {
 				return nil, err
@@ -232,12 +232,20 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 	return list, nil
 }
 
+// find returns the last listing of an event, or nil.
+func (b *indexer) find(p *directory.Listed) (l *Listing) {
+	if b.byID != nil {
+		l, _ = b.byID.Get(&Listing{Listed: p})
+	}
+	return l
+}
+
 func (b *indexer) add(x *index, l *Listing) {
 	if l.Halted {
 		x.halted = append(x.halted, l)
 		return
 	}
-	b.byID[l.ID] = l
+	b.byID.Set(l)
 	x.byKey.Set(l)
 	x.byVenue.Set(l)
 	if l.Series != "" {
@@ -246,8 +254,7 @@ func (b *indexer) add(x *index, l *Listing) {
 }
 
 func (b *indexer) remove(x *index, id string) {
-	if l := b.byID[id]; l != nil {
-		delete(b.byID, id)
+	if l, found := b.byID.Delete(&Listing{Listed: &directory.Listed{ID: id}}); found {
 		x.byKey.Delete(l)
 		x.byVenue.Delete(l)
 		x.bySeries.Delete(l)
@@ -263,5 +270,5 @@ func newListings(prefix func(*Listing) string) *listings {
 }
 
 func noPrefix(*Listing) string   { return "" }
-func venueOf(l *Listing) string  { return l.venue }
+func venueOf(l *Listing) string  { return l.Venue() }
 func seriesOf(l *Listing) string { return l.Series }

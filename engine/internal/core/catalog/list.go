@@ -47,7 +47,7 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	if f.Descending {
 		walk = tree.Descend
 	}
-	start := &Listing{Listed: &directory.Listed{Series: f.Series}, venue: f.VenueID, Key: f.firstKey()}
+	start := &Listing{Listed: &directory.Listed{ID: f.VenueID, Series: f.Series}, Key: f.firstKey()}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
 			if f.matchesSeriesAndVenue(l.Series, l.Venue()) && !yield(l) {
@@ -55,10 +55,10 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 			}
 		}
 		walk(start, func(l *Listing) (more bool) {
-			if prefix(l) != prefix(start) || !f.matchesDate(l.date) {
+			if prefix(l) != prefix(start) || !f.matchesDate(l.date()) {
 				return false
 			}
-			return l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.venue) || yield(l)
+			return l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.Venue()) || yield(l)
 		})
 	}, nil
 }

@@ -23,10 +23,9 @@ type Listing struct {
 	Cancelled bool
 	Halted    bool // its group has halted, so only Listed is set
 
-	venue, date string
-	epoch       [16]byte // tells the event from an earlier one with its id
-	version     uint32   // of the settings; 0: the event is not in its group yet
-	summary     atomic.Pointer[Summary]
+	epoch   [16]byte // tells the event from an earlier one with its id
+	version uint32   // of the settings; 0: the event is not in its group yet
+	summary atomic.Pointer[Summary]
 }
 
 // listingOf returns old if it is still current, and otherwise a new listing without a Key. old may be nil.
@@ -49,19 +48,23 @@ func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing 
 
 // setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
 func (c *Catalog) setKey(l *Listing) error {
-	var at, showTime string
-	l.venue, at, _ = strings.Cut(l.ID, ":")
+	_, at, _ := strings.Cut(l.ID, ":")
 	at, _, _ = strings.Cut(at, "_")
-	l.date, showTime, _ = strings.Cut(at, ":")
+	date, showTime, _ := strings.Cut(at, ":")
 	if l.version > 1 {
 		s, err := c.Summary(l)
 		if err != nil {
 			return err
 		}
-		l.date, showTime = s.EventDate, s.ShowTime
+		date, showTime = s.EventDate, s.ShowTime
 	}
-	l.Key, l.LowerID = l.date+"!"+showTime+"!"+l.ID, strings.ToLower(l.ID)
+	l.Key, l.LowerID = date+"!"+showTime+"!"+l.ID, strings.ToLower(l.ID)
 	return nil
+}
+
+func (l *Listing) date() string {
+	date, _, _ := strings.Cut(l.Key, "!")
+	return date
 }
 
 // IsAt reports whether an event takes place at a date and show time.

@@ -87,7 +87,7 @@ func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte
 	}
 	events := make(map[[32]byte]int)
 	for l := range x.byKey.Scan {
-		if len(venues) > 0 && !slices.Contains(venues, l.venue) {
+		if len(venues) > 0 && !slices.Contains(venues, l.Venue()) {
 			continue
 		}
 		s, err := c.Summary(l)

@@ -1,0 +1,33 @@
+package directory
+
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// The digest of the events is the sum of two hashes for each: one of its placement, which never changes and may be evicted, and one of
+// what changes.
+
+// EventsDigest returns a hash of the entries of all events. It does not read the archive.
+func (d *Directory) EventsDigest() uint64 { return d.eventsSum }
+
+func (p *Placement) sum() uint64 {
+	return frame.Mix(frame.Mix(hashOf(&p.PlaceEvent), uint64(p.PlacedAt)), uint64(p.Group))
+}
+
+func (l *Listed) sum() uint64 {
+	h := frame.MixBytes(frame.K2, l.Nonce[:])
+	if l.Active {
+		h = frame.MixBytes(h, []byte(l.ID))
+	}
+	if r := l.StoredFootprint(); r != nil {
+		h = frame.Mix(h, hashOf(r))
+	}
+	return h
+}
+
+func hashOf(c opcode.Command) uint64 {
+	data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it is written to snapshots, so it fits
+	return frame.MixBytes(frame.K3, data)
+}
