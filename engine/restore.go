@@ -134,7 +134,7 @@ func (eng *Engine) Meet(others ...Lineage) Lineage {
 // withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. Later erasures, revocations of keys and the
 // decisions of an [AccessReport] are undone too, unless you restore the backup as a [BackupSource.File].
 //
-// The whole backup is verified before anything is written. Errors: ErrBadBackup, ErrFolderInUse,
+// The whole backup is verified before anything is written, evicted events by their checksums. Errors: ErrBadBackup, ErrFolderInUse,
 // *DirInUseError, *InvalidError.
 func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOptions) (*BackupReport, error) {
 	switch {
@@ -284,8 +284,9 @@ type RestoreReport struct {
 // valid again. Personal data that [Engine.Erase] has removed after the cut is erased again, keys are revoked again, and the decisions of an
 // [AccessReport] are repeated, as far as the stores know of them.
 //
-// All groups are held in memory and verified before anything is written. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup,
-// ErrFolderInUse, *DirInUseError, *InvalidError, and those of the store, whose calls are retried for half a minute.
+// All groups are verified before anything is written. Meanwhile their current events are in memory, and the evicted ones in a file in
+// [os.TempDir]. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError, and those of the
+// store, whose calls are retried for half a minute.
 func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOptions) (*RestoreReport, error) {
 	f, err := restoreFolder(o, dir)
 	if err == nil {
@@ -297,9 +298,15 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	return from.load(ctx, func(s *continuous.State) error { return f.Create(ctx, s.Machines, s.Indexes) })
 }
 
-// VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory.
+// VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory. It also parses and verifies every evicted
+// event, which a restore only copies.
 func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) {
-	return from.load(ctx, func(s *continuous.State) error { return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines) })
+	return from.load(ctx, func(s *continuous.State) error {
+		if err := s.Check(); err != nil {
+			return err
+		}
+		return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines)
+	})
 }
 
 // load reads the cut, and passes it to use.

@@ -65,6 +65,18 @@ func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
 	return r, err
 }
 
+// Check verifies the invariants of evicted events too, which Load leaves out. Its error wraps backup.ErrBadBackup.
+func (s *State) Check() error { return s.checkEach(machine.Machine.Check) }
+
+func (s *State) checkEach(check func(machine.Machine) error) error {
+	for group, m := range s.Machines {
+		if err := machine.CatchPanic(func() error { return check(m) }); err != nil {
+			return fmt.Errorf("%w: the state of group %d at %s is invalid: %w", backup.ErrBadBackup, group, stamp(s.Cut), err)
+		}
+	}
+	return nil
+}
+
 // Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
 // invariants of what is not evicted.
 // Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
@@ -84,10 +96,8 @@ func Load(ctx context.Context, src Source) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	for group, m := range s.Machines {
-		if err := machine.CatchPanic(m.CheckLive); err != nil {
-			return nil, fmt.Errorf("%w: the state of group %d at %s is invalid: %w", backup.ErrBadBackup, group, stamp(s.Cut), err)
-		}
+	if err := s.checkEach(machine.Machine.CheckLive); err != nil {
+		return nil, err
 	}
 	s.Warnings = append(s.Warnings, inspect.BundleProblems(s.Machines)...)
 	if err := r.findSpan(ctx, s); err != nil {

@@ -63,7 +63,7 @@ func addressesIn(dir string) map[string]string {
 		data, err := os.ReadFile(file)
 		must(err)
 		if filepath.Base(file) == "state.bin" {
-			data, _ = decoder.DecodeAll(data, nil) // a snapshot may be unfinished
+			data = decompressSnapshot(decoder, data)
 		}
 		for _, b := range buyers {
 			if b.booking.BookingID != "" && bytes.Contains(data, []byte(b.email())) {
@@ -72,4 +72,21 @@ func addressesIn(dir string) map[string]string {
 		}
 	}
 	return found
+}
+
+// decompressSnapshot returns a snapshot's content, followed by that of the compressed blocks in which it has evicted events. It ignores
+// errors, because a snapshot may be unfinished, and other data follows each block.
+func decompressSnapshot(decoder *zstd.Decoder, file []byte) []byte {
+	const magic = "\x28\xb5\x2f\xfd" // RFC 8878, section 3.1.1
+	content, _ := decoder.DecodeAll(file, nil)
+	all := bytes.Clone(content)
+	for {
+		start := bytes.Index(content, []byte(magic))
+		if start < 0 {
+			return all
+		}
+		block, _ := decoder.DecodeAll(content[start:], nil)
+		all = append(all, block...)
+		content = content[start+len(magic):]
+	}
 }
