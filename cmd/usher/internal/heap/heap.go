@@ -17,29 +17,35 @@ const (
 	// is small compared with what claims allocate and drop; at Go's own 100 the
 	// collector takes an eighth of the throughput of `usher bench claims`.
 	gcPercent = 400
-	// NodeSlack limits the growth in bytes when there is much live data. At gcPercent, a waiting
-	// room of millions would touch gigabytes of new memory, only once, which costs more
-	// than a collection. The heap may always grow by gcLeast percent.
-	NodeSlack = 1 << 30
-	gcLeast   = 50
-	// GatewaySlack replaces NodeSlack on a gateway. Its live data is connections, and growth multiplies the cost of each.
-	GatewaySlack = 16 << 20
-	// OfflineSlack replaces it in a check or a restore, which may run on a small machine or beside a node.
-	OfflineSlack = 64 << 20
 	// memoryShare is the part of the machine's memory beyond which the collector runs as often as necessary.
 	memoryShare = 0.6
 
 	gcInterval = 500 * time.Millisecond
 )
 
-var slack atomic.Uint64
+// Slack limits the growth when there is much live data: to some bytes or a percentage of the live data, whichever is more.
+type Slack struct {
+	bytes, percent uint64
+}
 
-// SetSlack sets by how many bytes the heap may grow.
-func SetSlack(bytes uint64) { slack.Store(bytes) }
+var (
+	// NodeSlack is for nodes. At gcPercent, a waiting room of millions would touch gigabytes of new memory, only once, which costs more
+	// than a collection.
+	NodeSlack = Slack{bytes: 1 << 30, percent: 50}
+	// GatewaySlack is for gateways. Their live data is connections, and growth multiplies the cost of each.
+	GatewaySlack = Slack{bytes: 16 << 20, percent: 50}
+	// OfflineSlack is for checks and restores, which may run on a small machine or beside a node.
+	OfflineSlack = Slack{bytes: 64 << 20, percent: 25}
+)
+
+var slack atomic.Pointer[Slack]
+
+// SetSlack replaces the slack that Tune was given.
+func SetSlack(s Slack) { slack.Store(&s) }
 
 // Tune lets the heap grow for speed, within the machine's memory, until ctx ends. It leaves GOGC and GOMEMLIMIT
 // alone if they are set.
-func Tune(ctx context.Context, initialSlack uint64) {
+func Tune(ctx context.Context, initialSlack Slack) {
 	SetSlack(initialSlack)
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
@@ -63,14 +69,14 @@ func followHeap(ctx context.Context) {
 		}
 		metrics.Read(live)
 		// SetGCPercent stops all goroutines for a moment, so small changes are skipped.
-		if want := growth(live[0].Value.Uint64(), slack.Load()); want < percent*4/5 || want > percent*5/4 {
+		if want := growth(live[0].Value.Uint64(), *slack.Load()); want < percent*4/5 || want > percent*5/4 {
 			percent = want
 			debug.SetGCPercent(percent)
 		}
 	}
 }
 
-// growth returns by how many percent the heap may grow, given the bytes of live data and of slack.
-func growth(live, slack uint64) int {
-	return int(min(max(slack*100/max(live, 1), gcLeast), gcPercent))
+// growth returns by how many percent the heap may grow, given the bytes of live data.
+func growth(live uint64, s Slack) int {
+	return int(min(max(s.bytes*100/max(live, 1), s.percent), gcPercent))
 }
