@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 )
@@ -42,7 +43,7 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 		return c, err
 	}
 	for group := 1; group < e.replicas.Groups(); group++ {
-		_ = e.replicas.Reader(group).View(func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
+		_ = txn.Group(e.replicas, group, func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
 	}
 	now := e.cfg.Clock.Wall()
 	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})

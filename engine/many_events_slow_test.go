@@ -58,7 +58,7 @@ func TestEventCostsTheSameBesideMany(t *testing.T) {
 
 // A screening of 150 seats with one sale takes at most 12 KB, once the catalog has found it idle.
 func TestSmallEventsAreSmall(t *testing.T) {
-	const events = 4000
+	const events = 5000 // more than a catalog keeps of idle ones
 	ctx, y := t.Context(), openYears(t, t.TempDir(), enginetest.NewClock(firstNight))
 	screen := enginetest.Chart(enginetest.Layout{Seats: 150, PerRow: 10})
 	_, _, err := y.PutChart(ctx, "screen", screen)

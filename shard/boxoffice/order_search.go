@@ -18,8 +18,6 @@ type OrderQuery struct {
 	Value     string // of the metadata field; numbers and bools as in JSON
 	// Reaches reports whether to search the event with this id; nil: all events.
 	Reaches func(eventID string) bool
-	// Sieve says what to do with evicted events. If it is nil, FindOrders parses them all.
-	Sieve *Sieve
 	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking
 	// that it scanned, and Done when there are no more.
 	After  OrderAt
@@ -36,7 +34,8 @@ func (q *OrderQuery) IsZero() bool {
 }
 
 // FindOrders appends the bookings that match, by event, oldest first. Read-only.
-func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
+// The sieve says what to do with evicted events. If it is nil, they are all parsed.
+func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderAt {
 	name := spelling.NewQuery(q.Name)
 	needs := q.needs(name)
 	for ; int(q.After.Event) < len(o.slots); q.After = (OrderAt{Event: q.After.Event + 1}) {
@@ -46,7 +45,7 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 		if q.Budget--; q.Reaches != nil && !q.Reaches(o.seats.Facts(q.After.Event).ID) {
 			continue
 		}
-		switch q.Sieve.Test(o, q.After.Event) {
+		switch sieve.Test(o, q.After.Event) {
 		case Skip:
 			continue
 		case Wait:

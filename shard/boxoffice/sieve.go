@@ -2,9 +2,6 @@ package boxoffice
 
 import (
 	"slices"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
@@ -15,7 +12,7 @@ import (
 
 // wordsVersion identifies the function from an order to its words. A snapshot has it with each index of words, and a release with
 // another one makes the index again. Change the number whenever Order.words or package spelling yields other words.
-var wordsVersion = frame.MixBytes(1, []byte(unicode.Version+" "+norm.Version))
+var wordsVersion = frame.MixBytes(1, []byte(spelling.Tables))
 
 // words returns the index of the words of the file's orders.
 func (z *frozenFile) words() frame.Index {

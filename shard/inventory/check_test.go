@@ -20,7 +20,7 @@ var planted = map[string]struct {
 	}, "seat 2 is allocated twice: to hold 2 and to hold 3"},
 	"one hold booked twice": {func(e *Event) {
 		e.lastBooking++
-		e.bookingPages[0].recs[1] = e.bookingPages[0].recs[0]
+		e.bookingPages[0].recs = append(e.bookingPages[0].recs, e.bookingPages[0].recs[0])
 		e.bookingPages[0].used++
 		e.sum += e.bookingPages[0].sum(1, 2)
 	}, "booking 2 is of hold 1"},

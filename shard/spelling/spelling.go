@@ -1,7 +1,7 @@
 // Package spelling compares names as they are spoken: Müller, MUELLER and Muller are one name, as are O’Brien and OBrien.
 //
-// Its results depend on Unicode's tables, which differ between releases. So they may be used for searches and their indexes, which
-// each process builds for itself, but never for a command's result, a snapshot or a digest.
+// Its results depend on Unicode's tables, which differ between releases. So they may be used for searches and their indexes, but
+// never for a command's result or a digest. An index that is stored must name its Tables.
 package spelling
 
 import (
@@ -12,6 +12,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 )
+
+// Tables identifies the Unicode tables of this release.
+const Tables = unicode.Version + " " + norm.Version
 
 // plainLetters has the letters that Unicode does not decompose, and what people type for them on a keyboard that lacks them.
 var plainLetters = map[rune]string{

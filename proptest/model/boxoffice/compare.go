@@ -58,14 +58,14 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 	if dated := order.TermsAt > 0 && order.TermsAt <= h.now; order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || !order.Imported && dated != (b.terms != nil) {
 		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
 	}
-	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil), boxoffice.OrderAt{Booking: n}) {
+	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil, nil), boxoffice.OrderAt{Booking: n}) {
 		return fmt.Errorf("its buyer %q is not found", b.buyer)
 	}
 	if err := b.mail.compare(o.MailLog(0, n)); err != nil {
 		return err
 	}
 	if b.order != "" {
-		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil)
+		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil, nil)
 		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {
 			return fmt.Errorf("its order %q is found in %v", b.order, found)
 		}

@@ -27,6 +27,10 @@ var nowOptional = []string{
 // types of internal packages. Their signatures lead into raftfsm and shard, which may change at any time.
 var onlyForEngine = []string{"engine/access.New", "engine/draft.New", "engine/integration.New", "engine/report.New"}
 
+// takesReplicas is exported for package engine too, but another program could call it. So its signature must stay. The types of
+// raftfsm and shard in it count by their names, because their methods may change at any time.
+const takesReplicas = "engine/quota.New"
+
 // maxLines is far above the size of the API. A type without a public name is described once for each way that leads to it, so a
 // signature that leads into raftfsm would use up all memory.
 const maxLines = 500_000
@@ -203,7 +207,7 @@ func (e *exports) text(at string, t types.Type) string {
 		case name != "":
 		case o.Pkg() == nil:
 			name = o.Name()
-		case !strings.HasPrefix(o.Pkg().Path(), e.module):
+		case !strings.HasPrefix(o.Pkg().Path(), e.module), at == takesReplicas && !strings.HasPrefix(o.Pkg().Path(), e.module+"engine"):
 			name = o.Pkg().Path() + "." + o.Name()
 		case len(e.lines) > maxLines:
 			e.err = cmp.Or(e.err, fmt.Errorf("%.120s leads into too many internal types: see onlyForEngine", at))

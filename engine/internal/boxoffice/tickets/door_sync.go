@@ -195,7 +195,7 @@ func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
 	for _, event := range withOrders(v) {
 		eventID := v.Seats().Facts(event).ID
 		q := boxoffice.OrderQuery{Name: name, After: boxoffice.OrderAt{Event: event}, Budget: maxSearched, Reaches: func(id string) bool { return id == eventID }}
-		for _, found := range v.Office.FindOrders(&q, nil) {
+		for _, found := range v.Office.FindOrders(&q, nil, nil) {
 			n := recordOn(v, found)
 			if n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0 && !yield(n) {
 				return

@@ -91,9 +91,9 @@ func (c *Catalog) Reload(ctx context.Context, old *Event) (*Event, error) {
 }
 
 // A catalog with more than manyCached events forgets the idle ones with up to smallChart seats. Such an event takes a third less
-// memory then, and is read again in a tenth of a millisecond.
+// memory then, and is read again in a tenth of a millisecond. With fewer events, that would slow reports to save a few megabytes.
 const (
-	manyCached = 1024
+	manyCached = 4096
 	smallChart = 4096
 )
 

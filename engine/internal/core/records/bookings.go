@@ -56,7 +56,6 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	}
 	w.Order.Reaches = q.Scope.Reaches
 	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order)
-	w.Order.Sieve = w.sieve
 	defer w.sieve.Close()
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
@@ -130,7 +129,7 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
 	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, w.orders, false
-	for _, at := range o.FindOrders(&w.Order, nil) {
+	for _, at := range o.FindOrders(&w.Order, w.sieve, nil) {
 		if w.selects(o, at) {
 			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})
 		}
