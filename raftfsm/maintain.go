@@ -41,8 +41,7 @@ func (g *Group) maintain() {
 	defer g.leadership.Set(0)
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
-	pace := time.NewTicker(paceEvery)
-	defer pace.Stop()
+	pacedAt := time.Now()
 	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
 	var snapshotFrom time.Time                 // the earliest time of the next snapshot
 	for mayStart := true; ; {                  // false for one round after an attempt to catch up, as a backoff
@@ -70,9 +69,11 @@ func (g *Group) maintain() {
 				snapshotFrom = time.Now().Add(snapshotRetry)
 			}
 		case <-elected:
-		case <-tick.C:
-		case <-pace.C:
-			g.paceSnapshots()
+		case now := <-tick.C:
+			if now.Sub(pacedAt) >= paceEvery {
+				pacedAt = now
+				g.paceSnapshots()
+			}
 		}
 	}
 }
