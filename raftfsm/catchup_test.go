@@ -4,6 +4,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hashicorp/raft"
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/usherhq/usher/raftfsm/store"
@@ -13,6 +14,12 @@ import (
 // The leader takes more snapshots while a follower installs one. It must keep the log, or the follower would need the next one too.
 func TestFollowerCatchesUpAfterOneInstall(t *testing.T) {
 	t.Parallel()
+	t.Run("three voters", func(t *testing.T) { catchUpAfterOneInstall(t, true) })
+	t.Run("a single node grows", func(t *testing.T) { catchUpAfterOneInstall(t, false) })
+}
+
+func catchUpAfterOneInstall(t *testing.T, followersVote bool) {
+	t.Parallel()
 	c := newTestCluster(t, 3, 1, func(cfg *Config) {
 		cfg.TrailingLogs = 2
 		cfg.LogStore = store.Bolt // a WAL still returns deleted entries from its open segment
@@ -20,6 +27,11 @@ func TestFollowerCatchesUpAfterOneInstall(t *testing.T) {
 	ev, seat := c.event(1, "a:2026-01-01", 10_000), uint32(0)
 	leader, followers := c.roles(1)
 	g, slow := c.nodes[leader].Group(1), followers[0]
+	for _, f := range followers {
+		if !followersVote {
+			noError(t, g.raft.DemoteVoter(raft.ServerID(c.cfgs[f].NodeID), 0, 0).Error())
+		}
+	}
 	sellAndSnapshot := func() {
 		for range 10 {
 			c.apply(seatOf(ev, seat))
@@ -57,8 +69,9 @@ func TestFollowerCatchesUpAfterOneInstall(t *testing.T) {
 		resume()
 		leave()
 	}
-	sellAndSnapshot()
-	sellAndSnapshot()
+	for range 20 {
+		sellAndSnapshot()
+	}
 	resume()
 	c.sameEverywhere(1)
 	if installs() != 1 {

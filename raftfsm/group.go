@@ -198,7 +198,10 @@ func (g *Group) open(dir string) error {
 			return installs.Follow(req, body)
 		},
 	})
-	mayKeep := func() bool { return raftnet.LeadsOthers(running.Load()) && g.node.disk.Status().Problem == "" }
+	mayKeep := func() bool {
+		r := running.Load()
+		return r != nil && r.State() == raft.Leader && g.node.disk.Status().Problem == ""
+	}
 	if err := g.startRaft(g.trans.CatchUps.Keep(g.aheadLog, mayKeep), snaps); err != nil {
 		return err
 	}

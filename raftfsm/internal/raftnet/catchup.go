@@ -12,7 +12,7 @@ import (
 // writes the leader takes its next snapshot before the follower has installed the last one, and so would send snapshots forever.
 
 const (
-	// MaxKeptBytes is how much may be appended to a log while it is kept for one follower.
+	// MaxKeptBytes is how much may be appended to a log while it is kept, for all followers together.
 	MaxKeptBytes = 2 << 30
 	// keptSilence is how long the log is kept for a follower that acknowledges nothing, unless it is installing a snapshot.
 	keptSilence = time.Minute
@@ -20,7 +20,7 @@ const (
 
 // CatchUps has the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
 type CatchUps struct {
-	appended atomic.Int64 // bytes, ever
+	appended atomic.Int64 // bytes, since the log was last deleted as far as Raft wanted
 	behind   atomic.Bool  // followers is not empty
 
 	mu        sync.Mutex
@@ -31,7 +31,6 @@ type catchUp struct {
 	has        uint64 // the last entry that it has, or will have after its install
 	installing bool
 	heardAt    time.Time
-	began      int64 // CatchUps.appended at that time
 }
 
 // note records how far a follower has come.
@@ -42,7 +41,7 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 		c.followers = make(map[raft.ServerID]*catchUp)
 	}
 	if c.followers[id] == nil {
-		c.followers[id] = &catchUp{began: c.appended.Load()}
+		c.followers[id] = new(catchUp)
 	}
 	f := c.followers[id]
 	f.has, f.installing, f.heardAt = has, installing, time.Now()
@@ -69,7 +68,7 @@ func (c *CatchUps) forget(id raft.ServerID) {
 }
 
 // deletable returns up to which entry the log may be deleted, if Raft wants to delete it up to wanted. It forgets the followers that
-// need none of these entries, and those for which the log has been kept for too long.
+// need none of these entries or are silent, and all of them once the log is too long.
 func (c *CatchUps) deletable(wanted uint64) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -77,7 +76,7 @@ func (c *CatchUps) deletable(wanted uint64) uint64 {
 	for id, f := range c.followers {
 		isSilent := !f.installing && time.Since(f.heardAt) > keptSilence
 		hasCaughtUp := !f.installing && f.has > wanted
-		if isSilent || hasCaughtUp || c.appended.Load()-f.began > MaxKeptBytes {
+		if isSilent || hasCaughtUp || c.appended.Load() > MaxKeptBytes {
 			delete(c.followers, id)
 			continue
 		}
@@ -122,9 +121,13 @@ func (l *keptLog) StoreLogs(entries []*raft.Log) error {
 const entryOverhead = 64
 
 // DeleteRange deletes what no follower needs of a range. A later snapshot deletes the rest.
-func (l *keptLog) DeleteRange(first, last uint64) error {
+func (l *keptLog) DeleteRange(first, wanted uint64) error {
+	last := wanted
 	if l.mayKeep() {
-		last = l.catchUps.deletable(last)
+		last = l.catchUps.deletable(wanted)
+	}
+	if last == wanted {
+		l.catchUps.appended.Store(0)
 	}
 	if last < first {
 		return nil

@@ -38,3 +38,25 @@ func TestLogIsKeptWithinLimits(t *testing.T) {
 		})
 	}
 }
+
+// A follower that comes back after an error, or a second one, gets no budget of its own.
+func TestSlowFollowersShareTheLimit(t *testing.T) {
+	const entryBytes = MaxKeptBytes / 8
+	var catchUps CatchUps
+	log := catchUps.Keep(raft.NewInmemStore(), func() bool { return true })
+	for index := uint64(1); index <= 80; index++ {
+		if err := log.StoreLog(&raft.Log{Index: index}); err != nil {
+			t.Fatal(err)
+		}
+		catchUps.appended.Add(entryBytes)
+		first, _ := log.FirstIndex()
+		if index%4 == 0 {
+			catchUps.forget("b")
+		}
+		catchUps.note("b", first, false)
+		err := log.DeleteRange(first, index-1)
+		if first, _ = log.FirstIndex(); err != nil || (index-first)*entryBytes > MaxKeptBytes {
+			t.Fatalf("the log has the entries from %d to %d: %v", first, index, err)
+		}
+	}
+}
