@@ -28,6 +28,7 @@ func (l *Listed) sum() uint64 {
 }
 
 func hashOf(c opcode.Command) uint64 {
-	data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it is written to snapshots, so it fits
+	op := c.Op().Number
+	data, _ := new(fields.Fields).Encode([]byte{op}, c, op) // it is written to snapshots, so it fits
 	return frame.MixBytes(frame.K3, data)
 }
