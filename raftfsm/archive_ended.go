@@ -3,6 +3,7 @@ package raftfsm
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -14,6 +15,12 @@ const (
 	// wait for the disk.
 	archiveAfter = 30 * 24 * time.Hour
 	archiveEvery = time.Minute
+
+	// loadHandlers limits the loads for other nodes that are handled at once. They are slow, so they must not share the limit of
+	// other calls.
+	loadHandlers = 256
+	// loadTimeout is how long a node waits for its leader to load an event.
+	loadTimeout = 5 * time.Second
 )
 
 // newMachine returns an empty state machine for the group. It evicts ended events from memory to a file in dir, its archive.
@@ -66,11 +73,20 @@ type loadCall struct {
 }
 
 // PreloadAtLeader has a group's leader, if that is another node, load an evicted event. Forwarded commands share their batches, so the
-// leader cannot wait for that when one arrives.
+// leader cannot wait for that when one arrives. Callers for the same event share one call.
 func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
-	if leader := n.Group(group).Leader(); leader != "" && leader != n.cfg.NodeID {
-		// After an error the leader parses the event under its lock. Earlier releases do not know the call.
-		_ = n.ask(ctx, leader, callLoad, loadCall{group, event}, nil)
+	leader := n.Group(group).Leader()
+	if leader == "" || leader == n.cfg.NodeID {
+		return
+	}
+	loaded := n.leaderLoads.DoChan(fmt.Sprint(leader, "/", group, "/", event), func() (any, error) {
+		shared, cancel := context.WithTimeout(n.life, loadTimeout)
+		defer cancel()
+		return nil, n.ask(shared, leader, callLoad, loadCall{group, event}, nil)
+	})
+	select {
+	case <-loaded: // after an error the leader parses the event under its lock; earlier releases do not know the call
+	case <-ctx.Done():
 	}
 }
 

@@ -166,7 +166,7 @@ func (n *Node) handleForwards() {
 	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
 	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))
 	n.calls.Handle(forward.CallReadIndex, false, n.serveReadIndex)
-	n.calls.Handle(callLoad, false, jsonHandler(n.serveLoad))
+	n.calls.HandleMany(callLoad, loadHandlers, jsonHandler(n.serveLoad))
 }
 
 // localLeader returns this node's replica of a group for a forwarded call. It fails if this replica does not lead,

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -36,6 +37,7 @@ type Node struct {
 	calls         *peer.Calls
 	port          *bootstrap.Port // owns mux and calls; nil without Config.Cluster
 	forwards      *forward.Forwarder
+	leaderLoads   singleflight.Group // see PreloadAtLeader
 	pauses        pauses
 	purger        purger        // removes erased personal data from the files
 	otherClusters otherClusters // split-brain detection: see suspend.go
