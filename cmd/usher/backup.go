@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"crypto/cipher"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -76,31 +78,36 @@ func (c *backupCmd) checkOverwrite() error {
 	return nil
 }
 
-// pipe writes the backup to w once it is verified.
+// pipe writes the backup to w once it is verified. The temporary file is encrypted, because w may lead to a program that encrypts.
 func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	f, err := system.ScratchFile("", "usher-backup-")
 	if err != nil {
 		return nil, fmt.Errorf("the backup needs a temporary file, whose directory TMPDIR sets: %w", err)
 	}
 	defer f.Close()
-	rep, err := c.download(f, body)
+	key := disk.NewScratchKey()
+	decrypted := func() io.Reader { return cipher.StreamReader{S: key.Stream(0), R: fromStart(f)} }
+	rep, err := c.download(body, cipher.StreamWriter{S: key.Stream(0), W: f}, decrypted())
 	if err != nil {
 		return nil, err
 	}
-	_, err = io.Copy(w, io.NewSectionReader(f, 0, rep.Bytes))
+	_, err = io.Copy(w, decrypted())
 	return rep, err
 }
 
-// download copies the backup to an empty file, and verifies that.
-func (c *backupCmd) download(f *os.File, body io.Reader) (*backupReport, error) {
-	size, err := io.Copy(f, body)
+// fromStart returns a reader of a whole file that has a position of its own.
+func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.MaxInt64) }
+
+// download copies the backup to an empty file, and then verifies what readBack reads from that file.
+func (c *backupCmd) download(body io.Reader, file io.Writer, readBack io.Reader) (*backupReport, error) {
+	size, err := io.Copy(file, body)
 	if _, ofFile := errors.AsType[*fs.PathError](err); ofFile {
 		return nil, err
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the download from %s broke off after %d bytes: %w. Try again; the node's log may say why", c.Admin, size, err)
 	}
-	rep, err := engine.VerifyBackup(io.NewSectionReader(f, 0, size))
+	rep, err := engine.VerifyBackup(readBack)
 	if err != nil {
 		return nil, fmt.Errorf("the backup from %s cannot be used: %w", c.Admin, err)
 	}
@@ -119,7 +126,7 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 			err = errors.Join(err, os.Remove(f.Name()))
 		}
 	}()
-	rep, err = c.download(f, body)
+	rep, err = c.download(body, f, fromStart(f))
 	if err == nil {
 		err = f.Sync()
 	}

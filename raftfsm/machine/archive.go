@@ -31,7 +31,7 @@ type Archiving struct {
 	// means that this happens without the FSM's lock. It may be nil.
 	OnParse func(pinned bool)
 
-	shared bool // other processes use Dir too
+	shared bool // Dir is for temporary files: other processes use it too, and it is not fit for personal data
 }
 
 // NewOffline is New for a machine that no node runs: that of a check, a restore or the verification of a backup. It evicts every
@@ -47,6 +47,7 @@ func (a *Archiving) newArchive() frame.Archive {
 	to := archiveIn(a.Dir)
 	if a.shared {
 		to.path = filepath.Join(a.Dir, "usher-archive-"+rand.Text())
+		to.key = disk.NewScratchKey()
 	}
 	to.recent.onParse = a.OnParse
 	return to

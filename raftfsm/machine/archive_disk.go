@@ -57,7 +57,8 @@ func unpack(packed []byte) ([]byte, error) {
 // diskArchive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
 // process exits.
 type diskArchive struct {
-	path   string // of the file; if empty, there is none and the compressed data stays in memory
+	path   string           // of the file; if empty, there is none and the compressed data stays in memory
+	key    *disk.ScratchKey // nil: the file is not encrypted. An archive with a key is never wiped.
 	recent parseCache
 
 	mu      sync.Mutex // guards the fields below
@@ -100,13 +101,23 @@ func (a *diskArchive) Adopt(packed []byte) (frame.Stored, error) {
 	if err := a.open(); err != nil {
 		return nil, err
 	}
-	if _, err := a.file.WriteAt(packed, a.size); err != nil {
+	if _, err := a.file.WriteAt(a.crypt(packed, a.size), a.size); err != nil {
 		return nil, err
 	}
 	s := &inFile{at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
 	s.in.Store(a.current)
 	a.size += int64(len(packed))
 	return s, nil
+}
+
+// crypt encrypts or decrypts the block at an offset, if the archive has a key.
+func (a *diskArchive) crypt(block []byte, offset int64) []byte {
+	if a.key == nil {
+		return block
+	}
+	out := make([]byte, len(block))
+	a.key.Stream(offset).XORKeyStream(out, block)
+	return out
 }
 
 // InMemory implements frame.Archive.
@@ -166,6 +177,7 @@ func (s *inFile) Block() ([]byte, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	packed = s.in.Load().crypt(packed, s.at)
 	if crc32.Checksum(packed, castagnoli) != s.sum {
 		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
 	}

@@ -39,6 +39,25 @@ func TestWhatIsStoredIsLoaded(t *testing.T) {
 	}
 }
 
+func TestTemporaryArchivesAreEncrypted(t *testing.T) {
+	a := (&Archiving{Dir: t.TempDir(), shared: true}).newArchive().(*diskArchive)
+	const address = "ann@example.org" // too short to be compressed
+	for range 2 {
+		s, err := a.Store([]byte(address))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if data, err := s.Load(); err != nil || string(data) != address {
+			t.Errorf("got %q, %v", data, err)
+		}
+	}
+	file := make([]byte, a.size)
+	_, err := a.file.ReadAt(file, 0)
+	if err != nil || bytes.Contains(file, []byte(address)) || bytes.Equal(file[:a.size/2], file[a.size/2:]) {
+		t.Errorf("the file has %q: %v", file, err)
+	}
+}
+
 func TestDamageAndFullDisks(t *testing.T) {
 	a := archiveIn(t.TempDir())
 	s, err := a.Store([]byte("all seats are sold"))
