@@ -97,7 +97,7 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins has an event's scans.
+// checkins has an event's scans. Its maps are nil until the first scan, to keep small events small.
 type checkins struct {
 	ledger[Checkin]
 	byOnce map[[16]byte]uint32
@@ -110,9 +110,11 @@ type checkins struct {
 }
 
 func (c *checkins) init() {
-	c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
-	c.scans = make(map[TicketRef]ScanTimeline)
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
+		if c.byOnce == nil {
+			c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
+			c.scans = make(map[TicketRef]ScanTimeline)
+		}
 		if c.byOnce[r.Once] = n; r.Undone == 0 {
 			c.reindex(r.Ticket, ScanTimeline.With, r.Scan(n))
 		}

@@ -56,8 +56,10 @@ func newFile(event uint32) *file {
 	f.journal.init()
 	f.sellers.init()
 	f.mail.init()
-	f.ledgers = []anyLedger{f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger, f.waitlist.rounds}
-	f.ledgers = append(f.ledgers, f.journal.ledger, f.sellers.ledger, f.mail.ledger)
+	f.ledgers = []anyLedger{
+		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
+		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger,
+	}
 	f.setHeader(header{})
 	return f
 }

@@ -139,7 +139,7 @@ func (o *Office) Resells(event, booking uint32) bool {
 	return len(o.read(event).resale.openOf(booking)) > 0
 }
 
-// resale has the seats of an event that were given back.
+// resale has the seats of an event that were given back. Its maps are nil until the first record, to keep small events small.
 type resale struct {
 	ledger[Resale]
 	byBooking map[uint32][]uint32 // record numbers, ascending
@@ -148,9 +148,10 @@ type resale struct {
 }
 
 func (t *resale) init() {
-	t.byBooking, t.open = make(map[uint32][]uint32), make(map[uint32][]uint32)
-	t.awaiting = make(map[uint32][]uint32)
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
+		if t.byBooking == nil {
+			t.byBooking, t.open, t.awaiting = make(map[uint32][]uint32), make(map[uint32][]uint32), make(map[uint32][]uint32)
+		}
 		if r.Status == 0 {
 			return
 		}

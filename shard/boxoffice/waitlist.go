@@ -291,7 +291,7 @@ func (r *partyRecord) keptUntil() int64 {
 
 func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
-// waitlist has the parties of an event.
+// waitlist has the parties of an event. Its maps are nil until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
 	byHolder map[string]uint32 // a holder's newest party
@@ -302,12 +302,14 @@ type waitlist struct {
 }
 
 func (w *waitlist) init() {
-	w.byHolder, w.byHold, w.lines = make(map[string]uint32), make(map[uint32]uint32), make(map[Wish][]uint32)
 	w.ledger = newLedger(frameWaitlist, w.reindex, w.unindex)
 	w.rounds = newLedger(frameRound, func(uint32, *round) {}, nil)
 }
 
 func (w *waitlist) reindex(n uint32, r *partyRecord) {
+	if w.byHolder == nil {
+		w.byHolder, w.byHold, w.lines = make(map[string]uint32), make(map[uint32]uint32), make(map[Wish][]uint32)
+	}
 	w.byHolder[string(r.Holder)] = max(w.byHolder[string(r.Holder)], n)
 	if r.Hold != 0 {
 		w.byHold[r.Hold] = n

@@ -9,6 +9,10 @@ import (
 // maxFinderBytes limits the memory of all finders in a Scratch.
 const maxFinderBytes = 8 << 20
 
+// A Scratch keeps at most maxSmallFinders finders for events of one page of seats. Such a finder is rebuilt in microseconds, and
+// would add a tenth to the memory of its event.
+const maxSmallFinders = 128
+
 // Scratch is memory for checking claims, kept from one claim to the next. Besides buffers it has a finder for each event and channel
 // that claims have searched. Finders are a cache: they are in no snapshot or digest, and no result depends on them.
 //
@@ -19,7 +23,8 @@ type Scratch struct {
 	search  seating.Buffers
 
 	finders map[finderKey]*finder
-	bytes   int // sum of finder.bytes
+	bytes   int         // sum of finder.bytes
+	small   []finderKey // of the finders of small events; some may have been dropped since
 }
 
 type finderKey struct {
@@ -56,6 +61,9 @@ func (e *Event) finder(s *Scratch, reach Reach) *finder {
 		if s.finders == nil {
 			s.finders = make(map[finderKey]*finder)
 		}
+		if e.seats <= seatsInPage {
+			s.addSmall(key)
+		}
 		f = &finder{Finder: e.plan.NewFinder()}
 		s.finders[key] = f
 	}
@@ -74,6 +82,20 @@ func (e *Event) finder(s *Scratch, reach Reach) *finder {
 	}
 	f.history, f.version, e.history.followed = e.history, e.version, true
 	return f
+}
+
+// addSmall notes the key of a small event's new finder. If there are too many, it first drops the others.
+func (s *Scratch) addSmall(key finderKey) {
+	if len(s.small) == maxSmallFinders {
+		for _, old := range s.small {
+			if f := s.finders[old]; f != nil {
+				s.bytes -= f.bytes
+				delete(s.finders, old)
+			}
+		}
+		s.small = s.small[:0]
+	}
+	s.small = append(s.small, key)
 }
 
 // account updates s.bytes after a search with f, and drops all other finders if that exceeds maxFinderBytes.

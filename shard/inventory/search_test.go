@@ -84,6 +84,22 @@ func TestFindersOfManyEventsAreBounded(t *testing.T) {
 	}
 }
 
+func TestFindersOfSmallEventsDisplaceNoLargeOne(t *testing.T) {
+	var s Scratch
+	large, small := eventWith(rowsOf30(t, 90_000), 0), eventWith(rowsOf30(t, 150), 0)
+	large.best(&s, 2, 0)
+	for small.no = 1; small.no < 10*maxSmallFinders; small.no++ {
+		small.best(&s, 2, 0)
+	}
+	sum := 0
+	for _, f := range s.finders {
+		sum += f.Bytes()
+	}
+	if s.finders[finderKey{}] == nil || len(s.finders) > 1+maxSmallFinders || sum != s.bytes {
+		t.Errorf("%d finders take %d bytes, counted as %d; the large one: %v", len(s.finders), sum, s.bytes, s.finders[finderKey{}] != nil)
+	}
+}
+
 // BenchmarkMemoryOfSearches reports the bytes for each seat that a group keeps for an event whose buyers want the best 1 to 6 seats.
 func BenchmarkMemoryOfSearches(b *testing.B) {
 	e := eventWith(rowsOf30(b, 90_000), 0)

@@ -45,8 +45,10 @@ const listedAtOnce = 1024
 // indexer makes each index from the one before. It is used under its lock.
 type indexer struct {
 	sync.Mutex
-	byID *listings // those in the trees of last; it takes a quarter of a map's memory
-	last *index    // nil: the next index must be built from all events
+	// byID has the listings of last by their event's id, so that a changed event's old listing can be removed. A tree takes a quarter
+	// of the memory of a map.
+	byID *listings
+	last *index // nil: the next index must be built from all events
 	// seen has the newest stamp of each replica that an index was made from. A process may have several replicas of a group, and reads
 	// whichever is ahead.
 	seen map[*raftfsm.Group]stamp
