@@ -67,7 +67,7 @@ var planted = map[string]struct {
 	"key's page":                {func(e *Event) { e.keys.base++ }, "base"},
 	"keys out of order": {func(e *Event) {
 		e.keys.next++
-		*e.keys.at(1) = *e.keys.at(0)
+		e.keys.pages[0].recs = append(e.keys.pages[0].recs, *e.keys.at(0))
 		e.keys.at(1).at--
 		e.keys.reindex(&[16]byte{1}, 1)
 	}, "older"},
