@@ -103,12 +103,13 @@ func (c *Catalog) Prune() {
 	if c.listed.Load() != nil {
 		_, _ = c.index() // the next list reports the error
 	}
-	var cached []*Event
-	for _, ref := range c.events.Range {
-		cached = append(cached, ref.(*Event))
+	cached := 0
+	for range c.events.Range {
+		cached++
 	}
 	inUse := make(map[*chart.Index]bool)
-	for _, ref := range cached {
+	for _, entry := range c.events.Range {
+		ref := entry.(*Event)
 		archived, version := false, uint64(0)
 		_ = c.Replicas.Reader(ref.Group).View(func(s *shard.State) { // a halted replica is skipped
 			if int(ref.No) < s.Events() { // the state may have been replaced
@@ -116,7 +117,7 @@ func (c *Catalog) Prune() {
 			}
 		})
 		isIdle := ref.prunedAt.Swap(version+1) == version+1
-		if archived || isIdle && len(cached) > manyCached && ref.Chart.Len() <= smallChart {
+		if archived || isIdle && cached > manyCached && ref.Chart.Len() <= smallChart {
 			c.SettingsChanged(ref.Group, []uint32{ref.No})
 			continue
 		}
