@@ -77,11 +77,15 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
 	defer os.RemoveAll(dir)
+	// Restores write temporary files. A simulated disk lists their directory, so that must be the run's own.
+	if err := os.Mkdir(filepath.Join(dir, "tmp"), 0o700); err != nil {
+		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
+	}
 	ctx, cancel := context.WithTimeout(ctx, runLimit)
 	defer cancel()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, w.binary, fmt.Sprint("-trace=", *trace))
-	cmd.Dir, cmd.Env = dir, append([]string{"GOMAXPROCS=1", "TZ=UTC", "GOGC=400"}, env...)
+	cmd.Dir, cmd.Env = dir, append([]string{"GOMAXPROCS=1", "TZ=UTC", "GOGC=400", "TMPDIR=tmp"}, env...)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(p.String()), &stderr
 	if *trace {
 		cmd.Stderr = os.Stderr
