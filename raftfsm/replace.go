@@ -66,7 +66,11 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error) {
 	begun := time.Now()
 	for silentSince := begun; len(ids) > 0 && time.Since(silentSince) < lostAfter; {
-		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id) }); at >= 0 {
+		var members []*directory.Member
+		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { members = d.Members() }); err != nil {
+			return "", err // this node has halted, so the joining node must ask another
+		}
+		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id, members) }); at >= 0 {
 			if silentSince = time.Now(); silentSince.Sub(begun) > lostTimeout {
 				return ids[at], nil
 			}
@@ -79,12 +83,8 @@ func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error
 }
 
 // isAlive reports whether a member responds to this node, or other nodes report that it leads a group.
-func (n *Node) isAlive(ctx context.Context, id string) bool {
+func (n *Node) isAlive(ctx context.Context, id string, members []*directory.Member) bool {
 	if _, err := n.statusOf(ctx, id); err == nil {
-		return true
-	}
-	var members []*directory.Member
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { members = d.Members() }); err != nil {
 		return true
 	}
 	for _, s := range n.askAll(ctx, members) {
