@@ -73,8 +73,12 @@ func (c *Cancel) Fields(f *fields.Fields) {
 
 // apply turns the hold into a booking.
 func (c *Book) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	e, ok := s.startOrReplay(now, c.Event, &c.Key, out)
 	if !ok {
+		return
+	}
+	out.Err = s.refusePaymentKey(e, &c.Key)
+	if out.Err != nil {
 		return
 	}
 	if !c.valid() {

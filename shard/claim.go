@@ -3,6 +3,7 @@ package shard
 import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -18,6 +19,7 @@ type Claim struct {
 	Admitted bool             // as in Hold
 	Buyer    bool             // as in Hold
 	ByLine   bool             // as in inventory.Terms
+	Mark     network.Mark     // as in Hold
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
 	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
@@ -35,7 +37,9 @@ func (c *Claim) Reset()       { *c = Claim{Items: c.Items[:0]} }
 
 func (c *Claim) Fields(f *fields.Fields) {
 	inTxn := c.Txn != Txn{}
-	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn, &c.Buyer, &c.ByLine)
+	marked := c.Mark != 0
+	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn, &c.Buyer, &c.ByLine, &marked)
+	markField(f, marked, c.Buyer, &c.Mark)
 	fields.Fixed32(f, &c.TTL)
 	fields.Blob(f, fields.Len8Or16, &c.Holder, inventory.MaxHolderLen)
 	if inTxn {
@@ -53,6 +57,9 @@ func (c *Claim) Fields(f *fields.Fields) {
 }
 
 func (c *Claim) MinVersion() uint32 {
+	if c.Mark != 0 {
+		return network.Since
+	}
 	if c.ByLine {
 		return RequestsVersion
 	}
@@ -181,7 +188,9 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 }
 
 func (c *Claim) terms(it *inventory.Item) inventory.Terms {
-	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, ByLine: c.ByLine, Orphans: it.Orphans}
+	return inventory.Terms{
+		TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark, ByLine: c.ByLine, Orphans: it.Orphans,
+	}
 }
 
 // checkClaim returns an error if the claim is malformed.

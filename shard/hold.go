@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -12,22 +13,23 @@ import (
 // Hold is the command that claims exactly these seats of one event: all of them or none. [Claim] is for all other claims.
 type Hold struct {
 	Event    uint32
-	Seats    []uint32 // strictly ascending: seats, then places in areas (inventory.AreaCode); 1…MaxSeatsPerHold
-	TTL      int64    // milliseconds, MinTTL…MaxLongTTL
-	Holder   []byte   // 1…MaxHolderLen
-	Lease    bool     // Book, Pay and Release must show the token
-	Admitted bool     // the holder has an admission, which gated events require
-	Buyer    bool     // the caller is a buyer, who may hold only a limited number of seats at a time
+	Mark     network.Mark // with Buyer: that of a guest, whose network may hold only a share of the seats
+	Seats    []uint32     // strictly ascending: seats, then places in areas (inventory.AreaCode); 1…MaxSeatsPerHold
+	TTL      int64        // milliseconds, MinTTL…MaxLongTTL
+	Holder   []byte       // 1…MaxHolderLen
+	Lease    bool         // Book, Pay and Release must show the token
+	Admitted bool         // the holder has an admission, which gated events require
+	Buyer    bool         // the caller is a buyer, who may hold only a limited number of seats at a time
 	Key      inventory.Key
 }
 
 var (
 	opHold      = opcode.Define[Hold](opcode.Op{Number: 1, Since: 1})
-	opHoldFlags = opcode.Define[Hold](opcode.Op{Number: 11, Since: 1}) // with Lease, Admitted and Buyer
+	opHoldFlags = opcode.Define[Hold](opcode.Op{Number: 11, Since: 1}) // with Lease, Admitted, Buyer and Mark
 )
 
 func (c *Hold) Op() *opcode.Op {
-	if c.Lease || c.Admitted || c.Buyer {
+	if c.Lease || c.Admitted || c.Buyer || c.Mark != 0 {
 		return opHoldFlags
 	}
 	return opHold
@@ -42,13 +44,28 @@ func (c *Hold) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8Or16, &c.Holder, inventory.MaxHolderLen)
 	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
 	if f.Variant() == opHoldFlags.Number {
-		f.Flags(&c.Lease, &c.Buyer)
+		marked := c.Mark != 0
+		f.Flags(&c.Lease, &c.Buyer, &marked)
 		f.Flags(&c.Admitted)
+		markField(f, marked, c.Buyer, &c.Mark)
 	}
 	keyField(f, &c.Key)
 }
 
-func (c *Hold) MinVersion() uint32 { return holdVersion(c.Holder, c.TTL, c.Buyer) }
+// markField encodes or decodes the mark of a claim, if its flags say that it has one.
+func markField(f *fields.Fields, marked, buyer bool, m *network.Mark) {
+	if marked {
+		fields.Fixed32(f, m)
+		f.Require(*m != 0 && buyer, "the guest's mark is 0, or the claim is not a buyer's")
+	}
+}
+
+func (c *Hold) MinVersion() uint32 {
+	if c.Mark != 0 {
+		return network.Since
+	}
+	return holdVersion(c.Holder, c.TTL, c.Buyer)
+}
 
 // holdVersion returns the cluster version that a hold with this holder and TTL needs, for a buyer or not.
 func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
@@ -64,7 +81,7 @@ func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
 }
 
 func (c *Hold) terms() inventory.Terms {
-	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer}
+	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark}
 }
 
 // apply grants the seats. If it cannot, out says which seats were in the way, and nothing changes.
@@ -253,7 +270,7 @@ func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 func (c *Release) apply(s *State, now int64, out *Result) {
 	key := &c.Key
 	e, ok := s.startCommand(now, c.Event, key, out)
-	if key.Buyer() != 0 && errors.Is(out.Err, inventory.ErrIdempotencyFull) {
+	if key.Buyer() != 0 && (errors.Is(out.Err, inventory.ErrIdempotencyFull) || out.Err == network.ErrKeys) {
 		key = &inventory.Key{} // release without a key: others wait for the seats, and a second release does no harm
 		e, ok = s.startCommand(now, c.Event, key, out)
 	}
@@ -283,6 +300,8 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 		}
 		e.EndHold(now, c.Hold, end)
 		s.endDependents(now, e)
+	} else if key.Mark() != 0 {
+		key = &inventory.Key{} // a guest could otherwise fill the table by releasing one hold again and again
 	}
 	e.AnswerHold(c.Hold, 0, &out.Outcome)
 	if c.Declined {

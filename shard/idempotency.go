@@ -3,6 +3,7 @@ package shard
 import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -25,6 +26,27 @@ func keyField(f *fields.Fields, k *inventory.Key) {
 // startCommand finds the event, and replays the result of a known key from the idempotency table. It returns false if
 // out is complete.
 func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
+	e, ok := s.startOrReplay(now, no, key, out)
+	if !ok {
+		return nil, false
+	}
+	out.Err = e.RefuseKey(key)
+	if out.Err != nil {
+		return nil, false
+	}
+	return e, true
+}
+
+// refusePaymentKey is RefuseKey for a command that sells a hold.
+func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
+	if s.version < network.Since {
+		return e.RefuseKey(key)
+	}
+	return e.RefusePaymentKey(key)
+}
+
+// startOrReplay is startCommand for a caller that checks by itself whether there is room for the key.
+func (s *State) startOrReplay(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	out.Reset(now)
 	e := s.Live(no)
 	if e == nil {
@@ -33,9 +55,6 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	}
 	out.Event, out.Version = no, e.Version()
 	if e.Replay(now, key, &out.Outcome) {
-		return nil, false
-	}
-	if out.Err = e.RefuseKey(key); out.Err != nil {
 		return nil, false
 	}
 	return e, true

@@ -113,8 +113,9 @@ func (s *State) OfferAgain(now int64, event, offer uint32) uint32 {
 	e := s.own(event)
 	h, _ := e.HoldInfo(offer)
 	e.EndHold(now, offer, inventory.HoldReleased)
+	ended, _ := e.Hold(offer)
 	var out inventory.Outcome
-	e.Grant(now, h.Seats, &inventory.Terms{TTL: h.Expires - now, Holder: []byte(h.Holder), Buyer: true}, 0, &out)
+	e.Grant(now, h.Seats, &inventory.Terms{TTL: h.Expires - now, Holder: []byte(h.Holder), Buyer: true, Mark: ended.Mark()}, 0, &out)
 	e.MarkOffer(out.Number)
 	return out.Number
 }

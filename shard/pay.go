@@ -171,9 +171,17 @@ func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) err
 	return ErrPaymentOpen
 }
 
+// assuredTries is how often a buyer can try to pay for a hold while others have filled the idempotency table. Each attempt is stored,
+// and a full table does not count it.
+const assuredTries = 5
+
 // checkRemembered refuses an idempotency key that another checkout uses, or for which the event's table has no room.
 func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
-	switch keyErr := e.RefuseKey(&c.Key); {
+	keyErr := s.refusePaymentKey(e, &c.Key)
+	if before := s.checkouts.Get(s.checkouts.index[holdRef{e.No(), c.Hold}]); before != nil && before.try >= assuredTries-1 {
+		keyErr = e.RefuseKey(&c.Key)
+	}
+	switch {
 	case s.checkouts.keys[c.Key.Hash] != 0:
 		return inventory.ErrIdempotencyMismatch
 	case keyErr != nil:

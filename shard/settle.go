@@ -295,6 +295,9 @@ func (s *State) releaseDeclined(t *step) {
 	e := s.own(t.r.event)
 	e.AnswerHold(t.r.hold, 0, &answer)
 	answer.Count = 1
+	if key.Mark() != 0 && e.RefuseKey(&key) != nil {
+		return // declined payments must not take guests past their share. A retry then finds the hold released
+	}
 	e.Remember(t.now, &key, &answer)
 }
 

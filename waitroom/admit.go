@@ -32,10 +32,14 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		return 0
 	}
 	p, done, budget := r.pick(left), uint32(0), min(offerWork, rs.worked+1+offerWork/max(rs.sharing, 1))
-	for ; done < n; done++ {
+	for barred := 0; done < n && barred < limit; {
 		lane, slot, ok := p.next()
 		if !ok {
 			break // the next place is not drawn yet
+		}
+		if r.barIfExcluded(now, lane, slot) {
+			barred++
+			continue
 		}
 		if r.lanes[lane].quantity(slot) > 0 && rs.worked >= budget {
 			break // nobody overtakes it, and the room stays due
@@ -43,6 +47,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		if left = r.admitTicket(now, lane, slot, left); left != p.left {
 			p, n = r.pick(left), min(n, done+1+r.notePossible(left))
 		}
+		done++
 	}
 	if done > 0 {
 		r.credit = r.creditNow(now) - int64(done)*creditPerAdmission
@@ -51,6 +56,28 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		r.version++
 	}
 	return done
+}
+
+// barIfExcluded ends the ticket at a slot if none of its events sells to its guest any more, and reports whether it did. Its admission
+// would be of no use, and would keep others out.
+func (r *Room) barIfExcluded(now int64, lane uint8, slot uint32) bool {
+	l := &r.lanes[lane]
+	n := l.ticket(slot)
+	mark := r.mark(n)
+	if mark == 0 {
+		return false
+	}
+	wanted := r.wanted(n)
+	for i, event := range r.events {
+		if wanted.within(1<<i) && !r.rooms.inv.Over(event, now) && r.rooms.guestRules(event).Allow(mark) {
+			return false
+		}
+	}
+	r.leaveSlot(l, slot)
+	r.countSet(wanted.Set(), -1)
+	r.endTicket(now, n, Barred)
+	r.version++
+	return true
 }
 
 // admitTicket returns what remains of left, the set of events with seats.
@@ -75,7 +102,13 @@ func (r *Room) due(now int64) bool {
 	if r.phase == Before && now >= r.cfg.OpensAt || r.phase == Drawing || r.active.dueBy(now) {
 		return true
 	}
-	return r.states[Waiting] > 0 && r.allowed(now) > 0 && r.anyPossible(r.eventsWithSeats(now))
+	return r.states[Waiting]+r.states[Deferred] > 0 && r.allowed(now) > 0 && r.hasNext(now)
+}
+
+// hasNext reports whether there is a ticket to admit, if the room's limits allow it.
+func (r *Room) hasNext(now int64) bool {
+	left := r.eventsWithSeats(now)
+	return r.states[Waiting] > 0 && r.anyPossible(left) || r.spare() > 0 && r.deferred.sets.anyWithin(left)
 }
 
 // nextDue returns a time before which due stays false if no command comes. It returns now while only the pace holds tickets back,
@@ -88,11 +121,11 @@ func (r *Room) nextDue(now int64) int64 {
 	if len(r.active.deadlines) > 0 {
 		next = min(next, r.active.deadlines[0].at)
 	}
-	for i := 0; r.channel != "" && r.states[Waiting] > 0 && i < len(r.events); i++ {
+	for i := 0; r.channel != "" && r.states[Waiting]+r.states[Deferred] > 0 && i < len(r.events); i++ {
 		next = min(next, r.supply(r.events[i], now).ChangesAt)
 	}
 	admits := r.phase != Before && r.state != Paused && r.state != Closed && r.countInside() < r.cfg.MaxActive
-	if r.due(now) || admits && r.states[Waiting] > 0 && r.anyPossible(r.eventsWithSeats(now)) {
+	if r.due(now) || admits && r.states[Waiting]+r.states[Deferred] > 0 && r.hasNext(now) {
 		return now
 	}
 	return next

@@ -84,6 +84,9 @@ func (r *Room) check() error {
 	if err := r.checkLanes(&c); err != nil {
 		return err
 	}
+	if err := r.checkNetworks(); err != nil {
+		return err
+	}
 	if err := r.checkPhase(&c); err != nil {
 		return err
 	}
@@ -139,11 +142,12 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 			lane.leftUndrawn++
 		}
 	}
-	if slot == noSlot && state != InLobby && state != GaveUp {
+	if slot == noSlot && state != InLobby && state != GaveUp && state != Deferred {
 		return fmt.Errorf("it is in state %d, but has no place", state)
 	}
-	// With a lobby no ticket has a place before the draw; without one each has it at once.
-	if r.phase == Before && (slot == noSlot) != r.cfg.Lobby {
+	// With a lobby no ticket has a place before the draw; without one each has it at once, unless it is deferred.
+	neverQueued := slot == noSlot && t.state&wasDeferred != 0
+	if r.phase == Before && !neverQueued && (slot == noSlot) != r.cfg.Lobby {
 		return fmt.Errorf("place %d before the opening of a room whose lobby is %v", slot, r.cfg.Lobby)
 	}
 	newest := r.index.find(r, &t.id)

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -78,6 +79,7 @@ type Join struct {
 	Entrants []Entrant
 	Requests bool // the entrants may have requests; there are then at most MaxJoinRequests
 	Wide     bool // they may have requests and Nights.High; there are then at most MaxJoinWide
+	Marked   bool // they may have marks; there are then at most MaxJoinMarked
 }
 
 const (
@@ -87,6 +89,8 @@ const (
 	MaxJoinRequests = 3300
 	// MaxJoinWide is MaxJoin with Wide.
 	MaxJoinWide = 2600
+	// MaxJoinMarked is MaxJoin with Marked.
+	MaxJoinMarked = 2300
 	// entrantBytes is the size of an encoded entrant: id (16), lane (1), nights (4).
 	entrantBytes = 16 + 1 + 4
 	// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one place in the queue.
@@ -97,9 +101,13 @@ var (
 	opJoin         = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
 	opJoinRequests = opcode.Define[Join](opcode.Op{Number: 224, Since: requestsSince})
 	opJoinWide     = opcode.Define[Join](opcode.Op{Number: 240, Since: seasonsSince})
+	opJoinMarked   = opcode.Define[Join](opcode.Op{Number: 242, Since: network.Since})
 )
 
 func (c *Join) Op() *opcode.Op {
+	if c.Marked {
+		return opJoinMarked
+	}
 	if c.Wide {
 		return opJoinWide
 	}
@@ -115,15 +123,39 @@ func (c *Join) Fields(f *fields.Fields) {
 	if fields.Fixed32(f, &c.Room); f.Reading() {
 		c.Requests, c.Wide = f.Variant() == opJoinRequests.Number, f.Variant() == opJoinWide.Number
 	}
+	if f.Variant() == opJoinMarked.Number {
+		listMarked(f, &c.Marked, &c.Requests, &c.Wide)
+	}
 	fields.FixedList(f, fields.Len32, &c.Entrants, c.MaxEntrants(), func(f *fields.Fields, e *Entrant) {
 		entrantFields(f, e)
 		optionalFields(f, e, c.Requests, c.Wide)
+		markField(f, e, c.Marked)
 	})
+}
+
+// listMarked lists the flags of a join with marks. The older ops say by their numbers which fields the entrants have.
+func listMarked(f *fields.Fields, marked, requests, wide *bool) {
+	if f.Reading() {
+		*marked = true
+	}
+	f.Flags(requests, wide)
+}
+
+// markField lists the mark of an entrant if the op has marks, and returns its size.
+func markField(f *fields.Fields, e *Entrant, marked bool) int {
+	f.Limit(marked || e.Mark == 0)
+	if !marked {
+		return 0
+	}
+	fields.Fixed32(f, &e.Mark)
+	return markBytes
 }
 
 // MaxEntrants returns how many entrants fit into the command.
 func (c *Join) MaxEntrants() int {
 	switch {
+	case c.Marked:
+		return MaxJoinMarked
 	case c.Wide:
 		return MaxJoinWide
 	case c.Requests:
@@ -138,8 +170,13 @@ func entrantFields(f *fields.Fields, e *Entrant) {
 	fields.Fixed32(f, &e.Nights)
 }
 
-// MaxOptionalBytes is the most that Requests or Wide add to an encoded entrant.
-const MaxOptionalBytes = len(PackedRequest{}) + 8
+// MaxOptionalBytes is the most that Requests, Wide and Marked add to an encoded entrant.
+const MaxOptionalBytes = wideBytes + markBytes
+
+const (
+	wideBytes = len(PackedRequest{}) + 8
+	markBytes = 4
+)
 
 // optionalFields lists the fields that only some ops have, and returns their size.
 func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
@@ -148,7 +185,7 @@ func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
 	case wide:
 		f.Array(e.Request[:])
 		fields.Fixed64(f, &e.HighNights)
-		return MaxOptionalBytes
+		return wideBytes
 	case requests:
 		f.Array(e.Request[:])
 		return len(e.Request)
@@ -170,10 +207,11 @@ type Entrant struct {
 	Request    PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
 	Nights     Narrow        // see Wanted
 	HighNights uint64
+	Mark       network.Mark // that of a guest, see deferred.go
 }
 
 // Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted
-// nights have ended, or the room has no such lane or night.
+// nights have ended, the room has no such lane or night, or the entrant's network has MaxDeferred tickets.
 type Joined struct {
 	Ticket uint32
 	New    bool // false: the entrant had the ticket already

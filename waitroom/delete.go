@@ -83,7 +83,11 @@ func (r *Room) forgetNight(now int64, night int) {
 				r.countSet(set, -1)
 				r.countSet(rest.Set(), 1)
 			}
-		case state == InLobby || state == Waiting:
+			if state == Deferred {
+				r.deferred.sets.add(set, -1)
+				r.deferred.sets.add(rest.Set(), 1)
+			}
+		case state.waits() || state == Deferred:
 			r.leave(now, n)
 		}
 	}

@@ -17,10 +17,11 @@
 // (outline.go) and a list of the tickets that changed last (changes.go).
 //
 // A ticket can have a request (request.go), for which its admission holds seats (offer.go), and a
-// contact (contact.go). The buyers of a channel can have a room of their own (channel.go).
+// contact (contact.go). The buyers of a channel can have a room of their own (channel.go). The guests of one network get only a
+// share of the places (deferred.go).
 //
-// The state consists of head, tickets with their requests and contacts, schedules, admissions and invitations, which are in snapshots
-// and digests. All else is derived from them (restore_derived.go), and Check recomputes all of it.
+// The state consists of head, tickets with their requests, contacts and marks, schedules, admissions and invitations, which are in
+// snapshots and digests. All else is derived from them (restore_derived.go), and Check recomputes all of it.
 //
 // Start reading with room.go, then join.go, draw.go, admit.go.
 package waitroom

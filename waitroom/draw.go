@@ -227,7 +227,10 @@ func (r *Room) DrawnPlaces(skip uint32, places []uint32) []uint32 {
 	}
 	places = places[:min(len(places), int(r.scanned-skip))]
 	for i := range places {
-		places[i] = r.ticket(skip+uint32(i)+1).slot + 1 // noSlot becomes 0
+		places[i] = 0
+		if t := r.ticket(skip + uint32(i) + 1); t.state&inDraw != 0 {
+			places[i] = t.slot + 1
+		}
 	}
 	return places
 }

@@ -30,9 +30,10 @@ type RoomInfo struct {
 	InLobby  uint32
 	Waiting  uint32
 	Possible uint32 // those of Waiting that want an event with seats left
+	Deferred uint32 // neither in the lobby nor in line, because their networks have their share
 	Admitted uint32 // session not begun
 	InShop   uint32
-	Over     uint32 // the rest: expired, timed out, left, finished
+	Over     uint32 // the rest: expired, timed out, left, finished, barred
 
 	Invitations uint32 // not withdrawn
 	Invited     uint32 // those of Invitations that have a holder
@@ -59,13 +60,13 @@ func (r *Room) Info(now int64) RoomInfo {
 		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,
 		Pace: r.pace, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
 		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(left),
-		Admitted: r.states[Admitted], InShop: r.states[InShop],
+		Deferred: r.states[Deferred], Admitted: r.states[Admitted], InShop: r.states[InShop],
 		Invitations: uint32(len(general.guests.byCode)), Invited: general.guests.used,
 		AdmittedMinute: r.admissions.count(now), GaveUpMinute: r.gaveUp.count(now),
 		Near: r.countNear(), GaveUpNear: r.gaveUpNear.count(now),
 	}
 	i.Config.Tiers = slices.Clone(r.cfg.Tiers)
-	i.Over = i.Joined - i.InLobby - i.Waiting - i.Admitted - i.InShop
+	i.Over = i.Joined - i.InLobby - i.Waiting - i.Deferred - i.Admitted - i.InShop
 	if r.since != 0 {
 		i.WindowMS = min(max(now-r.since, 0), minuteMS)
 	}
@@ -83,10 +84,13 @@ func (r *Room) Version() uint64 { return r.version }
 
 // Bytes returns about how much memory the room's tickets, requests, invitations and indexes take.
 func (r *Room) Bytes() int {
-	n := len(r.pages)*(ticketsInPage*28+40) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes()
+	n := len(r.pages)*(ticketsInPage*28+40) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes() + r.entries.bytes()
 	for i := range r.pages {
 		if r.pages[i].highNights != nil {
 			n += ticketsInPage * 8
+		}
+		if r.pages[i].marks != nil {
+			n += ticketsInPage * 4
 		}
 		if r.pages[i].requests != nil {
 			n += ticketsInPage * 8

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -95,15 +96,15 @@ func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Wi
 
 // JoinInvited is Join for a room with Config.Invited.
 type JoinInvited struct {
-	Room           uint32
-	Guests         []Guest
-	Requests, Wide bool // as in Join
+	Room                   uint32
+	Guests                 []Guest
+	Requests, Wide, Marked bool // as in Join
 }
 
 // Limits of one JoinInvited.
 const (
 	MaxGuests    = 1024
-	MaxJoinBytes = opcode.MaxBytes - 9 // of the sum of the guests' JoinBytes; op, room and count take 9 bytes
+	MaxJoinBytes = opcode.MaxBytes - 10 // of the sum of the guests' JoinBytes; op, room, flags and count take 10 bytes
 )
 
 // JoinBytes returns the largest size that the encoded guest may have, without MaxOptionalBytes.
@@ -113,9 +114,16 @@ var (
 	opJoinInvited         = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
 	opJoinInvitedRequests = opcode.Define[JoinInvited](opcode.Op{Number: 225, Since: requestsSince})
 	opJoinInvitedWide     = opcode.Define[JoinInvited](opcode.Op{Number: 241, Since: seasonsSince})
+	opJoinInvitedMarked   = opcode.Define[JoinInvited](opcode.Op{Number: 243, Since: network.Since})
 )
 
+// invitedRules apply to the places in a room for invited people. An invitation is not free, so no network has a share.
+var invitedRules = network.Rules{Percent: 100}
+
 func (c *JoinInvited) Op() *opcode.Op {
+	if c.Marked {
+		return opJoinInvitedMarked
+	}
 	if c.Wide {
 		return opJoinInvitedWide
 	}
@@ -129,12 +137,15 @@ func (c *JoinInvited) Fields(f *fields.Fields) {
 	if fields.Fixed32(f, &c.Room); f.Reading() {
 		c.Requests, c.Wide = f.Variant() == opJoinInvitedRequests.Number, f.Variant() == opJoinInvitedWide.Number
 	}
+	if f.Variant() == opJoinInvitedMarked.Number {
+		listMarked(f, &c.Marked, &c.Requests, &c.Wide)
+	}
 	size := 0
 	fields.FixedList(f, fields.Len32, &c.Guests, MaxGuests, func(f *fields.Fields, g *Guest) {
 		entrantFields(f, &g.Entrant)
 		fields.Blob(f, fields.Len8, &g.Code, MaxCode)
 		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxGuest)
-		size += JoinBytes(g) + optionalFields(f, &g.Entrant, c.Requests, c.Wide)
+		size += JoinBytes(g) + optionalFields(f, &g.Entrant, c.Requests, c.Wide) + markField(f, &g.Entrant, c.Marked)
 	})
 	f.Limit(size <= MaxJoinBytes)
 }
@@ -271,13 +282,13 @@ func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint64) Joined {
 		return Joined{}
 	}
 	if r.channel != "" {
-		if !r.takesEntrants() || r.rooms.own(r.generalNo).useInvitation(now, g.ID, g.Holder, g.Code) {
-			return r.join(&g.Entrant, nil, all, onSale)
+		if !r.TakesEntrants() || r.rooms.own(r.generalNo).useInvitation(now, g.ID, g.Holder, g.Code) {
+			return r.join(&g.Entrant, nil, all, onSale, invitedRules)
 		}
 		return Joined{}
 	}
 	v := r.guests.at(n)
-	got := r.join(&g.Entrant, nil, all, onSale)
+	got := r.join(&g.Entrant, nil, all, onSale, invitedRules)
 	if got.Ticket != 0 && v.holder == "" {
 		r.change(n, func(to *invitation) { to.holder, to.ticket = strings.Clone(g.Holder), got.Ticket })
 	}

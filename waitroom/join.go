@@ -1,5 +1,7 @@
 package waitroom
 
+import "github.com/usherhq/usher/shard/network"
+
 // admitOnTheWay is how many tickets a command other than Admit, such as Join or Leave, may admit as a side effect.
 const admitOnTheWay = 64
 
@@ -19,11 +21,15 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 	}
 	list := make([]Joined, len(c.Entrants))
 	before, all, onSale := r.tickets, r.nights(), r.onSale(now)
+	var rules network.Rules
+	if c.Marked {
+		rules = r.shareRules(now)
+	}
 	for i := range c.Entrants {
 		if i%readAhead == 0 {
 			r.index.preload(c.Entrants[i:min(i+readAhead, len(c.Entrants))])
 		}
-		list[i] = r.join(&c.Entrants[i], r.index.ahead[i%readAhead], all, onSale)
+		list[i] = r.join(&c.Entrants[i], r.index.ahead[i%readAhead], all, onSale, rules)
 	}
 	if r.tickets != before {
 		r.version++
@@ -33,8 +39,8 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 }
 
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
-// all is the bit set of the room's events, and onSale that of those whose sale has not ended.
-func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
+// all is the bit set of the room's events, and onSale that of those whose sale has not ended. rules are the result of shareRules.
+func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules network.Rules) Joined {
 	if int(e.Lane) >= len(r.lanes) || !e.Wanted().valid(all) || !r.allows(&e.Request) {
 		return Joined{}
 	}
@@ -45,27 +51,47 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64) Joined {
 		}
 		return Joined{Ticket: n}
 	}
-	if !r.takesEntrants() || !e.Wanted().within(onSale) {
+	if !r.TakesEntrants() || !e.Wanted().within(onSale) {
+		return Joined{}
+	}
+	deferred := e.Mark != 0 && r.mustDefer(e.Mark, rules)
+	if deferred && len(r.deferred.of(e.Mark)) >= MaxDeferred {
 		return Joined{}
 	}
 	n, t := r.newTicket(e)
 	newest.set(n)
-	if r.phase == Before && r.cfg.Lobby {
-		t.state = uint8(InLobby)
-		r.lobby[e.Lane]++
-		r.states[InLobby]++
+	if deferred {
+		t.state = wasDeferred | uint8(Deferred)
+		r.deferred.add(e.Mark, n, e.Wanted())
 	} else {
-		t.state = uint8(Waiting)
-		t.slot = r.addToLane(e.Lane, n, e.Wanted())
-		r.lanes[e.Lane].setQuantity(t.slot, t.quantity())
-		r.countSet(e.Wanted().Set(), 1)
-		r.states[Waiting]++
+		r.enqueue(n, t, e.Wanted(), &e.Request, e.Mark)
 	}
+	r.states[t.current()]++
 	r.sum += t.sum(n)
+	if deferred {
+		r.promoteWithin(e.Mark.Network(), rules) // the share grows with the crowd
+	}
 	return Joined{Ticket: n, New: true}
 }
 
-func (r *Room) takesEntrants() bool { return r.state != Closed && r.state != Draining }
+// enqueue puts ticket n into the lobby, or at the end of its lane. The caller updates the counts of the states and the digest.
+func (r *Room) enqueue(n uint32, t *ticket, wanted Nights, q *PackedRequest, m network.Mark) {
+	t.state &^= stateMask
+	if r.phase == Before && r.cfg.Lobby {
+		t.state |= uint8(InLobby)
+		r.lobby[t.lane]++
+	} else {
+		t.state |= uint8(Waiting)
+		t.slot = r.addToLane(t.lane, n, wanted)
+		r.lanes[t.lane].setQuantity(t.slot, t.quantity())
+		r.countSet(wanted.Set(), 1)
+	}
+	r.demand.add(wanted, q, 1)
+	r.entries.add(m.Network())
+}
+
+// TakesEntrants reports whether the room's state lets new entrants join.
+func (r *Room) TakesEntrants() bool { return r.state != Closed && r.state != Draining }
 
 // Leave gives up a place, or ends an admission. It does nothing if the ticket has neither any more.
 // Errors: ErrUnknownRoom, ErrUnknownTicket.
@@ -89,7 +115,9 @@ func (rs *Rooms) Leave(now int64, c *Leave) error {
 func (r *Room) leave(now int64, n uint32) bool {
 	switch r.ticket(n).current() {
 	case InLobby:
-		r.leaveLobby(n)
+		r.leaveLobby(now, n)
+	case Deferred:
+		r.endTicket(now, n, GaveUp)
 	case Waiting:
 		r.leaveLine(now, n)
 	case Admitted, InShop:
@@ -100,7 +128,7 @@ func (r *Room) leave(now int64, n uint32) bool {
 	return true
 }
 
-func (r *Room) leaveLobby(n uint32) {
+func (r *Room) leaveLobby(now int64, n uint32) {
 	t := r.own(n)
 	lane := t.lane
 	if r.phase == Drawing {
@@ -112,7 +140,7 @@ func (r *Room) leaveLobby(n uint32) {
 	} else {
 		r.lobby[lane]--
 	}
-	r.setTicketState(n, GaveUp)
+	r.endTicket(now, n, GaveUp)
 }
 
 func (r *Room) leaveLine(now int64, n uint32) {
@@ -120,7 +148,7 @@ func (r *Room) leaveLine(now int64, n uint32) {
 	near := r.position(t.lane, t.slot) <= r.countNear()
 	r.leaveSlot(&r.lanes[t.lane], t.slot)
 	r.countSet(r.wanted(n).Set(), -1)
-	r.setTicketState(n, GaveUp)
+	r.endTicket(now, n, GaveUp)
 	r.gaveUp.add(now, 1)
 	if near {
 		r.gaveUpNear.add(now, 1)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // The admission of a ticket with a request makes an offer: a hold of the best seats that fit. A room knows only the hash of a holder,
@@ -36,7 +37,8 @@ type Turn struct {
 	Entrant  [16]byte
 	Key      *EntrantKey
 	MaxSeats uint32 // as Rooms.SeatsAllowed
-	TTL      int64  // ms
+	Mark     network.Mark
+	TTL      int64 // ms
 }
 
 // Offer is the result of a Turn.
@@ -57,6 +59,7 @@ const (
 	MissLimit     Miss = 2 // the holder may not have so many, or the event allows no such claim
 	MissPrice     Miss = 3 // every wanted category costs more than the maximum
 	MissSeats     Miss = 4 // the acceptable categories have no seats for the party
+	MissNetwork   Miss = 5 // the guests of the holder's network hold their share
 )
 
 func (o *Offer) write(f *frame.Writer) {
@@ -68,7 +71,7 @@ func (o *Offer) write(f *frame.Writer) {
 }
 
 func (o *Offer) read(f *frame.Reader) {
-	if *o = (Offer{f.U32(), f.U32(), Miss(f.U8()), f.Flag(), f.Flag()}); o.Miss > MissSeats {
+	if *o = (Offer{f.U32(), f.U32(), Miss(f.U8()), f.Flag(), f.Flag()}); o.Miss > MissNetwork {
 		f.Fail("an offer has reason %d", o.Miss)
 	}
 }
@@ -98,7 +101,7 @@ func (r *Room) offer(now int64, n uint32, left uint64) uint64 {
 	request, id := r.request(n), r.ticket(n).id
 	o, work := r.rooms.seller.Offer(now, &Turn{
 		Request: request.Unpack(), Names: r.names, Events: r.wantedEvents(n, left), Channel: r.channel, Entrant: id, Key: &r.entrantKey,
-		MaxSeats: r.general().guests.byEntrant[id].limit(), TTL: r.cfg.FirstUse,
+		MaxSeats: r.general().guests.byEntrant[id].limit(), Mark: r.mark(n), TTL: r.cfg.FirstUse,
 	})
 	r.rooms.worked += work
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.offer = o })

@@ -36,7 +36,7 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		}
 	}
 	switch {
-	case !r.takesEntrants():
+	case !r.TakesEntrants():
 		return 0, ErrRoomClosed
 	case r.tickets >= maxTickets:
 		return 0, ErrRoomFull
@@ -85,9 +85,10 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 }
 
 // nextLive returns the first of the tickets from…to that has not ended and wants event r.events[night], or else a number above to.
+// It skips tickets that were deferred, with which one network could hold up a waiting list for hours.
 func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	for ; from <= to; from++ {
-		if r.ticket(from).current().live() && r.wanted(from).within(1<<night) {
+		if t := r.ticket(from); t.current().live() && t.state&wasDeferred == 0 && r.wanted(from).within(1<<night) {
 			break
 		}
 	}

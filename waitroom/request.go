@@ -226,14 +226,17 @@ func requestSum(n uint32, q *PackedRequest) uint64 {
 // changeRequest returns false, and changes nothing, if ticket n no longer waits.
 func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	t, was := *r.ticket(n), r.request(n)
-	if !t.current().waits() || was == *to {
-		return t.current().waits()
+	changeable := t.current().waits() || t.current() == Deferred
+	if !changeable || was == *to {
+		return changeable
 	}
 	page, i := r.ownPage(n)
 	page.setRequest(i, to)
 	r.sum += requestSum(n, to) - requestSum(n, &was)
-	r.demand.add(r.wanted(n), &was, -1)
-	r.demand.add(r.wanted(n), to, 1)
+	if t.current().waits() {
+		r.demand.add(r.wanted(n), &was, -1)
+		r.demand.add(r.wanted(n), to, 1)
+	}
 	if t.current() == Waiting {
 		r.lanes[t.lane].setQuantity(t.slot, to.Quantity())
 	}

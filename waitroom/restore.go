@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range
@@ -85,10 +86,12 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		f.Done()
 		kind = f.Read()
 	}
-	for ; f.Err == nil && (kind == frameTickets || kind == frameActive || kind == frameGuests); kind = f.Read() {
+	for ; f.Err == nil && (kind == frameTickets || kind == frameMarks || kind == frameActive || kind == frameGuests); kind = f.Read() {
 		switch kind {
 		case frameTickets:
 			r.readTickets(f)
+		case frameMarks:
+			r.readMarks(f)
 		case frameActive:
 			r.readActive(f)
 		default:
@@ -261,6 +264,24 @@ func (r *Room) readRequests(f *frame.Reader, p *ticketPage, used uint32) {
 	}
 	if empty {
 		f.Fail("room %s has an empty list of requests or contacts", r.id)
+	}
+}
+
+// readMarks reads the marks of the page of tickets that was read last.
+func (r *Room) readMarks(f *frame.Reader) {
+	last := len(r.pages) - 1
+	if last < 0 || r.pages[last].marks != nil || r.active.byTicket.Len() > 0 || r.cfg.Invited {
+		f.Fail("room %s has marks that follow no tickets", r.id)
+		return
+	}
+	page := &r.pages[last]
+	for i := range min(ticketsInPage, r.tickets-uint32(last)*ticketsInPage) {
+		if mark := network.Mark(f.U32()); mark != 0 {
+			page.setMark(i, mark)
+		}
+	}
+	if page.marks == nil {
+		f.Fail("room %s has an empty list of marks", r.id)
 	}
 }
 

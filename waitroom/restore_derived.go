@@ -63,6 +63,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 		r.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
 	r.states[t.current()]++
+	r.countMark(n, &r.entries, &r.deferred)
 	slot := t.slot
 	if slot != noSlot {
 		if l.ticket(slot) != 0 {

@@ -14,7 +14,7 @@ const readAhead = 64
 //	a ticket waits == its bit in its lane's line is set, except for places not drawn yet
 //	a ticket is Admitted or InShop == it has a record in active
 //	admissions in any 60 s <= NewPerMinute; after an admission len(active) <= MaxActive
-//	per entrant at most one ticket is InLobby, Waiting, Admitted or InShop: the newest, which the index has
+//	per entrant at most one ticket is Deferred, InLobby, Waiting, Admitted or InShop: the newest, which the index has
 type Room struct {
 	head
 	rooms  *Rooms
@@ -31,6 +31,9 @@ type Room struct {
 	lobby  []uint32 // tickets InLobby by lane, until the draw begins
 	draw   drawing
 	demand demand
+
+	entries  networkCounts // see deferred.go
+	deferred deferredTickets
 
 	entrantKey EntrantKey
 

@@ -5,38 +5,44 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Rooms are the waiting rooms of one group. Len, Find, ForEvent, Room, Due, Check and Digest are reads.
 // All other methods are commands: they run one at a time, and no read may run meanwhile.
 type Rooms struct {
-	inv      Inventory
-	seller   Seller
-	gen      uint64          // a Frozen may read pages of a lower generation: copy them before writing
-	list     []*Room         // nil: it is in archived
-	archived []*archivedRoom // like list
-	archive  frame.Archive   // where Restore has put rooms; may be nil
-	byID     map[string]uint32
-	byEvent  map[uint32]uint32   // event → general room
-	families map[uint32][]uint32 // by general room, see Family
-	worked   int                 // on offers since BeginEntry, see offerWork
-	sharing  int                 // how many rooms share offerWork in the current step; 0 outside one
-	moved    []*Room             // see TakeMoved
-	onWrite  func(event uint32)
-	version  func() uint32 // see FollowVersion
+	inv        Inventory
+	seller     Seller
+	gen        uint64          // a Frozen may read pages of a lower generation: copy them before writing
+	list       []*Room         // nil: it is in archived
+	archived   []*archivedRoom // like list
+	archive    frame.Archive   // where Restore has put rooms; may be nil
+	byID       map[string]uint32
+	byEvent    map[uint32]uint32   // event → general room
+	families   map[uint32][]uint32 // by general room, see Family
+	worked     int                 // on offers since BeginEntry, see offerWork
+	sharing    int                 // how many rooms share offerWork in the current step; 0 outside one
+	moved      []*Room             // see TakeMoved
+	onWrite    func(event uint32)
+	version    func() uint32                    // see FollowVersion
+	guestRules func(event uint32) network.Rules // see FollowGuestRules
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
 func New(inv Inventory) *Rooms {
 	return &Rooms{
 		inv: inv, gen: 1, onWrite: func(uint32) {}, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32), families: make(map[uint32][]uint32),
-		version: func() uint32 { return opcode.Newest },
+		version: func() uint32 { return opcode.Newest }, guestRules: func(uint32) network.Rules { return network.Rules{} },
 	}
 }
 
 // FollowVersion sets the source of the cluster version whose rules apply. Without it, they are the newest.
 func (rs *Rooms) FollowVersion(version func() uint32) { rs.version = version }
+
+// FollowGuestRules sets the source of the rules for guests, which is asked only about events whose sale has not ended. Without it, all
+// events have the defaults.
+func (rs *Rooms) FollowGuestRules(rules func(event uint32) network.Rules) { rs.guestRules = rules }
 
 // OnWrite sets a function that is called for each event of a room whose due times a command may change.
 func (rs *Rooms) OnWrite(note func(event uint32)) { rs.onWrite = note }
@@ -231,6 +237,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 		r.openIfDue(now)
 		r.expire(now, limit)
 		r.continueDraw(draws)
+		r.promoteToSpare(now, limit)
 		admitted += r.admit(now, limit)
 		more = more || r.due(now)
 	}

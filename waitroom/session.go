@@ -32,7 +32,7 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	}
 	t := r.ticket(n)
 	switch t.current() {
-	case InLobby, Waiting:
+	case InLobby, Waiting, Deferred:
 		return 0, ErrNotAdmitted
 	case Lapsed:
 		return 0, ErrLapsed
@@ -200,7 +200,7 @@ func (r *Room) endAdmission(now int64, n uint32, as TicketState) {
 		r.rooms.seller.EndOffer(now, o)
 	}
 	r.sum -= r.active.remove(r.rooms.gen, n)
-	r.setTicketState(n, as)
+	r.endTicket(now, n, as)
 	r.version++
 }
 

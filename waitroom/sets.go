@@ -19,8 +19,9 @@ type setCount struct {
 }
 
 // countSet adds by to the number of waiting tickets that want a set of nights.
-func (r *Room) countSet(set uint64, by int32) {
-	s := &r.sets
+func (r *Room) countSet(set uint64, by int32) { r.sets.add(set, by) }
+
+func (s *setCounts) add(set uint64, by int32) {
 	if set == 0 {
 		s.anyNight += uint32(by)
 		return
@@ -53,8 +54,11 @@ func (s *setCounts) countNights(set uint64, by int32) {
 }
 
 // anyPossible reports whether countPossible is above 0. Read-only.
-func (r *Room) anyPossible(left uint64) bool {
-	return left != 0 && r.sets.anyNight > 0 || r.sets.listed.set&left != 0
+func (r *Room) anyPossible(left uint64) bool { return r.sets.anyWithin(left) }
+
+// anyWithin reports whether a counted ticket wants one of the nights in left. s may be nil.
+func (s *setCounts) anyWithin(left uint64) bool {
+	return s != nil && (left != 0 && s.anyNight > 0 || s.listed.set&left != 0)
 }
 
 // countPossible returns how many waiting tickets want one of the nights in left. Read-only.

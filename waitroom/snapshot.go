@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 )
 
 const snapshotVersion = 1
@@ -21,6 +22,7 @@ const (
 	frameGuests  frame.Kind = 6 // only of a room with Config.Invited, which has at least one
 	frameMessage frame.Kind = 7 // directly after frameRoom, and only of a room with a message
 	frameEvicted frame.Kind = 8 // in place of a room's frames: its summary, which its block follows
+	frameMarks   frame.Kind = 9 // after a frameTickets that has live tickets of guests
 )
 
 const maxFrame = 1 << 20
@@ -143,6 +145,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	for i, p := range z.pages {
 		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
 		p.write(f, uint32(i), used, len(z.events) > NarrowNights)
+		p.writeMarks(f, used)
 		for k := range used {
 			sum += p.sum(uint32(i)*ticketsInPage + k + 1)
 		}
@@ -255,6 +258,17 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 	}
 	for i := uint32(0); contacts && i < used; i++ {
 		f.Str(fields.Append(nil, cmp.Or(p.contacts[i], new(Contact))))
+	}
+	f.End()
+}
+
+func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
+	if p.marks == nil || *p.marks == [ticketsInPage]network.Mark{} {
+		return
+	}
+	f.Begin(frameMarks)
+	for _, mark := range p.marks[:used] {
+		f.U32(uint32(mark))
 	}
 	f.End()
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // TicketState is the state of a queue ticket. The numbers are in snapshots and never change.
@@ -18,6 +19,8 @@ const (
 	TimedOut TicketState = 5 // the session ended by time
 	GaveUp   TicketState = 6 // the entrant left, before or after the admission
 	Finished TicketState = 7 // a hold was booked, and no other is held
+	Deferred TicketState = 8 // it waits outside the lobby and the line, see deferred.go
+	Barred   TicketState = 9 // at its turn, none of its events sold to its guest any more
 )
 
 // TicketInfo is a copy of a queue ticket.
@@ -33,19 +36,22 @@ type TicketInfo struct {
 	Possible bool   // one of those events has seats left
 	Over     bool   // the sales of all those events have ended
 	Request  PackedRequest
-	Offer    Offer // while it is admitted
-	Mailed   bool  // it has a Contact
+	Offer    Offer        // while it is admitted
+	Mailed   bool         // it has a Contact
+	Mark     network.Mark // that of a guest, while the ticket is live
 }
 
 const (
 	ticketShift   = 10
 	ticketsInPage = 1 << ticketShift
-	ticketStates  = 8
+	ticketStates  = 10
 
 	noSlot = 1<<32 - 1
 	// inDraw is set permanently on a ticket that is in the draw.
-	inDraw    = 0x80
-	stateMask = 0x7f
+	inDraw = 0x80
+	// wasDeferred is set permanently on a ticket that has begun as Deferred.
+	wasDeferred = 0x40
+	stateMask   = 0x3f
 )
 
 // ticket is a queue ticket. Its 28 bytes stand together, because most readers need all of them.
@@ -54,7 +60,7 @@ type ticket struct {
 	slot      uint32 // in the lane's line; noSlot: not drawn yet
 	lowNights uint32 // Nights.Low, see Room.wanted
 	lane      uint8
-	state     uint8  // a TicketState, and the bit inDraw
+	state     uint8  // a TicketState, and the bits inDraw and wasDeferred
 	request   uint16 // the first bytes of its PackedRequest, which fit into the padding
 }
 
@@ -63,9 +69,10 @@ type ticket struct {
 type ticketPage struct {
 	gen        uint64
 	tickets    *[ticketsInPage]ticket
-	requests   *[ticketsInPage]uint64   // the rest of each PackedRequest; nil: all are zero
-	contacts   *[ticketsInPage]*Contact // nil: there are none
-	highNights *[ticketsInPage]uint64   // each Nights.High; nil: all are zero
+	requests   *[ticketsInPage]uint64       // the rest of each PackedRequest; nil: all are zero
+	contacts   *[ticketsInPage]*Contact     // nil: there are none
+	highNights *[ticketsInPage]uint64       // each Nights.High; nil: all are zero
+	marks      *[ticketsInPage]network.Mark // of the live tickets of guests; nil: all are zero
 }
 
 func (t *ticket) current() TicketState { return TicketState(t.state & stateMask) }
@@ -87,7 +94,7 @@ func (r *Room) own(n uint32) *ticket {
 func (r *Room) ownPage(n uint32) (*ticketPage, uint32) {
 	p := &r.pages[(n-1)>>ticketShift]
 	if p.gen != r.rooms.gen {
-		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts), clone(p.highNights)}
+		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts), clone(p.highNights), clone(p.marks)}
 	}
 	return p, (n - 1) & (ticketsInPage - 1)
 }
@@ -99,16 +106,16 @@ func clone[T any](p *T) *T {
 	return new(*p)
 }
 
-// sum returns the digest of ticket n, which is in the page, with its request and its contact.
+// sum returns the digest of ticket n, which is in the page, with its request, its contact and its mark.
 func (p *ticketPage) sum(n uint32) uint64 {
 	i := (n - 1) & (ticketsInPage - 1)
-	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n) + p.wanted(i).highSum(n)
+	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n) + p.wanted(i).highSum(n) + markSum(n, p.mark(i))
 }
 
 // hasTicket reports whether there is a ticket n.
 func (r *Room) hasTicket(n uint32) bool { return n >= 1 && n <= r.tickets }
 
-// newTicket adds a ticket. The caller sets its state, then adds it to the counts and the digest.
+// newTicket adds a ticket. The caller gives it a state, then adds it to the counts and the digest.
 func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	r.tickets++
 	n = r.tickets
@@ -125,7 +132,10 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	if e.Request.Quantity() > 0 {
 		p.setRequest(i, &e.Request)
 		r.sum += requestSum(n, &e.Request)
-		r.demand.add(e.Wanted(), &e.Request, 1)
+	}
+	if e.Mark != 0 {
+		p.setMark(i, e.Mark)
+		r.sum += markSum(n, e.Mark)
 	}
 	return n, t
 }
@@ -144,19 +154,27 @@ func (r *Room) setTicketState(n uint32, to TicketState) {
 	}
 	r.sum -= t.sum(n)
 	r.states[t.current()]--
-	t.state = t.state&inDraw | uint8(to)
+	t.state = t.state&^stateMask | uint8(to)
 	r.states[to]++
 	r.sum += t.sum(n)
 	if to != Waiting {
 		r.noteChange(n)
 	}
-	if !to.live() {
-		r.setContact(n, nil)
-		r.noteMoved()
-	}
 }
 
-func (s TicketState) live() bool  { return s <= InShop }
+// endTicket gives a live ticket its final state. Another ticket of its network may then take its place.
+func (r *Room) endTicket(now int64, n uint32, as TicketState) {
+	id := r.mark(n).Network()
+	r.unmark(n)
+	r.setTicketState(n, as)
+	r.setContact(n, nil)
+	r.noteMoved()
+	r.promote(now, id)
+}
+
+func (s TicketState) live() bool { return s <= InShop || s == Deferred }
+
+// waits reports whether a ticket is in the lobby or in line.
 func (s TicketState) waits() bool { return s <= Waiting }
 
 // Ticket returns the state of ticket n at now; false if there is no such ticket.
@@ -167,6 +185,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	t, nights := r.ticket(n), r.wanted(n)
 	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Nights: Narrow(nights.Low), Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
 	info.Request, info.Mailed = r.request(n), r.Contact(n) != nil
+	info.Mark = r.mark(n)
 	if t.slot != noSlot {
 		info.Place = t.slot + 1
 	}

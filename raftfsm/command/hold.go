@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -17,12 +18,13 @@ import (
 const (
 	opHold      = 1
 	opRelease   = 3
-	opHoldFlags = 11 // a hold with the flags Lease, Buyer and Admitted
+	opHoldFlags = 11 // a hold with the flags Lease, Buyer and Admitted, or a mark
 	opClaim     = 12
 )
 
 func holdFits(h *shard.Hold) bool {
-	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32
+	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32 &&
+		(h.Mark == 0 || h.Buyer)
 }
 
 // appendHold appends the op and the fields of a hold.
@@ -36,7 +38,10 @@ func appendHold(buf []byte, h *shard.Hold) []byte {
 	}
 	buf = wire.PutU32s(append(buf, h.Holder...), h.Seats)
 	if number == opHoldFlags {
-		buf = wire.PutBool(append(buf, wire.Bit(h.Lease, 1)|wire.Bit(h.Buyer, 2)), h.Admitted)
+		buf = wire.PutBool(append(buf, wire.Bit(h.Lease, 1)|wire.Bit(h.Buyer, 2)|wire.Bit(h.Mark != 0, 4)), h.Admitted)
+		if h.Mark != 0 {
+			buf = wire.PutU32(buf, uint32(h.Mark))
+		}
 	}
 	if h.Key.IsZero() {
 		return append(buf, 0) // no idempotency key
@@ -71,17 +76,29 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 	}
 	h.Event, h.TTL, h.Holder = binary.LittleEndian.Uint32(b), int64(binary.LittleEndian.Uint32(b[4:])), b[head:at:at]
 	h.Lease, h.Buyer, h.Admitted = false, false, false
+	h.Mark = 0
 	seats := h.Seats[:0]
 	for at += 2; at < end; at += 4 {
 		seats = append(seats, binary.LittleEndian.Uint32(b[at:]))
 	}
 	h.Seats = seats
 	if number == opHoldFlags {
-		if b[end] > 3 || b[end+1] > 1 { // unknown flags
+		if b[end] > 7 || b[end+1] > 1 { // unknown flags
 			return 0
 		}
 		h.Lease, h.Buyer, h.Admitted = b[end]&1 != 0, b[end]&2 != 0, b[end+1] == 1
+		marked := b[end]&4 != 0
 		end += 2
+		if marked {
+			if len(b) < end+5 { // the mark, and the byte that says whether a key follows
+				return 0
+			}
+			h.Mark = network.Mark(binary.LittleEndian.Uint32(b[end:]))
+			if h.Mark == 0 || !h.Buyer {
+				return 0
+			}
+			end += 4
+		}
 	}
 	h.Key = inventory.Key{}
 	if b[end] == 0 {

@@ -91,7 +91,7 @@ func TotalsOfRooms(rs *waitroom.Rooms, now int64) RoomTotals {
 		info := rs.Room(no).Info(now)
 		t.Joined += uint64(info.Joined)
 		t.Lobby += uint64(info.InLobby)
-		t.Waiting += uint64(info.Waiting)
+		t.Waiting += uint64(info.Waiting + info.Deferred)
 		t.Unused += uint64(info.Admitted)
 		t.Shop += uint64(info.InShop)
 		t.Minute += uint64(info.AdmittedMinute)

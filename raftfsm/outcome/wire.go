@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -75,6 +76,7 @@ var Numbered = map[uint16]error{
 	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
 	520: boxoffice.ErrTypeNotOnSale, 521: boxoffice.ErrTypeSoldOut,
 	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels,
+	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
 }
 
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more

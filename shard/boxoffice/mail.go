@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -71,6 +72,7 @@ type MailLog struct {
 	Accepted uint32        // how many messages were accepted, including those that Mails no longer has
 	Mails    []Mail        // oldest first, never with two rejections in a row; replaced, never changed in place
 	Nights   []MailedNight // of the last message that was accepted
+	Mark     network.Mark  // that of a guest who has paid nothing for the booking, and against whose network its mail counts
 }
 
 // Fields lists the fields of the record.
@@ -80,6 +82,7 @@ func (r *MailLog) Fields(f *fields.Fields) {
 	f.U32(&r.Accepted)
 	fields.List(f, &r.Mails, MaxMailLog, func(f *fields.Fields, m *Mail) { m.list(f) })
 	listMailedNights(f, &r.Nights)
+	r.Mark.List(f)
 }
 
 func (r *MailLog) keptUntil() int64 { return never }
@@ -193,7 +196,7 @@ func (o *Office) MailLog(event, booking uint32) MailLog {
 
 // eraseMail empties a booking's mail log, since a guessed address could be tested against its hashes.
 func (o *Office) eraseMail(event, booking uint32) {
-	if r := o.MailLog(event, booking); !r.IsZero() {
+	if r := o.MailLog(event, booking); !r.IsZero() || r.Mark != 0 {
 		o.write(event).mail.store(o.gen, MailLog{Booking: booking})
 	}
 }

@@ -26,6 +26,7 @@ type Office struct {
 	moves  moves
 
 	renewals renewals
+	mailed   mailCounts
 
 	changed []uint32               // events whose settings changed since TakeChanged
 	taken   *table.Changes[uint32] // what TakeChanged has returned
@@ -46,6 +47,7 @@ func New(seats *shard.State) *Office {
 	o.unpaid.init()
 	o.moves.init(seats)
 	o.renewals.init()
+	o.mailed.init()
 	seats.SetOffice(o)
 	seats.SetCaps(renewalWatcher{o})
 	return o
@@ -56,7 +58,7 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether the office has never been used. It is then left out of snapshots and digests.
 func (o *Office) Empty() bool {
-	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0
+	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && o.mailed.last() == 0
 }
 
 // HasFiles reports whether the office has stored anything about an event. Until then claims need not pass through it.
@@ -147,6 +149,7 @@ func (o *Office) After(now int64) {
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
+		o.noteFreeSale(sale)
 		o.noteSeller(sale)
 		o.noteLateRenewal(sale)
 		if o.slot(sale.Event) == (slot{}) {
@@ -191,7 +194,7 @@ func (o *Office) EventDue(event uint32) int64 {
 }
 
 // GroupDue is NextDue for what belongs to no event.
-func (o *Office) GroupDue() int64 { return min(o.unpaid.due(), o.moves.due()) }
+func (o *Office) GroupDue() int64 { return min(o.unpaid.due(), o.moves.due(), o.mailed.due()) }
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
 type Step struct {
@@ -210,6 +213,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	left := int(c.Limit)
 	left -= o.unpaid.forget(now, left)
 	left -= o.moves.forget(now, left)
+	left -= o.mailed.forget(now, left)
 	toEnd := min(int(c.Limit), cancelledAtOnce)
 	for f := range o.inMemory() {
 		if f.due() > now {

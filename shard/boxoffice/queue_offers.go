@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // lotsInWork is how many lots an offer scans per unit of entryWork, in all its passes.
@@ -38,7 +39,8 @@ type QueueOffer struct {
 	MaxPrice   *int64
 	Channel    string // of the buyer's line
 	Holder     []byte
-	TTL        int64 // ms
+	Mark       network.Mark // that of a guest, for whose network the caller has checked that it may hold the seats
+	TTL        int64        // ms
 
 	// The results.
 	Hold         uint32
@@ -69,6 +71,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 		return err
 	}
 	o.seats.Own(q.Event).MarkPending(q.Hold)
+	o.seats.Own(q.Event).MarkHold(q.Hold, q.Mark)
 	if len(q.Types) > 0 || byLine {
 		o.storeTerms(now, q.Hold, &EventTerms{Event: q.Event, HoldTerms: HoldTerms{Types: q.Types}})
 	}

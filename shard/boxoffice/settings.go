@@ -71,7 +71,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
 	if c.Limits.NeedVersion17() {
-		return shard.TaxVersion
+		return c.Limits.MinVersion()
 	}
 	if c.Limits != (inventory.HoldLimits{}) || c.DropOverrides || len(c.Vouchers) > 0 {
 		return max(shard.IsolationVersion, versionOf(c.Vouchers))
@@ -138,6 +138,7 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 		}
 		limits := c.Limits
 		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers) // both are for these settings
+		limits.Guests = cmp.Or(limits.Guests, e.HoldLimits().Guests)
 		o.setLimits(e, limits)
 	})
 }

@@ -16,6 +16,7 @@ const (
 	frameMoves        frame.Kind = 3
 	frameCampaigns    frame.Kind = 58
 	frameRenewals     frame.Kind = 59
+	frameMailCounts   frame.Kind = 70
 	frameFile         frame.Kind = 4  // for each event with a file; its ledgers follow
 	frameEvicted      frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
 	frameTerms        frame.Kind = 5
@@ -45,7 +46,7 @@ var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 // ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
 func (o *Office) ofGroup() []anyLedger {
-	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger}
+	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger}
 }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.

@@ -9,14 +9,16 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
 // The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
 // before any claim can see them: see waitlist_rounds.go. An offer is a hold like any other.
 //
-// After a round of offers, no waiting party could be served from the free seats. The exceptions are parties at their seat limit,
-// parties behind the event's waiting room, and events that forbid orphans, where a claim can make the remaining seats suitable.
+// After a round of offers, no waiting party could be served from the free seats. The exceptions are parties at their seat limit
+// or their network's, guests who may no longer buy, parties behind the event's waiting room, and events that forbid orphans, where
+// a claim can make the remaining seats suitable.
 
 // Errors of waiting lists.
 var (
@@ -49,7 +51,8 @@ type JoinWaitlist struct {
 	Invitation string
 	Terms      Terms // for the offer; at most those of Event
 	Contact    Contact
-	MaxPrice   *int64 // from which Wish got its categories, in minor units; it is only shown. nil: none
+	MaxPrice   *int64       // from which Wish got its categories, in minor units; it is only shown. nil: none
+	Mark       network.Mark // that of a guest, see waitlist_networks.go
 }
 
 var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
@@ -68,10 +71,14 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	c.Contact.list(f)
 	c.Wish.listChoices(f)
 	listMaxPrice(f, &c.MaxPrice)
+	c.Mark.List(f)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *JoinWaitlist) MinVersion() uint32 {
+	if c.Mark != 0 {
+		return network.Since
+	}
 	if c.Contact != (Contact{}) || c.Wish.hasChoices() || c.MaxPrice != nil {
 		return shard.GuestVersion
 	}
@@ -96,7 +103,10 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
 			return
 		}
-		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact, MaxPrice: c.MaxPrice}
+		p := partyRecord{
+			Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact, MaxPrice: c.MaxPrice,
+			Mark: c.Mark,
+		}
 		if o.isolated() {
 			p.Behind, p.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
@@ -128,6 +138,9 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	}
 	if len(w.waiting) >= MaxWaiting {
 		return ErrWaitlistFull
+	}
+	if w.hasShareOf(c.Mark, e) {
+		return network.ErrParties
 	}
 	o.seats.EndExpired(now, c.Event)
 	o.serveFreed(now) // earlier parties have the first choice
@@ -207,7 +220,7 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// EraseParty gives a party another holder, and removes its contact. A party that still waits leaves the list, because nobody could
+// EraseParty gives a party another holder, and removes its contact and its mark. A party that still waits leaves the list, because nobody could
 // take its offer.
 func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	was := o.read(event).waitlist.get(party)
@@ -218,6 +231,8 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	if w.byHolder[string(r.Holder)] == party {
 		delete(w.byHolder, string(r.Holder)) // the holder's older parties have ended
 	}
+	removeFrom(w.byNetwork, r.Mark.Network(), party)
+	r.Mark = 0
 	if r.Holder, r.Contact = holder, (Contact{}); r.waits() {
 		r.LeftAt = max(now, 1)
 	}
@@ -248,7 +263,8 @@ type partyRecord struct {
 	VoucherLost bool  // the voucher could not be used for the offer
 	TypesLost   bool  // as in Party
 	Contact     Contact
-	MaxPrice    *int64 // as in JoinWaitlist
+	MaxPrice    *int64 // as in JoinWaitlist, like Mark
+	Mark        network.Mark
 }
 
 // Fields lists the fields of the record.
@@ -270,6 +286,7 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	f.Bool(&r.TypesLost)
 	r.Wish.listChoices(f)
 	listMaxPrice(f, &r.MaxPrice)
+	r.Mark.List(f)
 }
 
 func listMaxPrice(f *fields.Fields, price **int64) {
@@ -294,11 +311,12 @@ func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 // waitlist has the parties of an event. Its maps are nil until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
-	byHolder map[string]uint32 // a holder's newest party
-	byHold   map[uint32]uint32 // by the hold that was offered
-	waiting  []uint32          // the parties who wait, ascending
-	lines    map[Wish][]uint32 // the same by their criteria
-	rounds   ledger[round]
+	byHolder  map[string]uint32       // a holder's newest party
+	byHold    map[uint32]uint32       // by the hold that was offered
+	waiting   []uint32                // the parties who wait, ascending
+	lines     map[Wish][]uint32       // the same by their criteria
+	byNetwork map[network.ID][]uint32 // those of them whose network is known; nil until there is one
+	rounds    ledger[round]
 }
 
 func (w *waitlist) init() {
@@ -321,6 +339,7 @@ func (w *waitlist) reindex(n uint32, r *partyRecord) {
 		w.waiting = without(w.waiting, n)
 		removeFrom(w.lines, r.Wish, n)
 	}
+	w.indexNetwork(n, r)
 }
 
 func (w *waitlist) unindex(n uint32, r *partyRecord) {
@@ -386,7 +405,8 @@ type Party struct {
 	VoucherLost bool      // its offer has no voucher, although Terms has one
 	TypesLost   bool      // some ticket types were not available for its offer, and are no longer in Terms
 	Contact     Contact
-	MaxPrice    *int64 // as in JoinWaitlist
+	MaxPrice    *int64 // as in JoinWaitlist, like Mark
+	Mark        network.Mark
 }
 
 func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
@@ -447,7 +467,7 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
 		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms,
-		VoucherLost: r.VoucherLost, TypesLost: r.TypesLost, Contact: r.Contact, MaxPrice: r.MaxPrice,
+		VoucherLost: r.VoucherLost, TypesLost: r.TypesLost, Contact: r.Contact, MaxPrice: r.MaxPrice, Mark: r.Mark,
 	}
 	switch p.Status {
 	case PartyWaiting:
@@ -518,5 +538,5 @@ func (w *waitlist) check(e *inventory.Event) error {
 	if r := w.round(); w.rounds.last() > 1 || r.Next > w.last() {
 		return fmt.Errorf("of %d records of rounds the first is at party %d of %d", w.rounds.last(), r.Next, w.last())
 	}
-	return nil
+	return w.checkNetworks()
 }

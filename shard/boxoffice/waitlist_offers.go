@@ -23,10 +23,14 @@ func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bo
 func (o *Office) offer(now int64, f *file, party uint32) error {
 	p := *f.waitlist.get(party)
 	e := o.seats.Event(f.event)
+	if !p.mayBeOffered(e) {
+		return inventory.ErrLimitExceeded // the party is passed over, and keeps its place
+	}
 	hold, work, err := p.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
 		o.seats.Offer(now, it, p.Holder, offerTTL(now, e, p.Offer), out)
 	})
 	if o.worked += work; err == nil {
+		o.seats.Own(f.event).MarkHold(hold, p.Mark)
 		p.Hold, p.OfferedAt = hold, now
 		o.dropUnavailableTypes(now, f.event, &p)
 		o.noteOffer(now, f, party, p)

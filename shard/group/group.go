@@ -37,6 +37,7 @@ func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group
 	s.SetAllowances(rooms)
 	rooms.OnWrite(s.Writes().Note)
 	rooms.FollowVersion(s.Version)
+	rooms.FollowGuestRules(seatsView{s}.guestRules)
 	office.SetQueues(rooms)
 	rooms.SetSeller(seller{seatsView{s}, office})
 	return Group{State: s, Rooms: rooms, Office: office}

@@ -52,7 +52,7 @@ const (
 func (s seller) Offer(now int64, t *waitroom.Turn) (o waitroom.Offer, work int) {
 	o.Miss = waitroom.MissNotOnSale
 	for _, event := range t.Events {
-		q := boxoffice.QueueOffer{Event: event, Channel: t.Channel, Holder: PendingHolder(t.Entrant), TTL: t.TTL}
+		q := boxoffice.QueueOffer{Event: event, Channel: t.Channel, Holder: PendingHolder(t.Entrant), Mark: t.Mark, TTL: t.TTL}
 		miss := s.offerAt(now, t, &q)
 		if t.Request.Types[0].Count > 0 {
 			work += typesWork
@@ -70,10 +70,12 @@ func (s seller) offerAt(now int64, t *waitroom.Turn, q *boxoffice.QueueOffer) wa
 	e := s.state.Event(q.Event)
 	rules := e.HoldLimits().Offers
 	switch _, begun := e.ReachOf(now, e.KeyOf(t.Channel), false); {
-	case !begun || rules == nil || rules.Hidden || e.Plan() == nil:
+	case !begun || rules == nil || rules.Hidden || e.Plan() == nil || !e.HoldLimits().Guests.Allow(t.Mark):
 		return waitroom.MissNotOnSale
 	case !withinLimits(e, rules, t):
 		return waitroom.MissLimit
+	case e.RefuseNetwork(&inventory.Terms{Holder: q.Holder, Mark: t.Mark}, uint32(t.Request.Quantity)) != nil:
+		return waitroom.MissNetwork
 	case !setCriteria(q, rules, t):
 		return waitroom.MissSeats
 	}

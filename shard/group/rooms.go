@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -44,6 +45,14 @@ func (v seatsView) Held(event, hold uint32) bool {
 	}
 	st, _, ok := e.HoldState(hold)
 	return ok && st == inventory.HoldHeld
+}
+
+// guestRules returns the rules for the guests of an event whose sale has not ended.
+func (v seatsView) guestRules(event uint32) network.Rules {
+	if e := v.state.Event(event); e != nil {
+		return e.HoldLimits().Guests
+	}
+	return network.Rules{}
 }
 
 // applyToRooms applies a command of the waiting rooms. They do not know which events exist, so it checks that for them.

@@ -250,6 +250,9 @@ func (c *checker) keys() error {
 	if t.ofBuyers != recounted.ofBuyers || !maps.Equal(t.shares, recounted.shares) {
 		return fmt.Errorf("buyers are counted with %d idempotency records, and have %d, or their shares differ", t.ofBuyers, recounted.ofBuyers)
 	}
+	if t.ofGuests != recounted.ofGuests || !maps.Equal(t.ofNetworks, recounted.ofNetworks) {
+		return fmt.Errorf("guests are counted with %d idempotency records, and have %d, or their networks' counts differ", t.ofGuests, recounted.ofGuests)
+	}
 	if len(kept) != t.index.len() {
 		return fmt.Errorf("idempotency index has %d keys for %d", t.index.len(), len(kept))
 	}
@@ -321,6 +324,9 @@ func (c *checker) rules() error {
 	}
 	if !maps.Equal(c.e.buyerSeats, c.e.countBuyerSeats()) {
 		return errors.New("the seats of buyers are not counted as they hold them")
+	}
+	if !maps.Equal(c.e.networkSeats, c.e.countNetworkSeats()) {
+		return errors.New("the seats of networks are not counted as they hold them")
 	}
 	stored, want := c.e.holders, c.e.countHolders()
 	if (stored == nil) != (want == nil) {

@@ -103,6 +103,9 @@ func (p *holdPage) sum(i, n uint32) uint64 {
 	if special := uint64(p.flags[i])<<32 | uint64(p.bundle(i)); special != 0 {
 		h = frame.Mix(h, special^frame.K2)
 	}
+	if mark := p.mark(i); mark != 0 {
+		h = frame.Mix(h, uint64(mark)^frame.K3)
+	}
 	return h
 }
 

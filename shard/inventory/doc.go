@@ -27,7 +27,7 @@
 //	for each area held + booked ≤ capacity, and both are the sums over holds and bookings
 //	a seat of a channel is never available, and one of an ended channel is held or booked
 //	if the event limits holders, each one's count is the sum over its holds and bookings
-//	each buyer's counts are those of its holds, and of its records in the idempotency table
+//	each buyer's and each network's counts are those of its holds, and of its records in the idempotency table
 //	the digest's sums equal those recomputed from scratch
 //
 // Start reading at [Event.Refuse] and [Event.Grant], which check and grant a claim of named seats.

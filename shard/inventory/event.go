@@ -54,6 +54,7 @@ type Event struct {
 	holders      *holderCounts               // derived; nil without Rules.PerHolder
 	allotted     *[MaxChannels + 1]allotment // derived, by channel; may be nil if no seat has one
 	buyerSeats   tally                       // derived: the seats and places of holds with HoldBuyer that are held, by holderID
+	networkSeats tally                       // derived: the seats and places of holds with a mark that are held, by network
 	ended        endedHolds                  // ended holds that the group has yet to handle; empty between commands
 	freed        *[]uint32                   // where to note that seats have come back on sale; nil: nowhere
 	holdEnded    func(event, hold uint32)    // see WatchHolds; may be nil

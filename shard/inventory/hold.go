@@ -3,6 +3,7 @@ package inventory
 import (
 	"iter"
 
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -172,6 +173,7 @@ type Terms struct {
 	Orphans        seating.Orphans // policy on orphans: single free seats that the claim would leave
 	Channel        uint8           // number of the channel whose key the claim has; 0: none
 	MaxSeats       uint32          // most seats and places that this holder may have, if less than Rules.PerHolder; 0: no limit of its own
+	Mark           network.Mark    // with Buyer: that of a guest, see network_share.go
 	orphansChecked bool            // a search chose the seats, and has applied the policy about orphans
 	// ByLine means that a channel's line has admitted the holder. It must not be a way past the general line, so the claim gets seats of
 	// the general sale only in a presale that opens them.
@@ -318,6 +320,10 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 	if t.Buyer {
 		p.flags[i] |= HoldBuyer
 		e.countHeld(&e.buyerSeats, p, i, 1)
+	}
+	if t.Mark != 0 {
+		p.putMark(i, t.Mark)
+		countForNetwork(&e.networkSeats, p, i, 1)
 	}
 	for _, seat := range seats {
 		if seat >= areaBit {

@@ -117,6 +117,7 @@ func (e *Event) finishHold(now int64, n uint32, end HoldState, endOrBooking int6
 	if p.flags[i]&HoldBuyer != 0 {
 		e.countHeld(&e.buyerSeats, p, i, -1)
 	}
+	countForNetwork(&e.networkSeats, p, i, -1)
 	p.lastEnded = max(p.lastEnded, now)
 	e.sum += p.sum(i, n)
 	if p.active == 0 {
@@ -170,7 +171,9 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	}
 	e.due = min(due, e.nextEnd)
 	e.buyerSeats.trim()
+	e.networkSeats.trim()
 	e.keys.shares.trim()
+	e.keys.ofNetworks.trim()
 	return done
 }
 

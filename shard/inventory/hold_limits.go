@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // A buyer is a caller from the public, who acts for one holder. Commands say whether a buyer sent them. Everybody else works
@@ -19,11 +20,12 @@ const (
 
 // HoldLimits are an event's limits on holds. Zero fields mean the defaults.
 type HoldLimits struct {
-	Life       uint32      // seconds from a hold's grant to its latest expiry, for buyers and everybody else
-	BuyerSeats uint32      // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
-	Types      *TypeLimits // nil or not empty; from cluster version 17 on, like the next two
-	Presales   *[]Presale  // nil or not empty
-	Offers     *OfferRules // nil: requests of a waiting room get nothing
+	Life       uint32        // seconds from a hold's grant to its latest expiry, for buyers and everybody else
+	BuyerSeats uint32        // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
+	Types      *TypeLimits   // nil or not empty; from cluster version 17 on, like the next two
+	Presales   *[]Presale    // nil or not empty
+	Offers     *OfferRules   // nil: requests of a waiting room get nothing
+	Guests     network.Rules // from cluster version 18 on
 }
 
 // Fields lists the fields of the limits in the log.
@@ -35,10 +37,21 @@ func (l *HoldLimits) Fields(f *fields.Fields) {
 
 // NeedVersion17 reports whether one of the fields of ListNewer is set.
 func (l *HoldLimits) NeedVersion17() bool {
-	return l.Types != nil || l.Presales != nil || l.Offers != nil
+	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{}
 }
 
-// ListNewer lists only the fields that need cluster version 17.
+// MinVersion returns the cluster version that the fields of ListNewer need; 0: none is set.
+func (l *HoldLimits) MinVersion() uint32 {
+	switch {
+	case l.Guests != network.Rules{}:
+		return network.Since
+	case l.NeedVersion17():
+		return 17
+	}
+	return 0
+}
+
+// ListNewer lists only the fields that need cluster version 17 or later.
 func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	types, presales := l.types(), cmp.Or(l.Presales, new([]Presale))
 	if types.Fields(f); f.Reading() && len(types) > 0 {
@@ -48,6 +61,7 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 		l.Presales = presales
 	}
 	ListOfferRules(f, &l.Offers)
+	l.Guests.Fields(f)
 }
 
 // newerLimits has ListNewer as its encoding.
@@ -146,7 +160,7 @@ func (e *Event) countBuyerSeats() (held tally) {
 	return held
 }
 
-// tally has a count for each buyer, by id. Counts of 0 are removed.
+// tally has a count for each buyer or each network, by id. Counts of 0 are removed.
 type tally map[uint64]uint32
 
 // add adds n, which may be negative, to a buyer's count.

@@ -1,5 +1,7 @@
 package inventory
 
+import "github.com/usherhq/usher/shard/network"
+
 const (
 	pageShift    = 6
 	holdsInPage  = 1 << pageShift
@@ -15,10 +17,11 @@ type holdPage struct {
 	lastEnded int64 // unix ms of the latest end of a hold
 	active    uint32
 	used      uint32
-	seats     []uint32             // all holds' seats, one hold after the other; only ever appended to
-	text      []byte               // all holders' ids, one after the other; appended to, or replaced
-	bundles   *[holdsInPage]uint32 // each hold's bundle (reservation over several events), 0: none; nil: all are 0
-	expires   [holdsInPage]int64   // held: the expiry, unix ms; released or expired: when it ended; booked: the booking's number
+	seats     []uint32                   // all holds' seats, one hold after the other; only ever appended to
+	text      []byte                     // all holders' ids, one after the other; appended to, or replaced
+	bundles   *[holdsInPage]uint32       // each hold's bundle (reservation over several events), 0: none; nil: all are 0
+	marks     *[holdsInPage]network.Mark // of each hold's guest; nil: all are 0
+	expires   [holdsInPage]int64         // held: the expiry, unix ms; released or expired: when it ended; booked: the booking's number
 	heldAt    [holdsInPage]int64
 	seatsAt   [holdsInPage + 1]uint16 // hold i has seats[seatsAt[i]:seatsAt[i+1]]; it fits, as these are at most 64 × 1,000
 	textAt    [holdsInPage + 1]uint16 // hold i has text[textAt[i]:textAt[i+1]]; text has at most 64 × 512 bytes
@@ -125,6 +128,22 @@ func (p *holdPage) putBundle(i, bundle uint32) {
 		p.bundles = new([holdsInPage]uint32)
 	}
 	p.bundles[i] = bundle
+}
+
+// mark returns the mark of the hold's guest; 0: none.
+func (p *holdPage) mark(i uint32) network.Mark {
+	if p.marks == nil {
+		return 0
+	}
+	return p.marks[i]
+}
+
+// putMark sets the mark of a new hold, which must not be 0. It writes in place, because no frozen page has the hold yet.
+func (p *holdPage) putMark(i uint32, m network.Mark) {
+	if p.marks == nil {
+		p.marks = new([holdsInPage]network.Mark)
+	}
+	p.marks[i] = m
 }
 
 // putHolder sets the holder of a new hold.

@@ -48,6 +48,9 @@ type keyTable struct {
 
 	shares   tally  // derived: how many of the results are of each buyer
 	ofBuyers uint32 // derived: the sum of shares, and the links of buyers
+
+	ofNetworks tally  // derived: how many of the records are of the guests of each network
+	ofGuests   uint32 // derived: how many of the records are of guests
 }
 
 func (t *keyTable) at(seq uint64) *keyRecord {

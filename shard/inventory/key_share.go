@@ -1,9 +1,16 @@
 package inventory
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/usherhq/usher/shard/network"
+)
 
 // An event's idempotency table has a fixed size, so each buyer may use only a share of it. The buyer's id is part of Key.Print, so
 // that it is stored wherever the key is: bytes 0–15 are the fingerprint, 16–23 a marker, and 24–31 the id.
+//
+// Guests cost nothing, so the guests of one network have a share together, and so have all guests. A guest's id is even, and has the
+// guest's mark in its high half. The ids of other buyers are odd.
 
 // buyerMark precedes the buyer's id in Key.Print. A SHA-256 has it there with a probability of 2⁻⁶⁴.
 const buyerMark = "\x00buyer\x00\x01"
@@ -28,6 +35,17 @@ func (k *Key) hasTwoPrints() bool { return string(k.Print[16:24]) == twoMark }
 func (k *Key) SetBuyer(id uint64) {
 	copy(k.Print[16:24], buyerMark)
 	binary.LittleEndian.PutUint64(k.Print[24:], id)
+}
+
+// SetGuest is SetBuyer for a guest, whose mark must not be 0. Replicas before network.Since would take the guest for any buyer.
+func (k *Key) SetGuest(id uint64, m network.Mark) { k.SetBuyer(uint64(m)<<32 | uint64(uint32(id)&^1)) }
+
+// Mark returns the mark of the key's guest; 0: it is not a guest's.
+func (k *Key) Mark() network.Mark {
+	if id := k.Buyer(); id&1 == 0 {
+		return network.Mark(id >> 32)
+	}
+	return 0
 }
 
 // Buyer returns the id of the key's buyer; 0: it is not a buyer's.
@@ -68,9 +86,45 @@ func (e *Event) RefuseKey(k *Key) error {
 		case t.ofBuyers >= e.maxKeys-e.maxKeys/4:
 			return ErrIdempotencyFull
 		}
+		if err := e.refuseGuestKey(k.Mark()); err != nil {
+			return err
+		}
 	}
 	if t.next-t.head >= uint64(e.maxKeys) {
 		return ErrIdempotencyFull
+	}
+	return nil
+}
+
+// refuseGuestKey is the part of RefuseKey that is for guests. Guests together leave an eighth of the table to the buyers of shops. Once
+// they have half of it, a network gets as much as one buyer usually does, so it takes over a hundred networks to use up the rest.
+func (e *Event) refuseGuestKey(m network.Mark) error {
+	if m == 0 {
+		return nil
+	}
+	t := &e.keys
+	ofBuyer, _ := keyShares(e.maxKeys)
+	share := e.limits.Guests.Share(e.maxKeys, 2*ofBuyer)
+	if t.ofGuests >= e.maxKeys/2 && share != network.Unbounded {
+		share = network.Share(ofBuyer)
+	}
+	switch {
+	case t.ofNetworks[uint64(m.Network())] >= share.For(m):
+		return network.ErrKeys
+	case t.ofGuests >= e.maxKeys/2+e.maxKeys/8:
+		return ErrIdempotencyFull
+	}
+	return nil
+}
+
+// RefusePaymentKey is RefuseKey for a command that sells a hold. Only the buyer's own records can be in its way, so nobody can
+// prevent another's payment. The table has room for one such result for each hold, see maxKeyRecords.
+func (e *Event) RefusePaymentKey(k *Key) error {
+	if k.Buyer() == 0 {
+		return e.RefuseKey(k)
+	}
+	if usual, _ := keyShares(e.maxKeys); e.keys.shares[k.Buyer()] >= usual {
+		return ErrKeyShare
 	}
 	return nil
 }
@@ -106,5 +160,12 @@ func (t *keyTable) countShare(a *keyRecord, sign int) {
 	}
 	if t.ofBuyers += uint32(sign); a.count != isLink {
 		t.shares.add(buyer, sign)
+	}
+	mark := a.key.Mark()
+	if mark != 0 {
+		t.ofGuests += uint32(sign)
+	}
+	if mark.Network() != 0 {
+		t.ofNetworks.add(uint64(mark.Network()), sign)
 	}
 }

@@ -248,7 +248,10 @@ func (e *Event) refuseGrowth(h Hold, people uint32, t *Terms, out *Outcome) erro
 	if h.page.flags[h.slot]&HoldBuyer != 0 {
 		people -= had // these are counted already
 	}
-	return e.refuseBuyer(t, people, out)
+	if err := e.refuseBuyer(t, people, out); err != nil {
+		return err
+	}
+	return e.RefuseNetwork(&Terms{Holder: t.Holder, Mark: h.Mark()}, people) // the new hold stays in the old one's network
 }
 
 // refuseNewOrphans judges the wanted seats as a claim would be judged after the release of those that the hold has. It tolerates the
@@ -275,13 +278,14 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 }
 
 // ReplaceIn releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
-// old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
+// old one's time of grant, expiry, flags and mark, so it gains no time. Seats that are in both holds are never free in between.
 // RefuseReplacement or RefuseShrink has accepted the change. bundle is as for Grant.
 func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint32, out *Outcome) {
 	seats := it.Seats
 	old, _ := e.HoldInfo(n)
 	p, i := e.hold(n)
 	flags := p.flags[i]
+	mark := p.mark(i)
 	for _, seat := range old.Seats {
 		if seat >= areaBit {
 			e.movePlaces(seat, Held, Available)
@@ -294,7 +298,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint
 		e.NoteFreed()
 	}
 	e.finishHold(now, n, HoldReleased, now)
-	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0}
+	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0, Mark: mark}
 	e.Grant(old.HeldAt, seats, &t, bundle, out)
 	if e.lots.Any() {
 		e.lots.Move(n, out.Number)

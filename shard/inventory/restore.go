@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/shard/table"
 )
@@ -228,9 +229,10 @@ func (e *Event) readHolds(f *frame.Reader) {
 	p := &holdPage{gen: e.gen, used: used, lastEnded: f.I64()}
 	for i := uint32(0); i < used && f.Err == nil; i++ {
 		e.readHold(f, p, i)
-		if f.Err == nil {
-			e.sum += p.sum(i, first+i)
-		}
+	}
+	p.readMarks(f)
+	for i := uint32(0); i < used && f.Err == nil; i++ {
+		e.sum += p.sum(i, first+i)
 	}
 	p.seats, p.text = slices.Clone(p.seats), slices.Clone(p.text) // without the room that appending left
 	for i := range p.used {
@@ -262,6 +264,21 @@ func (e *Event) readHold(f *frame.Reader, p *holdPage, i uint32) {
 	p.putBundle(i, f.U32())
 	if p.flags[i]&^holdFlags != 0 {
 		f.Fail("a hold with flags %x", p.flags[i])
+	}
+}
+
+// readMarks reads the marks of a page's holds, which follow the holds if a guest got one of them.
+func (p *holdPage) readMarks(f *frame.Reader) {
+	if f.Err != nil || !f.More() {
+		return
+	}
+	for i := range p.used {
+		if mark := network.Mark(f.U32()); mark != 0 {
+			p.putMark(i, mark)
+		}
+	}
+	if p.marks == nil {
+		f.Fail("a page of holds has a list of marks, and none in it")
 	}
 }
 
@@ -410,6 +427,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 		}
 	}
 	e.holders, e.buyerSeats, e.allotted = e.countHolders(), e.countBuyerSeats(), e.recountAllotted()
+	e.networkSeats = e.countNetworkSeats()
 	e.due = min(e.due, t.due())
 }
 

@@ -47,6 +47,11 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 			return err
 		}
 	}
+	if t.Mark != 0 {
+		if err := e.RefuseNetwork(t, countPeople(seats)); err != nil {
+			return err
+		}
+	}
 	policy := max(e.rules.Orphans, t.Orphans)
 	seats = seatsOnly(seats)
 	if policy == seating.OrphansAllow || t.orphansChecked || len(seats) == 0 || s == nil {

@@ -179,6 +179,9 @@ func (p *holdPage) write(f *frame.Writer, first uint32) {
 		f.U8(uint8(p.flags[i]))
 		f.U32(p.bundle(i))
 	}
+	for i := uint32(0); p.marks != nil && i < p.used; i++ {
+		f.U32(uint32(p.marks[i]))
+	}
 	f.End()
 }
 

@@ -1,0 +1,111 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// A visitor can type anybody's address. So each message that a visitor causes without paying is counted for a day: against the
+// visitor's network, and against that network and the recipient together. A stranger in another network uses up nothing of the
+// recipient's own. The engine sends all counts of one network to the same group, whatever their events are.
+
+// CountMail counts a message, unless it is past a limit. It is idempotent for a day.
+type CountMail struct {
+	Network   network.ID
+	Recipient uint64 // a keyed hash of the mailbox
+	Message   uint64 // the same for each attempt to send the message
+	// The most messages in any 24 hours: from the network to the recipient, and from the network to anybody.
+	PerRecipient, PerNetwork uint32
+}
+
+var opCountMail = opcode.Define[CountMail](opcode.Op{Number: 244, Since: network.Since, Office: true})
+
+func (*CountMail) Op() *opcode.Op { return opCountMail }
+
+func (c *CountMail) Fields(f *fields.Fields) {
+	f.U32((*uint32)(&c.Network))
+	f.U64(&c.Recipient)
+	f.U64(&c.Message)
+	f.U32(&c.PerRecipient)
+	f.U32(&c.PerNetwork)
+}
+
+// Work implements [opcode.Costly]. Few networks have many messages to scan.
+func (c *CountMail) Work() int { return 16 }
+
+// apply fails with network.ErrMail.
+func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
+	inAll, toRecipient := uint32(0), uint32(0)
+	for _, n := range slices.Backward(o.mailed.byNetwork[c.Network]) {
+		earlier := o.mailed.get(n)
+		if earlier.keptUntil() <= now {
+			break
+		}
+		inAll++
+		if earlier.Recipient != c.Recipient {
+			continue
+		}
+		if earlier.Message == c.Message {
+			return
+		}
+		toRecipient++
+	}
+	if inAll >= c.PerNetwork || toRecipient >= c.PerRecipient {
+		out.Err = network.ErrMail
+		return
+	}
+	o.mailed.add(o.gen, countedMail{Network: c.Network, Recipient: c.Recipient, Message: c.Message, At: now})
+}
+
+// countedMail is a message that CountMail has accepted.
+type countedMail struct {
+	Network            network.ID
+	Recipient, Message uint64
+	At                 int64 // unix ms
+}
+
+// Fields lists the fields of the record.
+func (r *countedMail) Fields(f *fields.Fields) {
+	f.U32((*uint32)(&r.Network))
+	f.U64(&r.Recipient)
+	f.U64(&r.Message)
+	f.I64(&r.At)
+}
+
+func (r *countedMail) keptUntil() int64 { return r.At + day }
+
+// mailCounts has the counted messages of the last day, and some older ones, since records are forgotten by the page.
+type mailCounts struct {
+	ledger[countedMail]
+	byNetwork map[network.ID][]uint32 // record numbers, ascending
+}
+
+func (m *mailCounts) init() {
+	m.byNetwork = make(map[network.ID][]uint32)
+	m.ledger = newLedger(frameMailCounts,
+		func(n uint32, r *countedMail) { addTo(m.byNetwork, r.Network, n) },
+		func(n uint32, r *countedMail) { removeFrom(m.byNetwork, r.Network, n) })
+}
+
+// noteFreeSale stores the mark of a guest who has booked without paying and given an address, because the hold is soon forgotten.
+func (o *Office) noteFreeSale(sale shard.Sale) {
+	e := o.seats.Event(sale.Event)
+	h, known := e.Hold(sale.Hold)
+	if !known || h.Mark().Network() == 0 || o.Order(sale.Event, sale.Booking).Email == "" || o.hasPaid(sale) {
+		return
+	}
+	log := o.MailLog(sale.Event, sale.Booking)
+	log.Mark = h.Mark()
+	o.write(sale.Event).mail.store(o.gen, log)
+}
+
+// hasPaid reports whether the buyer of a new booking has paid something, for any of its events.
+func (o *Office) hasPaid(sale shard.Sale) bool {
+	booking := o.seats.Event(sale.Event).Booking(sale.Booking)
+	checkout, _ := o.seats.Checkout(booking.Checkout)
+	return booking.Amount > 0 || checkout.Amount > 0
+}

@@ -1,0 +1,61 @@
+package boxoffice
+
+import (
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
+)
+
+// The guests of one network may have only a share of the parties that wait for an event. Their offers count as any hold of theirs.
+
+// networkShare returns how many parties of one network may wait.
+func (w *waitlist) networkShare(e *inventory.Event) network.Share {
+	return e.HoldLimits().Guests.Share(uint32(len(w.waiting)), network.LeastEntries)
+}
+
+// hasShareOf reports whether a guest's network has as many waiting parties as it may.
+func (w *waitlist) hasShareOf(m network.Mark, e *inventory.Event) bool {
+	return uint32(len(w.byNetwork[m.Network()])) >= w.networkShare(e).For(m)
+}
+
+// mayBeOffered reports whether the event still sells to the party's guest, and whether the guest's network may hold the seats. The
+// caller has ended expired holds.
+func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
+	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
+}
+
+func (w *waitlist) indexNetwork(n uint32, r *partyRecord) {
+	id := r.Mark.Network()
+	if id == 0 {
+		return
+	}
+	if w.byNetwork == nil {
+		w.byNetwork = make(map[network.ID][]uint32)
+	}
+	if r.waits() {
+		addTo(w.byNetwork, id, n)
+	} else {
+		removeFrom(w.byNetwork, id, n)
+	}
+}
+
+func (w *waitlist) checkNetworks() error {
+	var again waitlist
+	for _, n := range w.waiting {
+		again.indexNetwork(n, w.get(n))
+	}
+	if !maps.EqualFunc(again.byNetwork, w.byNetwork, slices.Equal) {
+		return errors.New("the parties of networks are not listed as they wait")
+	}
+	return nil
+}
+
+// PartiesByNetwork iterates over the networks with parties that wait for an event, in no order, with the numbers of these parties.
+// Callers must neither change nor keep the lists. Read-only.
+func (o *Office) PartiesByNetwork(event uint32) iter.Seq2[network.ID, []uint32] {
+	return maps.All(o.read(event).waitlist.byNetwork)
+}
