@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -18,6 +19,7 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // This file has the steps that all operations share, and what their contexts carry: the caller, the consistency level and the Pauser.
@@ -60,7 +62,13 @@ func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
 // idempotencyKey returns the caller's key for an operation. The operation's name is hashed into the log, so it never changes.
 func idempotencyKey(ctx context.Context, operation, key string) txn.Key {
 	c := CallerFrom(ctx)
-	return txn.Key{Caller: c.Name, Operation: operation, Value: key, MayRetryAnonymous: c.MayRepeatKeyless, Buyer: buyerOf(c.Identity)}
+	return txn.Key{Caller: c.Name, Operation: operation, Value: key, MayRetryAnonymous: c.MayRepeatKeyless, Buyer: buyerOf(c.Identity), From: c.Address}
+}
+
+// markOf returns the mark that the caller's commands carry; 0: the caller is not a guest.
+func markOf(ctx context.Context, set *replicas.Set) network.Mark {
+	c := CallerFrom(ctx)
+	return guests.Mark(set, buyerOf(c.Identity), c.Address)
 }
 
 // buyerOf returns the holder of a buyer's token; empty for all other callers.
@@ -86,7 +94,8 @@ type Caller struct {
 	// Identity is the authenticated identity, and limits what it may do through package transport. A caller with neither an
 	// Identity nor a Holder is trusted with everything. The engine itself applies the limits of buyers: see Limits.
 	Identity *access.Identity
-	// Address is where the request came from; the zero value if that is unknown.
+	// Address is where the request came from; the zero value if that is unknown. The guests of one network share some limits: see
+	// Limits.NetworkPercent.
 	Address netip.Addr
 	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets the
 	// original response.

@@ -25,6 +25,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -62,8 +63,9 @@ type claim struct {
 
 	firstPart   [1]claimPart // this and the next three are inline buffers, which save allocations
 	fewSeats    [4]uint32
-	fewIDs      [2]string // for asAsked
-	shortHolder [36]byte  // a UUID fits
+	fewIDs      [2]string    // for asAsked
+	shortHolder [36]byte     // a UUID fits
+	mark        network.Mark // that of a guest
 	more        *claimMemory
 }
 
@@ -186,6 +188,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 				return err
 			}
 		}
+		c.mark = markOf(ctx, c.e.replicas)
 	}
 	items, people := r.items(), 0
 	for i := range items {
@@ -352,6 +355,7 @@ func (c *claim) Command(cmd *command.Buffer) {
 		h := cmd.SetHold()
 		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
 		h.Lease, h.Admitted, h.Buyer = c.mode == ModeLease, c.admission.ok, c.buyer
+		h.Mark = c.mark
 		return
 	}
 	items := c.memory().command.Items[:0]
@@ -368,7 +372,8 @@ func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder
 func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
 	c.memory().command = shard.Claim{
 		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
-		Admitted: c.admission.ok, Buyer: c.buyer, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(), Holder: c.holderBytes(),
+		Admitted: c.admission.ok, Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
+		Holder: c.holderBytes(),
 	}
 	return &c.more.command
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -85,6 +86,8 @@ type Config struct {
 	// Mail sends tickets, notices, codes and sign-in links; nil sends none. Give it to all nodes of a cluster, since a group's mail
 	// waits while its leader has none. It counts as one of the 16 Hooks.
 	Mail mail.Sender
+	// MailLimits bound the mail that visitors can cause without paying. Give all nodes the same.
+	MailLimits guest.MailLimits
 	// Admission verifies admission tokens; nil means that the events' waiting rooms do.
 	Admission Admission
 	// TokenAudience is a name that the aud claim of each buyer's token must include; "" ignores the claim.
@@ -147,6 +150,8 @@ func (c *Config) fill() error {
 	switch {
 	case c.Mail != nil && len(c.Hooks) == maxHooks:
 		return input.Invalid("Hooks", "%d webhooks, but at most %d are allowed together with mail", maxHooks, maxHooks-1)
+	case min(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork) < 0 || max(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork) > guest.MaxMailLimit:
+		return input.Invalid("MailLimits", "%+v are not between 1 and %d", c.MailLimits, guest.MaxMailLimit)
 	case c.MaxInFlight < 0:
 		return input.Invalid("MaxInFlight", "%d is negative", c.MaxInFlight)
 	case c.EraseWithin < 0:

@@ -95,7 +95,8 @@ func (e *instance) sharingRoom(ctx context.Context, ref *catalog.Event) (sharing
 	return sharing, nil
 }
 
-// CheckSale reports whether buyers have a way to get a token for an event. Errors: ErrUnknownEvent, read errors.
+// CheckSale reports whether buyers have a way to get a token for an event, and whether its guests are protected from scripts.
+// Errors: ErrUnknownEvent, read errors.
 func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.SaleCheck, _ error) {
 	e := instanceOf(eng)
 	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
@@ -106,6 +107,8 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 	if err != nil {
 		return c, err
 	}
+	c.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
+	c.AnonymousGuests = ref.Settings.IsUnprotected()
 	switch c.CanBuy = q.Trusting || !lacksShop; {
 	case !ref.Settings.GuestCheckout:
 		if !c.CanBuy {
@@ -115,6 +118,10 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 		c.Warning = guest.CodesNeedMail
 	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody:
 		c.CanBuy, c.Warning = true, guest.TicketsNotMailed
+	case c.UnknownAddresses:
+		c.CanBuy, c.Warning = true, guest.UnknownAddresses
+	case c.AnonymousGuests:
+		c.CanBuy, c.Warning = true, guest.AnonymousGuests
 	default:
 		c.CanBuy = true
 	}

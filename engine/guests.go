@@ -52,6 +52,7 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	if err != nil {
 		return guest.Token{}, err
 	}
+	e.guestAddresses.Note(CallerFrom(ctx).Address)
 	t.Confirmed, t.RefreshToken = guests.IsConfirmed(t.HolderID), guests.RefreshToken(secret, now, venue, t.HolderID)
 	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}})
 	return t, err
@@ -97,8 +98,8 @@ func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life 
 	return token, expires, err
 }
 
-// SendGuestCode mails a code in the background, with which GuestToken confirms the address on any node. It stores nothing. Errors:
-// ErrUnknownEvent, guest.ErrCheckoutOff, mail.ErrOff, *InvalidError, ErrOverloaded, that of r.Permit, read errors.
+// SendGuestCode mails a code in the background, with which GuestToken confirms the address on any node. The code is not stored.
+// Errors: ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrNetworkLimit, mail.ErrOff, *InvalidError, ErrOverloaded, that of r.Permit, read errors.
 func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none guest.Challenge, _ error) {
 	e := instanceOf(eng)
 	address, badAddress := guests.PlainAddress(r.Email)
@@ -112,6 +113,9 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 	}
 	if err == nil && r.Permit != nil {
 		err = r.Permit()
+	}
+	if err == nil {
+		err = e.countMail(ctx, address)
 	}
 	if err != nil {
 		return none, err

@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/metrics"
 	"github.com/usherhq/usher/engine/internal/core/queue"
@@ -65,6 +66,8 @@ type instance struct {
 	outbox     *webhooks.Outbox
 	mail       *mailing.Service
 	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
+
+	guestAddresses guests.AddressGauge
 
 	integrations *integration.Service
 	reports      *report.Service

@@ -95,7 +95,8 @@ func (eng *Engine) RetryMail(ctx context.Context) (int, error) {
 }
 
 // SendOrderLinks sends an address the links to its orders for a venue's coming events, if it has any that get mail. The caller
-// does not learn which. It has no rate limit of its own. Errors: *InvalidError, mail.ErrOff, ErrOverloaded, read errors.
+// does not learn which. Each call counts against Config.MailLimits. Errors: *InvalidError, mail.ErrOff, guest.ErrNetworkLimit, ErrOverloaded,
+// read errors.
 func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	e := instanceOf(eng)
 	var badEmail, badLanguage error
@@ -109,6 +110,9 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	if e.cfg.Mail == nil {
 		return mail.ErrOff
 	}
+	if err := e.countMail(ctx, q.Email); err != nil {
+		return err
+	}
 	query, err := (&BookingQuery{Email: q.Email, Status: BookingBooked, Scope: &access.Identity{Venues: []string{q.VenueID}}, Limit: input.MaxPage}).check()
 	if err != nil {
 		return err
@@ -121,9 +125,19 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found.Items) })
 }
 
+// countMail counts a code or a link that the caller asks for against the caller's network. Staff and shops' keys are not counted.
+func (e *instance) countMail(ctx context.Context, to string) error {
+	c := CallerFrom(ctx)
+	if i := c.Identity; i != nil && i.Role != access.Buyer && i.Role != access.Nobody {
+		return nil
+	}
+	return e.mail.CountRequest(ctx, c.Address, to)
+}
+
 // newMailing returns the service that sends the engine's mail.
 func (e *instance) newMailing() *mailing.Service {
 	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
+	s.Limits = e.cfg.MailLimits
 	if sender := e.cfg.Mail; sender != nil {
 		s.Send = func(ctx context.Context, m *mail.Message) error {
 			switch err := e.isolation.check(ctx); {

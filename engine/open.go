@@ -98,6 +98,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.mail = e.newMailing()
 	if cfg.Mail != nil {
 		e.access.UseMail(e.mail.Post)
+		e.access.CountMail(e.countMail)
 	}
 	if t := e.replicas.Tracer; t != nil {
 		t.OnPropose = e.payments.NoteCause

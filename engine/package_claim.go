@@ -71,6 +71,7 @@ func (e *instance) holdPackage(ctx context.Context, r HoldRequest) (h Hold, _ er
 		approved := c.approved
 		c = e.packageClaim(p)
 		c.key, c.approved, c.buyer = key, approved, limitsCaller(ctx, e.replicas)
+		c.mark = markOf(ctx, e.replicas)
 		if err := c.admitPackage(ctx, &r); err != nil {
 			return err
 		}

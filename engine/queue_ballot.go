@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -32,6 +33,7 @@ type announcedAdmission struct {
 	QueueAdmission
 	ticket string
 	hold   uint32 // 0: none
+	mark   network.Mark
 }
 
 // announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
@@ -56,7 +58,7 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if err != nil {
 		return nil, err
 	}
-	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, QueueAdmission: QueueAdmission{
+	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, mark: t.Mark, QueueAdmission: QueueAdmission{
 		EventID: ref.ID, HolderID: contact.Holder, Email: contact.Email, Language: contact.Language,
 		Channel: room.Channel, NoHold: noHoldReasons[t.Offer.Miss], TypesDropped: t.Offer.TypesLost, ExpiresAt: unixMilli(t.Deadline),
 	}}
@@ -81,7 +83,7 @@ func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint3
 		err = addHeldPlaces(ctx, m, ref, a)
 	}
 	m.ExpiresAt = m.ExpiresAt.In(m.Event.StartsAt.Location())
-	return &mailing.Turn{Ticket: a.ticket, Holder: a.HolderID, Message: m}, err
+	return &mailing.Turn{Ticket: a.ticket, Holder: a.HolderID, Mark: a.mark, Message: m}, err
 }
 
 // addHeldPlaces adds an admission's hold to its message, unless the hold has ended.

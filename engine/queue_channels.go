@@ -71,7 +71,7 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 	for _, r := range rooms {
 		err = cmp.Or(err, r.View(func(line *waitroom.Room, now int64) {
 			i := line.Info(now)
-			lines = append(lines, ChannelLine{r.Channel, r.LineID, localtime.Optional(i.Config.OpensAt), int(i.InLobby + i.Waiting), int(i.Admitted + i.InShop)})
+			lines = append(lines, ChannelLine{r.Channel, r.LineID, localtime.Optional(i.Config.OpensAt), int(i.InLobby + i.Waiting + i.Deferred), int(i.Admitted + i.InShop)})
 		}))
 	}
 	return lines, err

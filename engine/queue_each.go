@@ -211,6 +211,9 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 		}
 		var guest waitroom.Guest
 		entrant, err := c.e.entrant(visitor, room, r, codec)
+		if guests.IsHolder(r.HolderID) { // spares all other joins the lookup of their caller
+			entrant.Mark = markOf(c.callers[i], c.e.replicas)
+		}
 		if err == nil {
 			guest, err = checkedGuest(visitor, room, entrant, r)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -46,7 +47,7 @@ type JoinRequest struct {
 // Join gives the holder a place in the event's waiting room, or returns the place that the holder has. It is safe to
 // retry. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrSaleOver,
 // ErrRoomClosed, ErrRoomFull, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed, ErrUnknownChannel,
-// ErrTooManyLines, those of SetRequest, ErrOverloaded, and consensus errors.
+// ErrTooManyLines, guest.ErrNetworkLimit, those of SetRequest, ErrOverloaded, and consensus errors.
 func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e := instanceOf(eng)
 	ref, room, err := e.eventRoom(ctx, r.EventID)
@@ -71,6 +72,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
+	entrant.Mark = markOf(ctx, e.replicas)
 	var got waitroom.Joined
 	guest, err := checkedGuest(ctx, room, entrant, &r)
 	if err == nil {
@@ -117,12 +119,21 @@ func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinReq
 	if c.Language, err = input.Language(r.Language); err == nil {
 		c.Holder, err = CanonicalHolderID(r.HolderID)
 	}
-	if err == nil && guests.IsConfirmed(c.Holder) {
-		_, err = guests.Verify(ctx, e.replicas, input.Invalid("email", "must be the address that the guest has confirmed"), func(s *directory.GuestSecret) bool {
-			return hasConfirmed(s, ref.ID, c.Holder, c.Email)
-		})
+	if err == nil {
+		err = e.checkOwnAddress(ctx, ref, c.Holder, c.Email)
 	}
 	return c, err
+}
+
+// checkOwnAddress rejects an e-mail address other than the one that a guest has confirmed. Any other holder may give any address.
+func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, holder, email string) error {
+	if email == "" || !guests.IsConfirmed(holder) {
+		return nil
+	}
+	_, err := guests.Verify(ctx, e.replicas, input.Invalid("email", "must be the address that the guest has confirmed"), func(s *directory.GuestSecret) bool {
+		return hasConfirmed(s, ref.ID, holder, email)
+	})
+	return err
 }
 
 // checkedGuest returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
@@ -157,7 +168,7 @@ func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error 
 			return err
 		}
 	}
-	return joinRejection(r, g.Wanted())
+	return joinRejection(r, &g.Entrant)
 }
 
 // checkGuest returns why a guest's code is rejected, or nil.
@@ -182,12 +193,16 @@ func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 	return waitroom.Guest{Entrant: entrant, Code: code, Holder: holder}, err
 }
 
-// joinRejection returns the reason why the room takes no new holders for these events.
-func joinRejection(r *catalog.Room, n waitroom.Nights) error {
+// joinRejection returns the reason why the room has not taken a new entrant.
+func joinRejection(r *catalog.Room, e *waitroom.Entrant) error {
 	why := ErrRoomClosed
 	err := r.View(func(room *waitroom.Room, now int64) {
-		if room.SalesOver(n, now) {
+		_, deferred := room.NetworkTickets(e.Mark.Network())
+		switch {
+		case room.SalesOver(e.Wanted(), now):
 			why = ErrSaleOver
+		case deferred > 0 && room.TakesEntrants():
+			why = network.ErrQueue
 		}
 	})
 	return cmp.Or(err, why)

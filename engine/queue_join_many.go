@@ -95,7 +95,7 @@ func (m *manyJoins) rejection() error {
 	if m.room.Invited {
 		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)
 	}
-	if why := joinRejection(m.room, waitroom.Nights{}); !errors.Is(why, ErrRoomClosed) {
+	if why := joinRejection(m.room, new(waitroom.Entrant)); !errors.Is(why, ErrRoomClosed) {
 		return fmt.Errorf("%w: %w", ErrRoomClosed, why)
 	}
 	return ErrRoomClosed

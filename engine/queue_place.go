@@ -24,11 +24,15 @@ type QueueState string
 // The states of a queue ticket. The last two are final: to come back, a holder must join again.
 const (
 	QueueLobby    QueueState = "lobby"   // waits for the draw
-	QueueWaiting  QueueState = "waiting" // waits in line
+	QueueWaiting  QueueState = "waiting" // waits in line or, with ReasonNetworkLimit, for a place in it
 	QueueAdmitted QueueState = "admitted"
-	QueueExpired  QueueState = "expired" // Reason: not_used, timed_out
+	QueueExpired  QueueState = "expired" // Reason: not_used, timed_out, not_eligible
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
+
+// ReasonNetworkLimit is the Place.Reason of a deferred guest, whose network has its share of the lobby or the line. The guest waits
+// without a position, takes no part in the draw, and gets a place when the network is below its share, or nobody else is waiting.
+const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.
 type Place struct {
@@ -37,7 +41,7 @@ type Place struct {
 	// Events are the wanted events in order of preference. Only for the waiting room of a series.
 	Events []string   `json:"events,omitempty"`
 	State  QueueState `json:"state"`
-	Reason string     `json:"reason,omitempty"` // why the state is expired or left
+	Reason string     `json:"reason,omitempty"` // why the state is expired or left, or ReasonNetworkLimit
 	Tier   string     `json:"tier,omitempty"`
 	// Channel and LineID are set in the line of a channel. See WithLine.
 	Channel string `json:"channel,omitempty"`
@@ -176,7 +180,10 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	case QueueLobby:
 		p.InLobby, p.Message, p.Epoch = int(info.InLobby), info.Message, hex.EncodeToString(info.Epoch[:])
 	case QueueWaiting:
-		p.Ahead, p.Position, p.Message = new(int(t.Position)-1), new(int(t.Position)), info.Message
+		p.Message = info.Message
+		if t.State != waitroom.Deferred {
+			p.Ahead, p.Position = new(int(t.Position)-1), new(int(t.Position))
+		}
 	default:
 		p.NothingLeft, p.SaleOver = false, false
 	}
@@ -194,6 +201,10 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 		return QueueLobby, ""
 	case waitroom.Waiting:
 		return QueueWaiting, ""
+	case waitroom.Deferred:
+		return QueueWaiting, ReasonNetworkLimit
+	case waitroom.Barred:
+		return QueueExpired, "not_eligible"
 	case waitroom.Admitted, waitroom.InShop:
 		return QueueAdmitted, ""
 	case waitroom.Lapsed:

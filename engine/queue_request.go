@@ -44,6 +44,7 @@ type NoHoldReason string
 
 // The reasons. If a holder's nights have several, the first in this list is given.
 const (
+	NoHoldNetwork   NoHoldReason = "network_limit" // the guests of the holder's network held their share of the seats
 	NoHoldSeats     NoHoldReason = "no_seats"      // the acceptable categories had no seats for the party
 	NoHoldPrice     NoHoldReason = "too_expensive" // all wanted categories cost more than MaxPrice
 	NoHoldLimit     NoHoldReason = "limit"         // the event's limits, or the holder's invitation, do not allow the party
@@ -52,6 +53,7 @@ const (
 
 var noHoldReasons = [...]NoHoldReason{
 	waitroom.MissSeats: NoHoldSeats, waitroom.MissPrice: NoHoldPrice, waitroom.MissLimit: NoHoldLimit, waitroom.MissNotOnSale: NoHoldNotOnSale,
+	waitroom.MissNetwork: NoHoldNetwork,
 }
 
 // errOwnAdmission keeps a request from getting seats without Config.Admission, which the log cannot ask.
@@ -118,7 +120,7 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 }
 
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
-	if err := checkGuestCaller(ctx, ref); err != nil {
+	if err := checkGuestCaller(ctx, ref); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
 	}
 	_, err := commit(ctx, txn.Op[any]{
@@ -126,6 +128,16 @@ func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string
 		ReadBack: func(*catalog.Event, *shard.Result) (any, error) { return nil, nil }, // so that even a local read sees the change
 	})
 	return err
+}
+
+// offeredBeforeChange reports whether the log would no longer offer hold n to its guest. The offer is then older than the settings that
+// exclude the guest, who may still pay for it. The log knows neither the guests nor the settings from before cluster version 18.
+func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool {
+	before, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) { // after an error, the settings decide
+		h, found := v.Inventory().Hold(n)
+		return found && !v.Inventory().HoldLimits().Guests.Allow(h.Mark()), nil
+	})
+	return before
 }
 
 // findHold is find for a hold. It accepts one that a waiting room has offered to the calling buyer, and reports whether it was such a

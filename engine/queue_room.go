@@ -67,7 +67,8 @@ type Room struct {
 
 	Joined         int               `json:"joined"`                // all queue tickets ever given
 	InLobby        int               `json:"in_lobby"`              // wait for the draw
-	Waiting        int               `json:"waiting"`               // in line
+	Waiting        int               `json:"waiting"`               // in line, or deferred
+	Deferred       int               `json:"deferred,omitempty"`    // of Waiting: guests without a place, whose networks have their share
 	Possible       int               `json:"possible"`              // of Waiting: those for whom seats may be left
 	Admitted       int               `json:"admitted"`              // but have not begun their session
 	InShop         int               `json:"in_shop"`               // with an active session
@@ -123,7 +124,7 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
-		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting), Possible: int(info.Possible),
+		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting + info.Deferred), Deferred: int(info.Deferred), Possible: int(info.Possible),
 		Admitted: int(info.Admitted), InShop: int(info.InShop), Over: int(info.Over),
 		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(&info),
 		Epoch: hex.EncodeToString(info.Epoch[:]), KeyNo: int(info.KeyNo), Version: info.Version, ServerTime: unixMilli(now),

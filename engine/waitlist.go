@@ -67,7 +67,8 @@ type WaitRequest struct {
 	Invitation string
 	Tickets    *OfferTickets // nil: the offer has the usual prices
 	Choices    *WaitChoices  // nil: only Category counts
-	// Email is where the offer is sent, if the party gets mail: see EventSpec.MailTo. Language is as in OrderDetails.
+	// Email is where the offer is sent, if the party gets mail: see EventSpec.MailTo. A guest who has confirmed an address can give no
+	// other. Language is as in OrderDetails.
 	Email, Language string
 }
 
@@ -176,7 +177,7 @@ type WaitlistPage struct {
 // If the event has a waiting room, the party joins on the same conditions as in Join, and gets no offer before everybody who
 // is in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError,
 // ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, ErrRoomClosed, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed,
-// a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
+// guest.ErrNetworkLimit, a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
 func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
@@ -187,11 +188,14 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000}
+	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000, Mark: markOf(ctx, e.replicas)}
 	if cmd.Contact.Email, err = billing.Email(r.Email); err != nil {
 		return WaitlistEntry{}, err
 	}
 	if cmd.Contact.Language, err = input.Language(r.Language); err != nil {
+		return WaitlistEntry{}, err
+	}
+	if err := e.checkOwnAddress(ctx, ref, holder, cmd.Contact.Email); err != nil {
 		return WaitlistEntry{}, err
 	}
 	if r.Choices != nil && r.Choices.MaxPrice != nil {

@@ -147,7 +147,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	})
 	s.api = api.New(api.Config{
 		Backend: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
-		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers, OwnAuth: cfg.Callers != nil,
+		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers, OwnAuth: cfg.Callers != nil, TrustsProxies: len(cfg.TrustedProxies) > 0,
 
 		CacheBytes:  s.limits.CacheBytes,
 		VersionWait: s.limits.VersionWait,

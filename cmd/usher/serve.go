@@ -124,6 +124,7 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 		}
 		defer n.mail.Sender.Close()
 		n.engine.Mail = n.mail.Sender
+		n.engine.MailLimits = n.mail.Limits
 	}
 	s := &server.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := n.engine.Cluster

@@ -33,12 +33,13 @@ type Access struct {
 
 type service struct {
 	Access
-	life     context.Context // ends when the engine is closed
-	replicas cluster
-	ready    func(context.Context) error // returns nil while the engine is open
-	now      func() time.Time
-	post     postFunc // nil: the engine sends no mail
-	audience string   // that buyers' tokens must name; "": any
+	life      context.Context // ends when the engine is closed
+	replicas  cluster
+	ready     func(context.Context) error // returns nil while the engine is open
+	now       func() time.Time
+	post      postFunc                                   // nil: the engine sends no mail
+	countMail func(ctx context.Context, to string) error // see CountMail; may be nil
+	audience  string                                     // that buyers' tokens must name; "": any
 
 	ring    atomic.Pointer[ring]
 	used    sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id

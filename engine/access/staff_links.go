@@ -21,6 +21,13 @@ type postFunc = func(compose func(context.Context) (*mail.Message, error)) error
 //go:noinline
 func (acc *Access) UseMail(post postFunc) { serviceOf(acc).post = post }
 
+// CountMail sets what MailLink asks before it sends anything to an address. Only package engine calls it, together with UseMail.
+//
+//go:noinline
+func (acc *Access) CountMail(count func(ctx context.Context, to string) error) {
+	serviceOf(acc).countMail = count
+}
+
 // MailsLinks reports whether the engine sends mail.
 //
 //go:noinline
@@ -34,8 +41,8 @@ type LinkByMail struct {
 }
 
 // MailLink sends a one-time link to an address, if that is on the staff list. It looks the address up in the background, so the
-// caller learns nothing. It has no rate limit of its own. Errors: *[FieldError], *engine.InvalidError, [mail.ErrOff],
-// engine.ErrOverloaded.
+// caller learns nothing. Each call counts against engine.Config.MailLimits. Errors: *[FieldError], *engine.InvalidError, [mail.ErrOff],
+// guest.ErrNetworkLimit, engine.ErrOverloaded.
 func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 	a := serviceOf(acc)
 	address, badAddress := staffAddress(r.Email)
@@ -45,6 +52,11 @@ func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 	}
 	if a.post == nil {
 		return mail.ErrOff
+	}
+	if a.countMail != nil {
+		if err := a.countMail(ctx, address); err != nil {
+			return err
+		}
 	}
 	return a.post(func(ctx context.Context) (*mail.Message, error) {
 		x, err := a.latestStaff(ctx)

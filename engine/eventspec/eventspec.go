@@ -81,6 +81,10 @@ type Limits struct {
 	// MaxHoldSeconds is how long a hold can last from its grant, with all extensions and payments: 1…3,888,000. It applies to every
 	// caller, but not to a TTL of more than an hour. 0 means two hours for buyers' tokens, and no limit for others.
 	MaxHoldSeconds int `json:"max_hold_seconds,omitempty"`
+	// NetworkPercent is the share that the guests of one network may have together, 1…100: of the event's places while they are unpaid,
+	// of the people in its waiting room and on its waiting list, and of its idempotency keys. Anonymous guests stop at half the share.
+	// 0 means 5, and with 100 there is no bound. See guest.NetworkOf, and docs/reference/networks.md.
+	NetworkPercent int `json:"network_percent,omitempty"`
 }
 
 // WaitingRoom configures the queue before an event.

@@ -91,20 +91,28 @@ type SaleQuery struct {
 	EventID string
 	// Trusting means that the server does not require Usher's keys, even if there are some.
 	Trusting bool
+	// HiddenAddresses means that the server seems to be behind a proxy that it does not trust. It counts until guests have come.
+	HiddenAddresses bool
 }
 
-// SaleCheck says whether buyers have a way to authenticate. It ignores whether the event is on sale.
+// SaleCheck says whether buyers have a way to authenticate, and whether guests are protected from scripts. It ignores
+// whether the event is on sale.
 type SaleCheck struct {
 	CanBuy  bool    `json:"can_buy"`
-	Warning Warning `json:"warning,omitempty"`
+	Warning Warning `json:"warning,omitempty"` // the most urgent one
+	// These are set whenever the warnings of the same names apply.
+	UnknownAddresses bool `json:"unknown_addresses,omitempty"`
+	AnonymousGuests  bool `json:"anonymous_guests,omitempty"`
 }
 
 // Warning is a problem with how an event sells online.
 type Warning string
 
-// The warnings.
+// The warnings, the most urgent first.
 const (
 	NoSignIn         Warning = "no_sign_in"         // there is neither guest checkout nor a key that signs tokens for the venue
 	CodesNeedMail    Warning = "codes_need_mail"    // guests must confirm an address, but the engine sends no mail
 	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail
+	UnknownAddresses Warning = "unknown_addresses"  // the IP addresses of guests are unknown, so no network's share applies
+	AnonymousGuests  Warning = "anonymous_guests"   // guests need not confirm an address, so a script with many IP addresses is unbounded
 )

@@ -55,6 +55,8 @@ type Config struct {
 	TrustsCallers bool
 	// OwnAuth says that the application authenticates callers.
 	OwnAuth bool
+	// TrustsProxies says that some proxies are trusted to tell the addresses of callers.
+	TrustsProxies bool
 
 	CacheBytes  int           // of rendered seat maps, charts and heat reports
 	VersionWait time.Duration // how long a request waits for its min_version

@@ -34,7 +34,7 @@ func (a *API) eventRoutes() []Route {
 func readSpec(c *Request) engine.EventSpec {
 	spec := request.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
-		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim, max_per_claim and max_hold_seconds: one of them is required")
+		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim, max_per_claim, max_hold_seconds and network_percent: one of them is required")
 	}
 	spec.IdempotencyKey = c.IdempotencyKey()
 	return spec

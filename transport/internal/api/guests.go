@@ -95,7 +95,14 @@ func readGuestRotation(c *Request) guest.Rotation {
 
 func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
 	c.Consistency()
-	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth}
+	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth, HiddenAddresses: a.cameThroughUntrustedProxy(c)}
+}
+
+// cameThroughUntrustedProxy guesses from a request of staff whether a proxy hides the addresses of buyers. A proxy that adds no header
+// shows only in its private address.
+func (a *API) cameThroughUntrustedProxy(c *Request) bool {
+	from := c.Caller.Address
+	return !from.IsValid() || from.IsPrivate() && !a.TrustsProxies
 }
 
 // guestLanguage returns the language that a request names or, for a guest, else that of the browser.

@@ -38,7 +38,7 @@ func (a *API) coreRoutes() []Route {
 	return slices.Concat(
 		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.feedRoutes(),
-		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.guestRoutes(),
+		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.guestRoutes(), a.networkRoutes(),
 	)
 }
 

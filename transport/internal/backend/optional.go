@@ -79,6 +79,7 @@ type Optional struct {
 	OpenLink          func(ctx context.Context, link string) (guest.LinkToken, error)
 	RotateGuestSecret func(context.Context, guest.Rotation) (guest.Secret, error)
 	CheckSale         func(context.Context, guest.SaleQuery) (guest.SaleCheck, error)
+	Networks          func() *engine.Networks
 
 	// Holds
 	Holds         func(context.Context, engine.HoldQuery) (engine.HoldPage, error)

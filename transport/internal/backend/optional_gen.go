@@ -225,6 +225,9 @@ func (o *Optional) bind(from any) {
 	}); ok {
 		o.CheckSale = has.CheckSale
 	}
+	if has, ok := from.(interface{ Networks() *engine.Networks }); ok {
+		o.Networks = has.Networks
+	}
 	if has, ok := from.(interface {
 		Holds(context.Context, engine.HoldQuery) (engine.HoldPage, error)
 	}); ok {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/proxy"
+	"github.com/usherhq/usher/engine/guest"
 )
 
 // Party is a caller, or a group of callers, that has a share of each pool. Parties form a tree, and what one of them holds
@@ -52,7 +52,7 @@ func PartyOf(c engine.Caller) Party {
 }
 
 // VisitorParty returns the party of a caller without a key.
-func VisitorParty(a netip.Addr) Party { return Party{kind: visitor, network: proxy.Network(a)} }
+func VisitorParty(a netip.Addr) Party { return Party{kind: visitor, network: guest.NetworkOf(a)} }
 
 // ProviderParty returns the party of a webhook's sender, whose signature has yet to be verified.
 func ProviderParty() Party { return Party{kind: provider} }

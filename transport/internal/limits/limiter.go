@@ -13,8 +13,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // Limiter counts what callers do. Its methods are safe for concurrent use.
@@ -145,7 +145,7 @@ func (l *Limiter) key(i *access.Identity) uint64 {
 
 // address returns a number for the network that an address counts as. All hidden addresses count as one.
 func (l *Limiter) address(a netip.Addr) uint64 {
-	network := proxy.Network(a)
+	network := guest.NetworkOf(a)
 	if !network.IsValid() {
 		return 0
 	}
@@ -154,7 +154,7 @@ func (l *Limiter) address(a netip.Addr) uint64 {
 }
 
 // behindProxy reports whether many callers may have the same address, because a proxy does not tell theirs.
-func behindProxy(a netip.Addr) bool { return !proxy.Network(a).IsValid() }
+func behindProxy(a netip.Addr) bool { return !guest.NetworkOf(a).IsValid() }
 
 // refuse returns the response to a caller who must wait.
 func (l *Limiter) refuse(c engine.Caller, limit Limit, allowed int, wait time.Duration) error {

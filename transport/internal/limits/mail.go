@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -12,21 +13,46 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// Anybody may ask for codes and links. Their limits apply to every caller, since they protect the recipient.
+// Anybody may ask for codes and links. Their limits apply to every caller, since they protect the recipient. They count a recipient
+// separately for each network, so that a stranger cannot use up a buyer's allowance. The engine has daily limits for the whole
+// cluster besides: see guest.MailLimits.
 
-// MailCode counts a request for a confirmation code. The daily limit bounds the guesses at one person's codes.
+// networksPerMailbox is how many networks can use their RecipientCodes for one mailbox.
+const networksPerMailbox = 10
+
+// MailCode counts a request for a confirmation code. The daily limits bound the guesses at one person's codes.
 func (l *Limiter) MailCode(c engine.Caller, address string) error {
 	if l == nil {
 		return nil
 	}
-	c = l.asRecipient(c, "codes", mail.Mailbox(address))
+	mailbox := mail.Mailbox(address)
+	c = l.asRecipient(c, "codes", mailbox)
 	hourly, err := l.take(c, RecipientMails, AddressMails)
+	if err != nil {
+		return err
+	}
+	daily, err := l.take(c, RecipientCodes, 0)
 	if err == nil {
-		if _, err = l.take(c, RecipientCodes, 0); err != nil {
-			l.giveBack(hourly)
-		}
+		err = l.takeOfAllNetworks(c, mailbox)
+	}
+	if err != nil {
+		l.giveBack(hourly)
+		l.giveBack(daily)
 	}
 	return err
+}
+
+// takeOfAllNetworks counts a code for a mailbox, whoever has asked for it. Somebody with many networks could otherwise guess a code.
+func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
+	allowed, rule := l.figures[RecipientCodes], rules[RecipientCodes]
+	if allowed == 0 {
+		return nil
+	}
+	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1
+	if wait := l.buckets().take(bucket, l.now(), rule.per/time.Duration(allowed*networksPerMailbox), rule.together); wait > 0 {
+		return l.refuse(c, RecipientCodes, allowed, wait)
+	}
+	return nil
 }
 
 // MailLink counts a request for a link to something, unless send fails. Links go only to known addresses, so each exact address
@@ -44,9 +70,9 @@ func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() er
 	return err
 }
 
-// asRecipient returns a caller whose holder stands for a recipient. It is a hash, because rejected callers are logged.
+// asRecipient returns a caller whose holder stands for a recipient and the caller's network. It is a hash, because rejected callers are logged.
 func (l *Limiter) asRecipient(c engine.Caller, kind, recipient string) engine.Caller {
-	holder := strconv.FormatUint(maphash.String(l.seed, recipient), 36)
+	holder := strconv.FormatUint(maphash.String(l.seed, recipient)^l.address(c.Address), 36)
 	c.Identity = &access.Identity{Role: access.Buyer, Name: "mailed " + kind, Holder: holder}
 	return c
 }

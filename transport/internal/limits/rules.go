@@ -51,9 +51,9 @@ var rules = [count]struct {
 	AddressSockets: {"address-sockets", 5000, "an address may have %d websockets", 0, 0},
 	HolderGuesses:  {"holder-guesses", 60, "a holder may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
 	AddressGuesses: {"address-guesses", 20_000, "the holders at an address may try %d wrong vouchers and channel keys an hour", time.Hour, time.Hour},
-	RecipientMails: {"recipient-mails", 5, "a mailbox may be sent %d such messages an hour", time.Hour, time.Hour},
-	AddressMails:   {"address-mails", 100, "an address may ask for %d codes and links an hour", time.Hour, time.Hour},
-	RecipientCodes: {"recipient-codes", 20, "a mailbox may be sent %d codes a day", 24 * time.Hour, 24 * time.Hour},
+	RecipientMails: {"recipient-mails", 5, "an address may ask for %d such messages to one mailbox an hour", time.Hour, time.Hour},
+	AddressMails:   {"address-mails", 1000, "an address may ask for %d codes and links an hour", time.Hour, time.Hour},
+	RecipientCodes: {"recipient-codes", 20, "an address may ask for %d codes to one mailbox a day, and all addresses together for ten times as many", 24 * time.Hour, 24 * time.Hour},
 	// With the default, a challenge expires before it gains another try.
 	ChallengeCodes: {"challenge-codes", 5, "a challenge allows %d wrong codes: ask for a new code", time.Hour, time.Hour},
 	AddressCodes:   {"address-codes", 200, "an address may try %d wrong codes an hour", time.Hour, time.Hour},

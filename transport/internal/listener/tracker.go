@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
@@ -172,7 +173,7 @@ func (t *Tracker) Shed() {
 func (t *Tracker) networkOf(e *TrackedConn) netip.Prefix {
 	peer, _ := e.below.RemoteAddr().(*net.TCPAddr)
 	if addr := peer.AddrPort().Addr().Unmap(); !proxy.Within(t.Proxies, addr) {
-		return proxy.Network(addr)
+		return guest.NetworkOf(addr)
 	}
 	return netip.Prefix{}
 }

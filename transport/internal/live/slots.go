@@ -12,9 +12,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // This file decides who may open a websocket. A full server keeps the websockets that it has, and tells newcomers when
@@ -127,7 +127,7 @@ func mayUseReserve(p engine.Place) bool {
 
 // failuresOf returns the limiter of a caller's network, nil if a proxy hides that.
 func (s *slots) failuresOf(c engine.Caller) *rate.Limiter {
-	network := proxy.Network(c.Address)
+	network := guest.NetworkOf(c.Address)
 	if !network.IsValid() {
 		return nil
 	}

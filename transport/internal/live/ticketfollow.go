@@ -76,6 +76,8 @@ func (f *ticketFollow) compare(state engine.QueueState, position int, facts, ver
 		return nothingNew
 	case state == engine.QueueAdmitted:
 		return f.verdictWhenDue(version == f.version, f.periodEnded(tick, ticksSecond), maybeStarted)
+	case f.position == 0 && position > 0: // it was deferred, and has got a place
+		return sendNow
 	case facts != f.factsRevision || f.milestonesAt(position) > f.crossedSoFar:
 		return sendNow
 	case position != f.position:
@@ -119,7 +121,7 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 	}
 	if near := f.milestonesAt(position); near > f.crossedSoFar {
 		// The first frame only gives the position, and reaches no milestone.
-		if f.state == engine.QueueWaiting {
+		if f.position > 0 {
 			milestone = milestones[near-1].name
 		}
 		f.crossedSoFar = near

@@ -178,6 +178,7 @@ var kinds = []struct {
 	{engine.ErrForbidden, Forbidden},
 	{guest.ErrCheckoutOff, Kind{403, "guest_checkout_off", "The event has no guest checkout", false}},
 	{guest.ErrConfirmationRequired, Kind{403, "confirmation_required", "An e-mail address must be confirmed", false}},
+	{guest.ErrNetworkLimit, Kind{429, "network_limit", "The caller's network has used its share", false}},
 	{guest.ErrCodeInvalid, Kind{403, "code_invalid", "The code is wrong or has expired", false}},
 	{guest.ErrLinkInvalid, Kind{403, "link_invalid", "The link is not valid", false}},
 	{access.ErrUnknownKey, Kind{404, "unknown_key", "No such key", false}},
@@ -225,6 +226,9 @@ type redacted interface {
 	Redacted() string
 }
 
+// networkRetry is how long a guest should wait for the others in the same network. It suits holds, which end all the time.
+const networkRetry = 10 * time.Second
+
 // Of returns the problem document for an error.
 func Of(err error) *Problem {
 	var p *Problem
@@ -254,6 +258,9 @@ func Of(err error) *Problem {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
 			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
+			if errors.Is(err, guest.ErrNetworkLimit) {
+				p.RetryAfter = networkRetry
+			}
 			return p
 		}
 	}

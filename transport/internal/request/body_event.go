@@ -65,6 +65,7 @@ func readLimits(body *Fields) *engine.Limits {
 		MinPerClaim:    int(body.OptionalInteger("min_per_claim", 1, engine.MaxSeatsPerHold)),
 		MaxPerClaim:    int(body.OptionalInteger("max_per_claim", 1, engine.MaxSeatsPerHold)),
 		MaxHoldSeconds: int(body.OptionalInteger("max_hold_seconds", 1, int64(engine.MaxLongHold.Seconds()))),
+		NetworkPercent: int(body.OptionalInteger("network_percent", 1, 100)),
 	}
 	_ = body.Done()
 	return limits

@@ -18,6 +18,7 @@ type EventCmd struct {
 	Cancel           eventCancelCmd      `cmd:"" help:"Cancel an event and refund its bookings."`
 	Delete           eventDeleteCmd      `cmd:"" help:"Delete an event that has no bookings, and free its id."`
 	Onsale           eventOnsaleCmd      `cmd:"" help:"Show the live figures of a sale: the queue, sales, places left, payment failures and latency."`
+	Networks         eventNetworksCmd    `cmd:"" help:"List the networks whose guests have the most unpaid holds and places in line, or remove one of them."`
 	Room             eventRoomCmd        `cmd:"" help:"Change a waiting room's pace, pause it, or send a message to everybody who waits."`
 	Invite           eventInviteCmd      `cmd:"" help:"Add invitation codes to an event's waiting room."`
 }

@@ -25,6 +25,7 @@ type settingFlags struct {
 	MaxHoldSeconds int      `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
 	MinPerClaim    int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
 	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
+	NetworkPercent int      `placeholder:"N" help:"The share of the places and of the line that the guests at one IP address may have, 1 to 100. A new event without it has 5, and 100 sets no bound."`
 	PairCompanions *bool    `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
 	channelFlags
 	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
@@ -53,7 +54,11 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 			body[name] = *on
 		}
 	}
-	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
+	limits := map[string]int{
+		"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim,
+		"network_percent": f.NetworkPercent,
+	}
+	for name, n := range limits {
 		if n != 0 {
 			nestedObject(body, "limits")[name] = n
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/https"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/mailer"
 )
 
@@ -18,12 +19,15 @@ type MailFlags struct {
 	MailPasswordFile string `placeholder:"FILE" help:"File with the password of the user in --mail. It is reloaded without a restart."`
 	MailCA           string `name:"mail-ca" placeholder:"FILE" help:"The CA of the mail server's certificate, if this machine does not trust it."`
 	MailConnections  int    `placeholder:"N" help:"How many connections this node may open to the mail server (4)."`
+	MailPerRecipient int    `placeholder:"N" help:"How many messages the visitors at one IP address can cause to one mailbox in 24 hours without paying (20)."`
+	MailPerNetwork   int    `placeholder:"N" help:"How many such messages they can cause in all (10000)."`
 	PublicURL        string `name:"public-url" placeholder:"URL" help:"Where buyers reach the page, e.g. https://tickets.example.com. Links in mail lead there. Default: the first --acme-domain, else --console-url, else the node's own address."`
 }
 
 // Mail is how a node sends mail.
 type Mail struct {
 	Sender *mailer.Mailer // set by Open
+	Limits guest.MailLimits
 	config mailer.Config
 }
 
@@ -36,11 +40,12 @@ var mailFlags = map[string]string{
 // Mailing checks the flags, and returns nil if mail is off. domains are those of --acme-domain, and consoleURL is where one-time
 // links lead, if flags say so.
 func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL string) (*Mail, error) {
+	limits := guest.MailLimits{PerRecipient: f.MailPerRecipient, PerNetwork: f.MailPerNetwork}
 	switch {
-	case f.Mail == "" && f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0:
+	case f.Mail == "" && f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0 && limits == guest.MailLimits{}:
 		return nil, nil
 	case f.Mail == "":
-		return nil, errors.New("--mail-from, --mail-password-file, --mail-ca and --mail-connections need --mail")
+		return nil, errors.New("--mail-from, --mail-password-file, --mail-ca, --mail-connections and the limits on mail need --mail")
 	case f.MailFrom == "":
 		return nil, errors.New("--mail needs --mail-from")
 	}
@@ -62,7 +67,7 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 			return nil, err
 		}
 	}
-	m := &Mail{config: c}
+	m := &Mail{Limits: limits, config: c}
 	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost") // the node's own address is known only once it listens
 	_, err := mailer.New(c)
 	if invalid, ok := errors.AsType[*mailer.ConfigError](err); ok {

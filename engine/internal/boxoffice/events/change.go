@@ -70,6 +70,9 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, 
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
 		return nil, settings.ErrChannelsTooLarge
 	}
+	if !ref.Settings.IsUnprotected() {
+		warnings = append(warnings, next.GuestWarnings()...)
+	}
 	if cmd.Priced {
 		warnings = append(warnings, m.chargeWarnings(next)...)
 	}

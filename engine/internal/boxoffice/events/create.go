@@ -36,6 +36,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // Manager creates events and plans their changes.
@@ -54,8 +55,8 @@ type Manager struct {
 }
 
 // Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
-// when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices
-// and vouchers.
+// when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices,
+// vouchers and guests.
 func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
 	set, err := settings.New(spec)
 	if err != nil {
@@ -127,7 +128,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
 		return nil, nil, err
 	}
-	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers)), m.place(ctx, place, key)
+	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers), set.GuestWarnings()), m.place(ctx, place, key)
 }
 
 // place commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
@@ -209,6 +210,11 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 
 // awaitSupport waits until all nodes enforce the settings. An older node would ignore some of them.
 func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) error {
+	if set.GuestRules().Percent != 0 {
+		if err := m.Replicas.AwaitVersion(ctx, network.Since, "events with network_percent"); err != nil {
+			return err
+		}
+	}
 	if set.GuestCheckout || set.ConfirmEmail || set.MailTo != "" {
 		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // now, so that no guest has to write to the log
 		return err
@@ -225,7 +231,11 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 // holdLimits returns the limits on holds to store with an event. During an upgrade it returns none, unless they limit a hold's
 // lifetime, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
-	if l := set.LimitsToStore(); l.Life != 0 || l.NeedVersion17() || m.Replicas.Supports(raftfsm.Version16) {
+	l := set.LimitsToStore()
+	if rules := set.GuestRules(); rules.Percent != 0 || m.Replicas.Supports(network.Since) {
+		l.Guests = rules
+	}
+	if l.Life != 0 || l.NeedVersion17() || m.Replicas.Supports(raftfsm.Version16) {
 		return l
 	}
 	return inventory.HoldLimits{}
@@ -275,7 +285,9 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	}
 	create.Limits = m.holdLimits(&set)
-	if set.WaitingRoom != nil {
+	if set.WaitingRoom == nil {
+		create.Limits.Guests.NoGuests = false // no guest can be waiting for the event yet, and most events then store no limits
+	} else {
 		x, err := m.Charts.Index(create.Chart)
 		if err != nil {
 			return err

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // DescribeEvent returns an event as messages have it, without tickets.
@@ -68,12 +69,13 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 	if err != nil {
 		return nil, err
 	}
-	return s.unlogged(f, m), nil
+	return s.unlogged(f, m, p.Mark), nil
 }
 
 // Turn is the admission of a queue ticket with a contact.
 type Turn struct {
 	Ticket, Holder string
+	Mark           network.Mark
 	Message        *mail.Message // without ID and Link
 }
 
@@ -95,7 +97,7 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entr
 			return nil, err
 		}
 	}
-	return s.unlogged(f, t.Message), nil
+	return s.unlogged(f, t.Message, t.Mark), nil
 }
 
 func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
@@ -103,13 +105,13 @@ func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.E
 	if m == nil || err != nil {
 		return nil, err
 	}
-	return s.unlogged(f, m), nil
+	return s.unlogged(f, m, 0), nil
 }
 
-// unlogged prepares a message that belongs to no booking's mail log.
-func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message) *webhooks.Message {
+// unlogged prepares a message that belongs to no booking's mail log. by is the mark of the guest who has asked for it, or 0.
+func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) *webhooks.Message {
 	m.ID = strings.ReplaceAll(f.ID(), "_", "")
-	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.send(ctx, m) }}
+	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.sendCounted(ctx, m, by) }}
 }
 
 // queueAffected puts those bookings into the feed again for which the change seq of their event has made a message due. It is safe

@@ -5,6 +5,7 @@
 // quick changes make one message, a restored cluster sends only what its backup had not, and an erased order gets nothing.
 //
 // Codes and sign-in links are useless after minutes, and anybody can ask for them, so they bypass the log (direct.go).
+// All mail that a visitor causes without paying counts against the visitor's network (count.go).
 package mailing
 
 import (
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -40,6 +42,7 @@ type Service struct {
 	Jobs    *jobs.Runner
 	Logger  *slog.Logger
 	Wall    func() time.Time
+	Limits  guest.MailLimits // see count.go
 	// Send is mail.Sender.Send; nil if the engine sends no mail.
 	Send func(context.Context, *mail.Message) error
 	// Order returns a booking's ids, money, events and tickets. The tickets have QR codes only if signed is true.
@@ -118,7 +121,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(f.Group).Now()) {
 			return &mail.RejectedError{Code: 450, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
-		err := s.send(ctx, m)
+		err := s.sendCounted(ctx, m, b.causedBy(kind))
 		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
 			_ = s.note(ctx, b, kind, max(rejected.Code, 1)) // the dead letter records the rejection too
 		} else if err == nil {

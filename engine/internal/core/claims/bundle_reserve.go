@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -226,7 +227,7 @@ func IsRefusal(err error) bool {
 	for _, refusal := range []error{
 		inventory.ErrSeatsUnavailable, inventory.ErrVersionConflict, inventory.ErrLimitExceeded, inventory.ErrOrphanSeats, inventory.ErrNotOnSale,
 		inventory.ErrPartOfWhole, inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
-		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall, boxoffice.ErrTypeNotOnSale, boxoffice.ErrTypeSoldOut,
+		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall, boxoffice.ErrTypeNotOnSale, boxoffice.ErrTypeSoldOut, network.ErrPlaces,
 	} {
 		if errors.Is(err, refusal) {
 			return true

@@ -132,14 +132,16 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 	all := make([]waitroom.Joined, 0, len(guests))
 	for len(guests) > 0 {
 		n, size, requests, wide := 0, 0, false, false
+		marked := false
 		for n < min(len(guests), waitroom.MaxGuests) {
 			if size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes; size > waitroom.MaxJoinBytes {
 				break
 			}
 			requests, wide = requests || guests[n].Request.Quantity() > 0, wide || guests[n].HighNights != 0
+			marked = marked || guests[n].Mark != 0
 			n++
 		}
-		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests, Wide: wide}, n)
+		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
 		if err != nil {
 			return nil, err
 		}

@@ -240,12 +240,13 @@ func (s *joinSenders) close() {
 	s.wg.Wait()
 }
 
-// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests or nights need two. After an error the log may
+// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests, nights or marks need two. After an error the log may
 // still use the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
 		c.Requests, c.Wide = c.Requests || entrants[i].Request.Quantity() > 0, c.Wide || entrants[i].HighNights != 0
+		c.Marked = c.Marked || entrants[i].Mark != 0
 	}
 	if len(entrants) <= c.MaxEntrants() {
 		return r.proposeJoin(ctx, c, len(entrants))

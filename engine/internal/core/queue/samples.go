@@ -65,7 +65,7 @@ func (r *Room) Samples(info *waitroom.RoomInfo, now int64) []Sample {
 }
 
 func sampleOf(info *waitroom.RoomInfo, now int64) Sample {
-	return Sample{now / 1000, onsale.Line{Waiting: int(info.InLobby + info.Waiting), Inside: int(info.Admitted + info.InShop), AdmittedMinute: int(info.AdmittedMinute)}}
+	return Sample{now / 1000, onsale.Line{Waiting: int(info.InLobby + info.Waiting + info.Deferred), Inside: int(info.Admitted + info.InShop), AdmittedMinute: int(info.AdmittedMinute)}}
 }
 
 // withSample appends a sample, unless nothing has changed.

@@ -1,11 +1,14 @@
 package settings
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -72,6 +75,29 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	return l
 }
 
+// GuestRules returns what the log must know to bound the networks of guests, and to make no offers to guests who may not buy.
+func (s *Settings) GuestRules() network.Rules {
+	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
+	if s.Limits != nil {
+		rules.Percent = uint32(s.Limits.NetworkPercent)
+	}
+	return rules
+}
+
+// IsUnprotected reports whether a script can become any number of buyers at no cost.
+func (s *Settings) IsUnprotected() bool { return s.GuestCheckout && !s.ConfirmEmail }
+
+// GuestWarnings warns of a sale that IsUnprotected.
+func (s *Settings) GuestWarnings() []chart.Problem {
+	if !s.IsUnprotected() {
+		return nil
+	}
+	return []chart.Problem{{
+		Where:   "guest_checkout",
+		Problem: "guests are anonymous, so a script with many IP addresses can hold the seats or win a draw: if the event may sell out, set confirm_email and limits.per_holder",
+	}}
+}
+
 // AllowsClaim reports whether a claim may be for so many seats and places. l may be nil.
 func AllowsClaim(l *eventspec.Limits, people int) bool {
 	return l == nil || people >= l.MinPerClaim && (l.MaxPerClaim == 0 || people <= l.MaxPerClaim)
@@ -86,12 +112,15 @@ func checkLimits(l *eventspec.Limits) error {
 		return nil
 	}
 	if *l == (eventspec.Limits{}) {
-		return input.Invalid("limits.per_holder", "is required, unless min_per_claim, max_per_claim or max_hold_seconds is set")
+		return input.Invalid("limits.per_holder", "is required, unless min_per_claim, max_per_claim, max_hold_seconds or network_percent is set")
 	}
 	if l.MaxHoldSeconds != 0 {
 		if err := input.InRange("limits.max_hold_seconds", l.MaxHoldSeconds, 1, inventory.MaxLongTTL/1000); err != nil {
 			return err
 		}
+	}
+	if err := input.InRange("limits.network_percent", cmp.Or(l.NetworkPercent, network.DefaultPercent), 1, 100); err != nil {
+		return err
 	}
 	for _, f := range []struct {
 		name     string

@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"net/netip"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard/inventory"
@@ -20,6 +22,8 @@ type Key struct {
 	MayRetryAnonymous bool
 	// Buyer is the holder whose share of the idempotency table the key uses; empty: the caller is not a buyer.
 	Buyer string
+	// From is the buyer's IP address. A guest's key also uses the share of its network.
+	From netip.Addr
 }
 
 // Hash returns the key's hash in the log. With MayRetryAnonymous, former is the hash that an earlier attempt without an API key
@@ -99,9 +103,15 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 // NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
 // has nodes that do not limit each buyer's share of the idempotency table.
 func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
-	if k.Buyer != "" && ref.Replicas.Supports(raftfsm.Version16) {
-		id := input.HalfFingerprint(k.Buyer)
-		key.SetBuyer(binary.LittleEndian.Uint64(id[:]) | 1) // never 0, which means no buyer
+	if k.Buyer == "" || !ref.Replicas.Supports(raftfsm.Version16) {
+		return
+	}
+	hash := input.HalfFingerprint(k.Buyer)
+	id := binary.LittleEndian.Uint64(hash[:])
+	if mark := guests.Mark(ref.Replicas, k.Buyer, k.From); mark != 0 {
+		key.SetGuest(id, mark)
+	} else {
+		key.SetBuyer(id | 1) // odd, since 0 means no buyer, and an even id a guest
 	}
 }
 

@@ -100,6 +100,8 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 		p.ETA = (*engine.Span)(d.ETA(f.place))
 	}
 	switch {
+	case f.state == engine.QueueWaiting && f.place.Drawn == 0: // deferred: its promotion is reported as a change
+		p.Reason, p.ETA = engine.ReasonNetworkLimit, nil
 	case f.state == engine.QueueWaiting:
 		position := d.Position(f.place)
 		p.Position, p.Ahead = &position, new(position-1)

@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
@@ -53,7 +53,7 @@ type inFlight struct {
 }
 
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
-	if network := proxy.Network(from); network.IsValid() {
+	if network := guest.NetworkOf(from); network.IsValid() {
 		own = f.byNetwork[maphash.Comparable(seed, network.Addr().As16())%uint64(len(f.byNetwork))].Add(n)
 	}
 	return f.all.Add(n), own

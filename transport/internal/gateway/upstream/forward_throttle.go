@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -49,7 +49,7 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	}
 	r, now := t.refusals[throttleKey{class: class, authorization: c.Authorization}], time.Now()
 	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) { // keys have no limit by address
-		r = t.refusals[throttleKey{class: class, network: proxy.Network(c.Address)}]
+		r = t.refusals[throttleKey{class: class, network: guest.NetworkOf(c.Address)}]
 	}
 	if !now.Before(r.until) {
 		return link.Response{}, false
@@ -71,7 +71,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	case limit == limits.HolderCalls.String(), limit == limits.HolderJoins.String():
 		who.authorization = strings.Clone(c.Authorization)
 	case limit == limits.AddressJoins.String():
-		who.network = proxy.Network(c.Address)
+		who.network = guest.NetworkOf(c.Address)
 	default:
 		return
 	}

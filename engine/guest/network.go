@@ -1,0 +1,74 @@
+package guest
+
+import (
+	"net/netip"
+
+	"github.com/usherhq/usher/shard/network"
+)
+
+// ErrNetworkLimit means that the guests at the caller's IP address have their network's share of something: unpaid places, entries
+// in a queue or on a waiting list, idempotency keys, or mail. The error's text says of what. A guest who has confirmed an e-mail
+// address has a larger share of all but mail.
+var ErrNetworkLimit = network.ErrShareUsed
+
+// NetworkOf returns the addresses that count as one client: an IPv4 address, or the /56 that an IPv6 subscriber gets (RFC 6177). It is
+// invalid if many clients may have the address, because a proxy does not tell theirs. Buyers do not come from private networks, so
+// such an address is a proxy's.
+func NetworkOf(a netip.Addr) netip.Prefix {
+	a = a.Unmap()
+	if a.IsLoopback() || a.IsPrivate() || a.IsLinkLocalUnicast() {
+		return netip.Prefix{}
+	}
+	prefix, _ := a.Prefix(min(a.BitLen(), 56)) // cannot fail; the zero Addr has the zero Prefix
+	return prefix
+}
+
+// MailLimits bound the mail that the visitors of one network can cause in any 24 hours without paying, in the whole cluster: codes,
+// links, offers, turns, and the messages about free bookings. 0 means the default.
+type MailLimits struct {
+	PerRecipient int // to one mailbox; DefaultMailPerRecipient
+	PerNetwork   int // to anybody; DefaultMailPerNetwork
+}
+
+// The defaults of MailLimits, and the highest value of both.
+const (
+	DefaultMailPerRecipient = 20
+	DefaultMailPerNetwork   = 10_000
+	MaxMailLimit            = 100_000
+)
+
+// MaxNetworksListed is how many items a NetworkList has at most.
+const MaxNetworksListed = 20
+
+// NetworkList has the networks whose guests have the most of an event.
+type NetworkList struct {
+	// Percent is the event's Limits.NetworkPercent, or its default.
+	Percent int `json:"network_percent"`
+	// PlacesShare is how many unpaid seats and places one network may hold, and QueueShare how many places it may have in the general
+	// line now. Anonymous guests stop at half of each. 0 means that there is no bound, or no waiting room.
+	PlacesShare int `json:"places_share,omitempty"`
+	QueueShare  int `json:"queue_share,omitempty"`
+	// Items begin with the network that has the most in all.
+	Items []Network `json:"items"`
+}
+
+// Network counts what the guests of one network have of an event.
+type Network struct {
+	// NetworkID is a keyed hash, from which the IP address cannot be told.
+	NetworkID  string `json:"network_id"`
+	HeldPlaces int    `json:"held_places"` // seats and places that are not paid yet
+	Queued     int    `json:"queued"`      // in the lobby, in line or admitted, in all lines of the event's waiting room
+	Deferred   int    `json:"deferred"`    // waiting until the network is below its share of a line
+	Waitlisted int    `json:"waitlisted"`  // parties that wait on the waiting list
+}
+
+// NetworkRemoval names the network to remove from an event.
+type NetworkRemoval struct{ EventID, NetworkID string }
+
+// RemovedNetwork counts what a NetworkRemoval has ended.
+type RemovedNetwork struct {
+	Holds      int `json:"holds"`      // without the offers that have ended with their admissions
+	Queued     int `json:"queued"`     // queue tickets, deferred ones included
+	Waitlisted int `json:"waitlisted"` // parties
+	HoldsKept  int `json:"holds_kept"` // because they are being paid for, or are not complete yet
+}

@@ -1,0 +1,78 @@
+package mailing
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"net/netip"
+
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/network"
+)
+
+// This file counts the mail that visitors cause without paying. See shard/boxoffice/mail_counts.go.
+
+// CountRequest counts a code or a link that a visitor at an IP address asks for. Errors: guest.ErrNetworkLimit, those of ctx.
+func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) error {
+	set := s.Catalog.Replicas
+	if !guest.NetworkOf(from).IsValid() || !set.Supports(network.Since) {
+		return nil
+	}
+	secret, err := guests.EnsureSecret(ctx, set, s.Wall())
+	if err != nil {
+		return ctx.Err() // as in count
+	}
+	return s.count(ctx, guests.NetworkID(secret, from), to, rand.Text())
+}
+
+// sendCounted sends a message that the guest with a mark has caused. Past a limit the message is deferred, so a real buyer gets it late
+// and does not lose it.
+func (s *Service) sendCounted(ctx context.Context, m *mail.Message, by network.Mark) error {
+	err := s.count(ctx, by.Network(), m.To, m.ID)
+	if errors.Is(err, network.ErrMail) {
+		return &mail.RejectedError{Code: 450, Reason: "Usher defers it, because its buyer's network has caused too much mail today"}
+	}
+	if err != nil {
+		return err
+	}
+	return s.send(ctx, m)
+}
+
+// count counts a message against a network, unless that is unknown. A group that is halted or has no quorum must not stop the mail of
+// the others, so the message then goes uncounted.
+func (s *Service) count(ctx context.Context, id network.ID, to, messageID string) error {
+	if id == 0 {
+		return nil
+	}
+	set := s.Catalog.Replicas
+	secret, err := guests.EnsureSecret(ctx, set, s.Wall())
+	if err != nil {
+		return ctx.Err()
+	}
+	recipient := guests.Person(secret, mail.Mailbox(to))
+	group := 1 + int(id)%(set.Groups()-1)
+	_, err = set.Commit(ctx, group, &boxoffice.CountMail{
+		Network: id, Recipient: binary.LittleEndian.Uint64(recipient[:]), Message: hash(messageID),
+		PerRecipient: uint32(cmp.Or(s.Limits.PerRecipient, guest.DefaultMailPerRecipient)),
+		PerNetwork:   uint32(cmp.Or(s.Limits.PerNetwork, guest.DefaultMailPerNetwork)),
+	})
+	if err == nil || errors.Is(err, network.ErrMail) {
+		return err
+	}
+	return ctx.Err()
+}
+
+// causedBy returns the mark of the guest against whose network a booking's message counts; 0: it is not counted, because the booking
+// was paid for, or the message is the organizer's doing.
+func (b *booking) causedBy(kind mail.Kind) network.Mark {
+	told, _ := b.log.Told()
+	if kind == mail.EventCancelled || kind == mail.EventPostponed || b.content.Resends > told.Resends {
+		return 0
+	}
+	return b.log.Mark
+}

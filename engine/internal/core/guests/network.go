@@ -1,0 +1,63 @@
+package guests
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"net/netip"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/network"
+)
+
+// Mark returns the mark for the commands of a buyer who calls from an address. It is 0 unless the buyer is a guest, and until all nodes
+// know marks.
+func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
+	if !IsHolder(holder) || !set.Supports(network.Since) {
+		return 0
+	}
+	secret, _ := localSecret(set) // a halted replica fails the command
+	return network.NewMark(NetworkID(secret, from), IsConfirmed(holder))
+}
+
+// NetworkID returns the keyed hash of an address's network; 0 if the network is unknown or s is nil. Ids are stored, so what goes
+// into them never changes. The input is one block of SHA-256, which HMAC would make four.
+func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
+	prefix := guest.NetworkOf(a)
+	if s == nil || !prefix.IsValid() {
+		return 0
+	}
+	const purpose = "network"
+	var input [len(s.Identity) + len(purpose) + 16]byte
+	first := prefix.Addr().As16()
+	n := copy(input[:], s.Identity[:])
+	n += copy(input[n:], purpose)
+	copy(input[n:], first[:])
+	sum := sha256.Sum256(input[:])
+	return max(network.ID(binary.LittleEndian.Uint32(sum[:])>>(32-network.IDBits)), 1)
+}
+
+// AddressGauge tells whether a node knows the IP addresses of its latest guests. The zero value has seen none.
+type AddressGauge struct {
+	unknown atomic.Int32 // how many more were unknown than known, within about ±gaugeRange
+}
+
+const gaugeRange = 8
+
+// Note records the address of a guest.
+func (g *AddressGauge) Note(a netip.Addr) {
+	switch known, now := guest.NetworkOf(a).IsValid(), g.unknown.Load(); {
+	case known && now > -gaugeRange:
+		g.unknown.Add(-1)
+	case !known && now < gaugeRange:
+		g.unknown.Add(1)
+	}
+}
+
+// MostlyUnknown reports whether most of the latest addresses were unknown. If guests give no evidence, it returns suspected.
+func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
+	now := g.unknown.Load()
+	return now > 0 || now == 0 && suspected
+}

@@ -1,0 +1,142 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Networks shows what the guests of each network have of an event, and removes a network that runs a script. A network is an IPv4
+// address or an IPv6 prefix: see [guest.NetworkOf]. The engine learns it from Caller.Address.
+type Networks struct {
+	eng *Engine
+}
+
+// Networks returns the networks of the engine's guests.
+//
+//go:noinline
+func (eng *Engine) Networks() *Networks { return &Networks{eng} }
+
+// List returns the networks whose guests have the most of an event. Errors: ErrUnknownEvent, and read errors.
+func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList, error) {
+	e := instanceOf(n.eng)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return guest.NetworkList{}, err
+	}
+
+	var list guest.NetworkList
+	found := networkCounts{}
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		clear(found)
+		list.Percent = int(v.Inventory().HoldLimits().Guests.SharePercent())
+		list.PlacesShare = shareOrZero(v.Inventory().NetworkShare())
+		for id, held := range v.Inventory().SeatsByNetwork() {
+			found.change(id, func(c *guest.Network) { c.HeldPlaces = int(held) })
+		}
+		for id, parties := range v.Office.PartiesByNetwork(v.No) {
+			found.change(id, func(c *guest.Network) { c.Waitlisted = len(parties) })
+		}
+		return nil
+	})
+	if err != nil {
+		return guest.NetworkList{}, err
+	}
+
+	group := e.replicas.Reader(ref.Group)
+	now := group.Now()
+	err = group.ViewRooms(func(rooms *waitroom.Rooms) {
+		lines := linesInMemory(rooms, ref.No)
+		if len(lines) > 0 {
+			list.QueueShare = shareOrZero(lines[0].NetworkShare(now))
+		}
+		found.addTickets(lines)
+	})
+	if err != nil {
+		return guest.NetworkList{}, err
+	}
+	list.Items = found.largest()
+	return list, nil
+}
+
+func shareOrZero(s network.Share) int {
+	if s == network.Unbounded {
+		return 0
+	}
+	return int(s)
+}
+
+// linesInMemory returns the lines of an event's waiting room, the general one first. Those that are evicted admit nobody.
+func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room) {
+	for _, no := range rooms.Family(event) {
+		if _, evicted := rooms.Archived(no); !evicted {
+			lines = append(lines, rooms.Room(no))
+		}
+	}
+	return lines
+}
+
+// networkCounts has the items of a guest.NetworkList while they are being counted, without their ids.
+type networkCounts map[network.ID]guest.Network
+
+func (all networkCounts) change(id network.ID, change func(*guest.Network)) {
+	counts := all[id]
+	change(&counts)
+	all[id] = counts
+}
+
+// addTickets adds the networks that crowd one of the lines, and counts the tickets of all networks.
+func (all networkCounts) addTickets(lines []*waitroom.Room) {
+	for _, line := range lines {
+		for _, id := range line.CrowdedNetworks() {
+			all.change(id, func(*guest.Network) {})
+		}
+	}
+	for _, line := range lines {
+		for id := range all {
+			queued, deferred := line.NetworkTickets(id)
+			all.change(id, func(c *guest.Network) {
+				c.Queued += queued
+				c.Deferred += deferred
+			})
+		}
+	}
+}
+
+// largest returns the items of the list.
+func (all networkCounts) largest() []guest.Network {
+	total := func(id network.ID) int {
+		c := all[id]
+		return c.HeldPlaces + c.Queued + c.Deferred + c.Waitlisted
+	}
+	ids := slices.SortedFunc(maps.Keys(all), func(a, b network.ID) int { return cmp.Or(cmp.Compare(total(b), total(a)), cmp.Compare(a, b)) })
+	items := []guest.Network{}
+	for _, id := range ids[:min(len(ids), guest.MaxNetworksListed)] {
+		item := all[id]
+		item.NetworkID = fmt.Sprintf("%s%08x", networkPrefix, uint32(id))
+		items = append(items, item)
+	}
+	return items
+}
+
+const networkPrefix = "net_"
+
+func parseNetworkID(text string) (network.ID, error) {
+	digits, prefixed := strings.CutPrefix(text, networkPrefix)
+	id, err := strconv.ParseUint(digits, 16, network.IDBits)
+	if !prefixed || len(digits) != 8 || err != nil || id == 0 {
+		return 0, input.Invalid("network_id", "is not the id of a network, such as net_1a2b3c4d")
+	}
+	return network.ID(id), nil
+}

@@ -1,0 +1,195 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Remove ends what the guests of a network have of an event: their entries on its waiting list, their places in its waiting room, which
+// the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
+// back, behind everybody who waits. It is safe to retry. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
+func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.RemovedNetwork, error) {
+	e := instanceOf(n.eng)
+	id, invalid := parseNetworkID(r.NetworkID)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), invalid)
+	if err != nil {
+		return guest.RemovedNetwork{}, err
+	}
+
+	// The holds come last, or their seats would be offered to the network's own parties and tickets.
+	removal := networkRemoval{e: e, ref: ref, id: id}
+	for done, step := range []func(context.Context) error{removal.endParties, removal.endTickets, removal.endHolds} {
+		err := e.replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
+		if err == nil {
+			err = step(ctx)
+		}
+		if err != nil {
+			return guest.RemovedNetwork{}, replicas.AfterSteps(done, err)
+		}
+	}
+	return removal.removed, replicas.Applied(e.replicas.AwaitWrites(ctx, ref.Group))
+}
+
+// networkRemoval is the state of one call of Networks.Remove. It sends the commands that the guests could send themselves.
+type networkRemoval struct {
+	e       *instance
+	ref     *catalog.Event
+	id      network.ID
+	removed guest.RemovedNetwork
+}
+
+// How much a removal scans while the group is locked, and how many of its commands are in flight.
+const (
+	ticketsPerScan = 1 << 17
+	holdsPerScan   = 1 << 12
+	removedAtOnce  = 512
+)
+
+func (r *networkRemoval) endParties(ctx context.Context) error {
+	var leaves []command.Command
+	err := txn.Local(ctx, r.ref, func(v txn.View) error {
+		for id, parties := range v.Office.PartiesByNetwork(v.No) {
+			if id == r.id {
+				leaves = convert(parties, func(party uint32) command.Command { return &boxoffice.LeaveWaitlist{Event: v.No, Party: party} })
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	r.removed.Waitlisted, err = r.commitAll(ctx, leaves)
+	return err
+}
+
+func (r *networkRemoval) endTickets(ctx context.Context) error {
+	group := r.e.replicas.Reader(r.ref.Group)
+	var lines []uint32
+	if err := group.ViewRooms(func(rooms *waitroom.Rooms) { lines = rooms.Family(r.ref.No) }); err != nil {
+		return err
+	}
+
+	// The deferred tickets leave first, or they would be promoted to the places of the others.
+	var deferred, queued []command.Command
+	for _, line := range lines {
+		note := func(ticket uint32, state waitroom.TicketState) {
+			leave := &waitroom.Leave{Room: line, Ticket: ticket}
+			if state == waitroom.Deferred {
+				deferred = append(deferred, leave)
+			} else {
+				queued = append(queued, leave)
+			}
+		}
+		for from := uint32(1); from != 0; {
+			err := group.ViewRooms(func(rooms *waitroom.Rooms) {
+				from = rooms.Room(line).TicketsOfNetwork(r.id, from, ticketsPerScan, note)
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	var err error
+	r.removed.Queued, err = r.commitAll(ctx, append(deferred, queued...))
+	return err
+}
+
+// commitAll proposes commands that are safe to retry, and returns how many of them the log has accepted.
+func (r *networkRemoval) commitAll(ctx context.Context, commands []command.Command) (accepted int, _ error) {
+	for part := range slices.Chunk(commands, removedAtOnce) {
+		requests := convert(part, func(c command.Command) *propose.Request {
+			request := propose.NewRequest()
+			request.Cmd = c
+			return request
+		})
+		proposed := r.e.replicas.ProposeMany(ctx, r.ref.Group, requests)
+		proposed.Wait(ctx, func(*propose.Request) bool { return true })
+		for _, request := range requests {
+			if err := proposed.Err(request); err != nil {
+				return accepted, replicas.MaybeApplied(err)
+			}
+			accepted += countIf(request.Result.Err == nil)
+		}
+	}
+	return accepted, nil
+}
+
+func (r *networkRemoval) endHolds(ctx context.Context) error {
+	numbers, err := r.findHolds(ctx)
+	if err != nil {
+		return err
+	}
+	for part := range slices.Chunk(numbers, removedAtOnce) {
+		var releases []ReleaseRequest
+		for _, n := range part {
+			release, kept, err := r.releaseOf(ctx, n)
+			if err != nil {
+				return err
+			}
+			if kept {
+				r.removed.HoldsKept++
+			} else {
+				releases = append(releases, release)
+			}
+		}
+		for _, err := range r.e.ReleaseMany(ctx, releases) {
+			if err != nil && !errors.Is(err, ErrAlreadyBooked) {
+				return err
+			}
+			r.removed.Holds += countIf(err == nil)
+		}
+	}
+	return nil
+}
+
+// findHolds returns the numbers of the network's holds that are held.
+func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ error) {
+	for after, more := uint32(0), true; more; {
+		err := txn.Local(ctx, r.ref, func(v txn.View) error {
+			for scanned := 0; more && scanned < holdsPerScan; scanned++ {
+				after = v.Inventory().NextHeld(after)
+				h, found := v.Inventory().Hold(after)
+				if found && h.Mark().Network() == r.id {
+					numbers = append(numbers, after)
+				}
+				more = found
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return numbers, nil
+}
+
+// releaseOf returns the request that releases hold n, together with the other events of its reservation. kept means that the hold is
+// being paid for, or that its reservation is not complete yet.
+func (r *networkRemoval) releaseOf(ctx context.Context, n uint32) (release ReleaseRequest, kept bool, _ error) {
+	whole, err := records.WholeHold(ctx, records.Ref{Event: r.ref, Number: n})
+	if errors.Is(err, ErrUnknownHold) {
+		return release, true, nil
+	}
+	if err != nil {
+		return release, false, err
+	}
+	err = txn.Local(ctx, whole.Event, func(v txn.View) error {
+		h, found := v.Inventory().Hold(whole.Number)
+		kept = !found || h.Paying()
+		release = ReleaseRequest{HoldID: v.HoldID(whole.Number), FencingToken: v.Inventory().Token(whole.Number)}
+		return nil
+	})
+	return release, kept, err
+}

@@ -1,0 +1,26 @@
+package api
+
+import (
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// networkRoutes returns the routes with which staff see and remove what the guests of one network have of an event.
+func (a *API) networkRoutes() []Route {
+	if a.Backend.Networks == nil {
+		return nil
+	}
+	const path = "/v1/events/{event_id}/networks"
+	networks := a.Backend.Networks()
+	return []Route{
+		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), networks.List, dispatch.OK).Costly(),
+		dispatch.Define("DELETE", path+"/{network_id}", access.Run, scope.Event, readNetworkRemoval, networks.Remove, dispatch.OK).Costly(),
+	}
+}
+
+func readNetworkRemoval(c *Request) guest.NetworkRemoval {
+	c.IdempotencyKey() // checked, but not used: a retry removes only what the network has taken since
+	return guest.NetworkRemoval{EventID: c.Path("event_id"), NetworkID: c.Path("network_id")}
+}
